@@ -9,7 +9,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { rejected, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Creation = ControllerRequests['createAcls']
 type Deletion = ControllerRequests['deleteAcls']
@@ -36,7 +36,7 @@ export function createAcls(
   { image, random }: Cluster,
   { acls }: Creation['request'],
 ): Decision<Creation['response']> {
-  if (acls.length > recordsPerOperationMax) return refused(tooManyRecords)
+  if (acls.length > recordsPerOperationMax) return rejected(tooManyRecords)
   const names = new Set(acls.map(acl => acl.resourceName))
   const known = new Set<string>()
   for (const acl of image.acls.values()) if (names.has(acl.resourceName)) known.add(keyOf(acl))
@@ -49,7 +49,7 @@ export function createAcls(
     known.add(key)
     return success
   })
-  if (image.acls.size + records.length > securityItemsMax) return refused(tooManyItems('ACLs'))
+  if (image.acls.size + records.length > securityItemsMax) return rejected(tooManyItems('ACLs'))
   return { records, response: { ...success, results } }
 }
 
@@ -58,7 +58,7 @@ export function deleteAcls(
   { image }: Cluster,
   { filters }: Deletion['request'],
 ): Decision<Deletion['response']> {
-  if (filters.length > recordsPerOperationMax) return refused(tooManyRecords)
+  if (filters.length > recordsPerOperationMax) return rejected(tooManyRecords)
   const all = [...image.acls]
   const byName = Map.groupBy(all, ([, acl]) => acl.resourceName)
   const removed = new Set<Uuid>()
@@ -74,10 +74,10 @@ export function deleteAcls(
     const name = soleNameOf(filter)
     const candidates = name === null ? all : (byName.get(name) ?? [])
     comparisonCount += candidates.length
-    if (comparisonCount > comparisonsMax) return refused(tooManyFilters)
+    if (comparisonCount > comparisonsMax) return rejected(tooManyFilters)
     const matching = candidates.filter(([, acl]) => matchesAcl(filter, acl))
     matchCount += matching.length
-    if (matchCount > recordsPerOperationMax) return refused(tooManyMatches)
+    if (matchCount > recordsPerOperationMax) return rejected(tooManyMatches)
     for (const [id] of matching) removed.add(id)
     results.push({ ...success, acls: matching.map(([, acl]) => acl) })
   }

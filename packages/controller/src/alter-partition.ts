@@ -42,8 +42,8 @@ function check(
     return 'NOT_CONTROLLER'
   }
   if (item.leaderEpoch < partition.leaderEpoch) return 'FENCED_LEADER_EPOCH'
-  const gives = givesUp(brokerId, item)
-  if (brokerId !== partition.leader && !(gives && partition.replicas.includes(brokerId))) {
+  const isSelfRemoval = removesItself(brokerId, item)
+  if (brokerId !== partition.leader && !(isSelfRemoval && partition.replicas.includes(brokerId))) {
     return 'INVALID_REQUEST'
   }
   if (item.partitionEpoch < partition.partitionEpoch) return 'INVALID_UPDATE_VERSION'
@@ -52,7 +52,7 @@ function check(
     (id, at) => partition.replicas.includes(id) && isr.indexOf(id) === at,
   )
   if (!isPartOfReplicas) return 'INVALID_REQUEST'
-  if (gives) {
+  if (isSelfRemoval) {
     return isr.every(id => partition.isr.includes(id)) ? 'NONE' : 'INVALID_REQUEST'
   }
   // After an unclean election the leader is the only ISR member until it has recovered. A leader
@@ -70,7 +70,7 @@ function check(
  * lost records, so it leaves both the ISR and the ELR, as after an unclean shutdown. If it is the
  * leader and no other replica can lead, the partition goes offline.
  */
-const givesUp = (brokerId: BrokerId, { newIsr }: Item): boolean =>
+const removesItself = (brokerId: BrokerId, { newIsr }: Item): boolean =>
   newIsr.every(member => member.brokerId !== brokerId)
 
 /**
@@ -112,18 +112,19 @@ function decideItem(
     ...targetIn(cluster, topic.name, id => id !== brokerId && isAlive(id)),
     gaveUp: brokerId,
   }
-  const asAsked: PartitionTarget = {
+  const requested: PartitionTarget = {
     // Ignore broker sessions: these replicas have fetched from the leader, even if they have not
     // yet sent a heartbeat to a new controller.
     ...targetIn(cluster, topic.name, isActiveIn(cluster.image)),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
   }
-  const target = givesUp(brokerId, item) ? withoutLeader : asAsked
+  const target = removesItself(brokerId, item) ? withoutLeader : requested
   let record = changePartition(item.topicId, partition, target)
   const successor = item.successor ?? null
   if (successor !== null) {
-    if (brokerId !== partition.leader || !givesUp(brokerId, item)) return failed('INVALID_REQUEST')
+    if (brokerId !== partition.leader || !removesItself(brokerId, item))
+      return failed('INVALID_REQUEST')
     if (record?.isr?.includes(successor) !== true || !isAlive(successor))
       return failed('INELIGIBLE_REPLICA')
     // The successor's next heartbeat would move leadership back.
@@ -135,7 +136,7 @@ function decideItem(
   const leader = record?.leader ?? partition.leader
   // Unless it resigned, a leader loses leadership here only if its request completed a
   // reassignment.
-  const isMoved = leader !== brokerId && !givesUp(brokerId, item)
+  const isMoved = leader !== brokerId && !removesItself(brokerId, item)
   const response = {
     ...name,
     errorCode: isMoved ? errorCodes.NEW_LEADER_ELECTED : errorCodes.NONE,

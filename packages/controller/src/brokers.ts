@@ -12,20 +12,20 @@ import {
   type Decision,
   failure,
   isFailure,
-  type Part,
-  partitionsPerTurnMax,
+  type ChangeStep,
+  partitionsPerStepMax,
   success,
   type UnfinishedChange,
 } from './cluster.ts'
 import { abandonDeletions, resumeDeletions, suspendDeletions } from './deletion.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import { failOverHungDisk } from './hung-disks.ts'
-import { electForOneTurn, withBroker, withoutBroker } from './partition-changes.ts'
+import { electOneStep, withBroker, withoutBroker } from './partition-changes.ts'
 
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
 
-const refused = (outcome: Outcome): Registration['response'] => ({ ...outcome, brokerEpoch: -1 })
+const rejected = (outcome: Outcome): Registration['response'] => ({ ...outcome, brokerEpoch: -1 })
 
 /**
  * Returns the response to a registration that changes nothing, or null if a new incarnation (broker
@@ -45,7 +45,7 @@ export function checkRegistration(
   const { brokerId, clusterId, incarnationId } = request
   if (clusterId !== cluster.config.clusterId) {
     const message = `Expected cluster ID ${cluster.config.clusterId}, but got cluster ID ${clusterId}.`
-    return refused(failure('INCONSISTENT_CLUSTER_ID', message))
+    return rejected(failure('INCONSISTENT_CLUSTER_ID', message))
   }
   const existing = cluster.image.brokers.get(brokerId)
   if (existing?.incarnationId === incarnationId) {
@@ -54,7 +54,7 @@ export function checkRegistration(
   const isDuplicate = existing !== undefined && !isSuccessor(existing, request.logDirs)
   if (isDuplicate && sessions.isAlive(brokerId, existing.epoch, nowMs)) {
     const message = `Another broker is registered with that broker id ${brokerId}. It is running and uses a different data directory.`
-    return refused(failure('DUPLICATE_BROKER_REGISTRATION', message))
+    return rejected(failure('DUPLICATE_BROKER_REGISTRATION', message))
   }
   return null
 }
@@ -83,8 +83,8 @@ export function registerBroker(
   return { records: [record], response: { ...success, brokerEpoch } }
 }
 
-export const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): boolean =>
-  logDirs.length > 0 && logDirs.every(directoryId => former.logDirs.includes(directoryId))
+export const isSuccessor = (previous: BrokerImage, logDirs: readonly Uuid[]): boolean =>
+  logDirs.length > 0 && logDirs.every(directoryId => previous.logDirs.includes(directoryId))
 
 /**
  * Retires a broker's previous incarnation before its ID is registered again. The broker loses its
@@ -96,21 +96,21 @@ export const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): bool
  */
 export function endIncarnation(
   cluster: Cluster,
-  former: BrokerImage,
+  previous: BrokerImage,
   { previousBrokerEpoch, logDirs, losses }: Registration['request'],
 ): MetadataRecord[] {
-  const hasNewDisk = !isSuccessor(former, logDirs)
+  const hasNewDisk = !isSuccessor(previous, logDirs)
   // A broker persists its epoch only on a clean shutdown, so a mismatch means an unclean one.
-  const isUncleanShutdown = previousBrokerEpoch !== former.epoch
+  const isUncleanShutdown = previousBrokerEpoch !== previous.epoch
   const how = hasNewDisk ? 'gaveUp' : 'uncleanShutdown'
-  const isNamed = !hasNewDisk && losses?.brokerEpoch === former.epoch
+  const isNamed = !hasNewDisk && losses?.brokerEpoch === previous.epoch
   const scope = isNamed ? { isAffected: amongLosses(cluster, losses) } : {}
   const records = withoutBroker(
     cluster,
-    former.id,
+    previous.id,
     hasNewDisk || isUncleanShutdown ? { how, hasNewDisk, ...scope } : {},
   )
-  return [...records, ...suspendDeletions(cluster, former.id), ...fenceRecords(former)]
+  return [...records, ...suspendDeletions(cluster, previous.id), ...fenceRecords(previous)]
 }
 
 function amongLosses(
@@ -142,17 +142,17 @@ const change = (
  * Fences a broker: it loses its leaderships, leaves every ISR that has another live member, and is
  * hidden from clients.
  */
-export function fenceBroker(cluster: Cluster, brokerId: BrokerId): Part {
+export function fenceBroker(cluster: Cluster, brokerId: BrokerId): ChangeStep {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || broker.fenced) return { records: [] }
-  const changes = withoutBroker(cluster, brokerId, { max: partitionsPerTurnMax })
-  if (changes.length === partitionsPerTurnMax) {
+  const changes = withoutBroker(cluster, brokerId, { max: partitionsPerStepMax })
+  if (changes.length === partitionsPerStepMax) {
     return { records: changes, unfinished: { kind: 'fence', brokerId, brokerEpoch: broker.epoch } }
   }
   return { records: [...changes, ...suspendDeletions(cluster, brokerId), ...fenceRecords(broker)] }
 }
 
-function unfence(cluster: Cluster, broker: BrokerImage): Part {
+function unfence(cluster: Cluster, broker: BrokerImage): ChangeStep {
   const elections = withBroker(cluster, broker.id)
   const records = [
     change(broker, { fenced: false, inControlledShutdown: false }),
@@ -163,18 +163,18 @@ function unfence(cluster: Cluster, broker: BrokerImage): Part {
 }
 
 /** Moves leadership to other brokers, then marks the broker as in controlled shutdown. */
-function beginShutdown(cluster: Cluster, brokerId: BrokerId): Part {
+function beginShutdown(cluster: Cluster, brokerId: BrokerId): ChangeStep {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || !isBrokerActive(broker)) return { records: [] }
-  const changes = withoutBroker(cluster, brokerId, { max: partitionsPerTurnMax })
-  return changes.length === partitionsPerTurnMax
+  const changes = withoutBroker(cluster, brokerId, { max: partitionsPerStepMax })
+  return changes.length === partitionsPerStepMax
     ? { records: changes, unfinished: { kind: 'shutdown', brokerId, brokerEpoch: broker.epoch } }
     : { records: [...changes, change(broker, { fenced: null, inControlledShutdown: true })] }
 }
 
 /** Computes the next step of an unfinished change. A broker restart cancels the change. */
-export function nextPart(cluster: Cluster, unfinished: UnfinishedChange): Part {
-  if (unfinished.kind === 'elect') return electForOneTurn(cluster, unfinished.turns)
+export function nextStep(cluster: Cluster, unfinished: UnfinishedChange): ChangeStep {
+  if (unfinished.kind === 'elect') return electOneStep(cluster, unfinished.turns)
   const { brokerId, brokerEpoch } = unfinished
   if (cluster.image.brokers.get(brokerId)?.epoch !== brokerEpoch) return { records: [] }
   return unfinished.kind === 'fence'
@@ -210,32 +210,32 @@ export function heartbeat(
   }
   const isCaughtUp = request.metadataOffset > broker.epoch
   sessions.reportDiskStall(broker.id, request.diskStall)
-  const requiredOffset = ({ records }: Part): number | null => {
+  const requiredOffset = ({ records }: ChangeStep): number | null => {
     if (request.diskStall?.isHung !== true) return null
     return records.length > 0 ? cluster.nextOffset + 1 : cluster.image.endOffset
   }
   const decided = (
-    part: Part,
+    step: ChangeStep,
     isFenced: boolean,
     shouldShutDown = false,
   ): Decision<Heartbeat['response']> => ({
-    ...part,
+    ...step,
     response: {
       ...success,
       isCaughtUp,
       isFenced,
       shouldShutDown,
       mayBeRare,
-      requiredMetadataOffset: requiredOffset(part),
+      requiredMetadataOffset: requiredOffset(step),
     },
   })
   /** Fencing may take several steps. The broker keeps sending heartbeats until it is fenced. */
   const decidedFence = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {
-    const part = fenceBroker(cluster, broker.id)
-    const isFenced = part.unfinished === undefined
-    return decided(part, isFenced, isFenced && shouldShutDown)
+    const step = fenceBroker(cluster, broker.id)
+    const isFenced = step.unfinished === undefined
+    return decided(step, isFenced, isFenced && shouldShutDown)
   }
-  const nothing: Part = { records: [] }
+  const nothing: ChangeStep = { records: [] }
   if (broker.fenced) {
     if (request.wantShutDown) return decided(nothing, true, true)
     const stays = request.wantFence || !isCaughtUp

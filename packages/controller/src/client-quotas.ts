@@ -23,7 +23,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { rejected, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Alteration = ControllerRequests['alterClientQuotas']
 type Entry = Alteration['request']['entries'][number]
@@ -51,7 +51,7 @@ export function alterClientQuotas(
   { image }: Cluster,
   { entries, validateOnly }: Alteration['request'],
 ): Decision<Alteration['response']> {
-  if (entries.length > recordsPerOperationMax) return refused(tooManyRecords)
+  if (entries.length > recordsPerOperationMax) return rejected(tooManyRecords)
   const records: QuotaRecord[] = []
   const results: Alteration['response']['results'][number][] = []
   for (const same of Map.groupBy(entries, ({ entity }) => identityOf(entity)).values()) {
@@ -62,11 +62,11 @@ export function alterClientQuotas(
       typeof decided === 'string' ? failure('INVALID_REQUEST', clipped(decided)) : success
     results.push({ ...outcome, entity: inResponseOrder(entry.entity) })
   }
-  if (records.length > recordsPerOperationMax) return refused(tooManyRecords)
+  if (records.length > recordsPerOperationMax) return rejected(tooManyRecords)
   const keys = new Set(records.map(({ entity }) => quotaEntityKey(entity)))
   const added = [...keys].filter(key => !image.clientQuotas.has(key))
   if (image.clientQuotas.size + added.length > securityItemsMax) {
-    return refused(tooManyItems('entities with quotas'))
+    return rejected(tooManyItems('entities with quotas'))
   }
   return { records: validateOnly ? [] : records, response: { ...success, results } }
 }

@@ -110,17 +110,17 @@ export class ClusterIndex {
    * older than the previous one, for example after a controller resigned with uncommitted entries.
    */
   moveTo(image: Image): void {
-    const former = this.#image
+    const previous = this.#image
     this.#image = image
-    compareMaps(former.topicsByName, image.topicsByName, (before, after) => {
+    compareMaps(previous.topicsByName, image.topicsByName, (before, after) => {
       if (before && !after)
         toggleIn(this.#collisions, collisionKey(before.name), before.name, false)
       if (after && !before) toggleIn(this.#collisions, collisionKey(after.name), after.name, true)
     })
-    compareMaps(former.topicsById, image.topicsById, (before, after) =>
+    compareMaps(previous.topicsById, image.topicsById, (before, after) =>
       this.#indexTopic(before, after),
     )
-    compareMaps(former.deletions, image.deletions, (before, after) => {
+    compareMaps(previous.deletions, image.deletions, (before, after) => {
       const deletion = after ?? before
       if (deletion === undefined) return
       const { topicId, brokerId } = deletion

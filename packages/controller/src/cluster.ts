@@ -22,7 +22,7 @@ import {
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
 import type { DeclinedLeaderships } from './declined-leaderships.ts'
-import type { ReportedCopies } from './reported-copies.ts'
+import type { ReplicaReports } from './reported-copies.ts'
 
 export interface ControllerConfig {
   readonly clusterId: string
@@ -70,7 +70,7 @@ export interface Cluster {
   readonly wallMs: () => number
   /** Offset of the decision's entry, which is the broker epoch of a registration. */
   readonly nextOffset: Offset
-  readonly copies: ReportedCopies
+  readonly copies: ReplicaReports
   /**
    * True if the broker is disconnected, unresponsive or its session has expired. It is fenced or
    * about to be.
@@ -94,7 +94,7 @@ export interface Cluster {
  * The part of a change that is written in one event loop iteration. Most changes have only one
  * step.
  */
-export interface Part {
+export interface ChangeStep {
   /**
    * The records of `userOperations` (controller.ts) form one atomic log entry. Other changes may be
    * split across entries, so the metadata must be valid after each of their records.
@@ -104,7 +104,7 @@ export interface Part {
 }
 
 /** The records to write for a request, and the response to give once they are committed. */
-export interface Decision<R> extends Part {
+export interface Decision<R> extends ChangeStep {
   readonly response: R
   /**
    * The response is delayed until the log is committed up to this offset (0 for no delay). The
@@ -145,7 +145,7 @@ export const recordsPerEntryMax = 500
  * Partitions handled per step when a broker is fenced or unfenced. Each takes about 15 µs to
  * decide, replay and append, and other controller requests wait until the step is over.
  */
-export const partitionsPerTurnMax = 1000
+export const partitionsPerStepMax = 1000
 
 export const success: Outcome = Object.freeze({ errorCode: errorCodes.NONE, errorMessage: null })
 

@@ -2,13 +2,13 @@ import type { BrokerId } from '@trimaran/common'
 import type { ElectionBlocker } from '@trimaran/metadata'
 import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
 import type { Electable, ElectionRules } from './partition-state-machine.ts'
-import type { Copy } from './reported-copies.ts'
+import type { ReplicaLog } from './reported-copies.ts'
 
 /**
  * Elections that compare replica reports. docs/internals/recovery-election.md specifies the rule.
  */
 
-interface Candidate extends Copy {
+interface Candidate extends ReplicaLog {
   readonly id: BrokerId
   /** The replica is in the last known ELR: it had every committed record before it failed. */
   readonly isInDoubt: boolean
@@ -20,18 +20,18 @@ function candidatesOf(
   { isActive, copyOf }: ElectionRules,
 ): Candidate[] {
   return replicas.flatMap(id => {
-    const copy = isActive(id) ? copyOf(id) : null
-    if (copy === null) return []
-    return { id, isInDoubt: lastKnownElr.includes(id), isLastInSync: isr.includes(id), ...copy }
+    const log = isActive(id) ? copyOf(id) : null
+    if (log === null) return []
+    return { id, isInDoubt: lastKnownElr.includes(id), isLastInSync: isr.includes(id), ...log }
   })
 }
 
 const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map(({ id }) => id)
 
-const hasRecords = (copy: Copy): boolean => !copy.isDamaged && copy.logEndOffset > 0
+const hasRecords = (log: ReplicaLog): boolean => !log.isDamaged && log.logEndOffset > 0
 
-const appearsComplete = (copy: Candidate): boolean =>
-  copy.isInDoubt && hasRecords(copy) && copy.formerEndOffset <= copy.logEndOffset
+const appearsComplete = (log: Candidate): boolean =>
+  log.isInDoubt && hasRecords(log) && log.formerEndOffset <= log.logEndOffset
 
 /**
  * Elects a leader when no replica is known to have every committed record, or returns what blocks
@@ -42,7 +42,7 @@ export function recoveryElection(
   rules: ElectionRules,
 ): BrokerId | ElectionBlocker {
   const all = candidatesOf(partition, rules)
-  const absent = partition.replicas.filter(id => !all.some(copy => copy.id === id))
+  const absent = partition.replicas.filter(id => !all.some(log => log.id === id))
   const unreported = absent.filter(rules.isActive)
   if (unreported.length > 0) return { reason: 'unreported', nodes: unreported }
 
@@ -53,21 +53,21 @@ export function recoveryElection(
   const awaited = awaitedReplicas(partition, all, absent, best)
   if (awaited !== null) return awaited
 
-  const inDoubt = all.filter(copy => copy.isInDoubt)
+  const inDoubt = all.filter(log => log.isInDoubt)
   const isDiskLost = partition.recovering === true && !inDoubt.some(hasRecords)
-  if (isDiskLost && all.some(copy => !copy.isInDoubt && (copy.isDamaged || hasRecords(copy))))
+  if (isDiskLost && all.some(log => !log.isInDoubt && (log.isDamaged || hasRecords(log))))
     return { reason: 'diskLost', nodes: idsOf(inDoubt) }
 
-  const rival = best && ranked.find(copy => divergenceOffset(best, copy) !== null)
+  const rival = best && ranked.find(log => divergenceOffset(best, log) !== null)
   if (best && rival) return { reason: 'diverged', nodes: idsOf([best, rival]) }
 
-  const corrupt = all.filter(copy => copy.isDamaged)
+  const corrupt = all.filter(log => log.isDamaged)
   return despiteCorruption(all, corrupt, best)?.id ?? { reason: 'corrupt', nodes: idsOf(corrupt) }
 }
 
 const isNothingCommitted = (all: readonly Candidate[]): boolean =>
-  all.some(copy => copy.isLastInSync && copy.isKnownEmpty) &&
-  all.every(copy => copy.highWatermark === 0 && !copy.isDamaged)
+  all.some(log => log.isLastInSync && log.isKnownEmpty) &&
+  all.every(log => log.highWatermark === 0 && !log.isDamaged)
 
 /** Returns the replicas that are down and may have committed records that `best` lacks. */
 function awaitedReplicas(
@@ -81,21 +81,21 @@ function awaitedReplicas(
   if (inDoubt.length > 0) return { reason: 'inDoubtDown', nodes: inDoubt }
 
   const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
-  const showsLoss = (copy: Candidate): boolean =>
-    copy.isDamaged || (copy.isInDoubt && copy.formerEndOffset > restoredEnd)
+  const showsLoss = (log: Candidate): boolean =>
+    log.isDamaged || (log.isInDoubt && log.formerEndOffset > restoredEnd)
   if (all.some(appearsComplete) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
 
 /** Returns the intact logs that may lead, best first. */
 function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
-  const intact = all.filter(copy => !copy.isDamaged)
+  const intact = all.filter(log => !log.isDamaged)
   let viable = intact
   // Higher authority goes first, because a log that is overruled must not overrule others.
   for (const witness of intact.toSorted((a, b) => authorityOf(b) - authorityOf(a))) {
     if (!viable.includes(witness)) continue
     viable = viable.filter(
-      copy => !hasDeletedAllOf(witness, copy) && !overrules(witness, copy, intact),
+      log => !hasDeletedAllOf(witness, log) && !overrules(witness, log, intact),
     )
   }
   return viable.sort(
@@ -107,7 +107,7 @@ function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
 }
 
 /** A log that retention has emptied has no epoch, so only its start shows that it is ahead. */
-const hasDeletedAllOf = (a: Candidate, b: Copy): boolean =>
+const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
   a.isInDoubt && b.logStartOffset < a.logStartOffset && b.logEndOffset <= a.logStartOffset
 
 /**
@@ -115,19 +115,19 @@ const hasDeletedAllOf = (a: Candidate, b: Copy): boolean =>
  * committed. A log that lost synced records may be an old backup, and proves nothing. The last ISR
  * member ranks highest, because the others may be left over from an earlier recovery.
  */
-function authorityOf(copy: Candidate): number {
-  const mayBeBackup = copy.hasLostSyncedRecords ?? copy.formerEndOffset > copy.logEndOffset
-  if (!copy.isInDoubt || mayBeBackup) return 0
-  return copy.isLastInSync ? 2 : 1
+function authorityOf(log: Candidate): number {
+  const mayBeBackup = log.hasLostSyncedRecords ?? log.formerEndOffset > log.logEndOffset
+  if (!log.isInDoubt || mayBeBackup) return 0
+  return log.isLastInSync ? 2 : 1
 }
 
 /**
  * A log is verified by comparing its epochs with those of the last ISR member. An emptied log has
  * none, so the other log must be known to be valid up to its end.
  */
-function isVerified(copy: Copy, all: readonly Candidate[], validEnd = 0): boolean {
+function isVerified(log: ReplicaLog, all: readonly Candidate[], validEnd = 0): boolean {
   const emptied = all.find(each => each.isLastInSync && each.latestEpoch < 0)
-  return Math.max(copy.highWatermark, validEnd) >= (emptied?.logEndOffset ?? 0)
+  return Math.max(log.highWatermark, validEnd) >= (emptied?.logEndOffset ?? 0)
 }
 
 /**
@@ -140,8 +140,8 @@ function overrules(a: Candidate, b: Candidate, all: readonly Candidate[]): boole
   const [newer, older] = a.latestEpoch > b.latestEpoch ? [a, b] : [b, a]
   if (newer.highWatermark > offset) return a === newer
   const sharedEnd = shareAnEpoch(a, b) ? offset : 0
-  const authority = (copy: Candidate): number =>
-    isVerified(copy, all, sharedEnd) ? authorityOf(copy) : 0
+  const authority = (log: Candidate): number =>
+    isVerified(log, all, sharedEnd) ? authorityOf(log) : 0
   if (authority(older) > authority(newer)) return a === older
   if (authority(newer) > 0) return a === newer
   // This comes last because an unclean election can invalidate an older high watermark.
@@ -154,24 +154,24 @@ function despiteCorruption(
   corrupt: readonly Candidate[],
   best: Candidate | undefined,
 ): Candidate | undefined {
-  if (best && corrupt.every(copy => contains(best, copy))) return best
-  const torn = corrupt.filter(copy => copy.gaps?.needsUncleanElection === false)
-  const longest = torn.find(copy => all.every(other => other === copy || contains(copy, other)))
+  if (best && corrupt.every(log => contains(best, log))) return best
+  const torn = corrupt.filter(log => log.gaps?.needsUncleanElection === false)
+  const longest = torn.find(log => all.every(other => other === log || contains(log, other)))
   if (longest) return longest
   // A hole in unsynced data counts as the end of that log, like any other lost tail.
   const isPowerLoss =
-    torn.length === corrupt.length && all.some(copy => copy.isInDoubt && hasRecords(copy))
+    torn.length === corrupt.length && all.some(log => log.isInDoubt && hasRecords(log))
   return isPowerLoss || all.some(appearsComplete) ? best : undefined
 }
 
 /** Returns true if `b` ends within the intact part of `a`. */
-const contains = (a: Copy, b: Copy): boolean =>
+const contains = (a: ReplicaLog, b: ReplicaLog): boolean =>
   (!b.isDamaged || b.gaps !== null) &&
   b.latestEpoch <= a.latestEpoch &&
   b.logEndOffset <= (a.gaps?.firstOffset ?? a.logEndOffset)
 
 /** The number of offsets that a log covers, including deleted ones, or −1 if that is unknown. */
-const keptCount = ({ isDamaged, logEndOffset, gaps }: Copy): number =>
+const keptCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
   !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
 
 /**
@@ -182,8 +182,8 @@ export function uncleanElection(partition: Electable, rules: ElectionRules): Bro
   const { replicas, addingReplicas = [], lastKnownElr = [] } = partition
   const all = candidatesOf(partition, rules)
   let [best] = rankIntactLogs(all)
-  for (const copy of all) {
-    if (copy.isDamaged && (best === undefined || keptCount(copy) > keptCount(best))) best = copy
+  for (const log of all) {
+    if (log.isDamaged && (best === undefined || keptCount(log) > keptCount(best))) best = log
   }
   const established = replicas.filter(id => !addingReplicas.includes(id))
   return best?.id ?? [...lastKnownElr, ...established, ...replicas].find(rules.isActive)

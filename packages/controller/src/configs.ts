@@ -29,7 +29,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { checkGroup, checkGroupConfigs, GroupRoom } from './group-configs.ts'
+import { checkGroup, checkGroupConfigs, GroupConfigBudget } from './group-configs.ts'
 import { changePartition, electionsFor, partitionsOf, targetIn } from './partition-changes.ts'
 import { topicNameError } from './topic-names.ts'
 
@@ -161,34 +161,34 @@ function checkBrokerKey(
       return failure('INVALID_CONFIG', message)
     }
   }
-  const refuse = (why: string): Outcome =>
+  const reject = (why: string): Outcome =>
     failure(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${why}`,
     )
   if (def?.dynamic === 'readOnly') {
-    return refuse(
+    return reject(
       `Cannot update these configs dynamically: Set(${name}); set it in the node's configuration and restart the node`,
     )
   }
   if (def === undefined) return success
   if (isDefault && def.dynamic === 'perBroker' && !name.startsWith('listener.name.')) {
-    return refuse(`Cannot update these per-broker configs at default level: Set(${name})`)
+    return reject(`Cannot update these per-broker configs at default level: Set(${name})`)
   }
   if (value === null) return success
   const isSecured = [...image.brokers.values()].some(({ endpoints }) =>
     endpoints.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT'),
   )
   const unsafe = dynamicSecurityProblem(name, { isForAllBrokers: isDefault, isSecured })
-  if (unsafe !== null) return refuse(unsafe)
+  if (unsafe !== null) return reject(unsafe)
   if (name === advertisedListenersKey) {
     const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))
-    return problem === null ? success : refuse(`${name}: ${problem}`)
+    return problem === null ? success : reject(`${name}: ${problem}`)
   }
   const badCordon = name === cordonKey ? cordonProblem(value) : null
-  if (badCordon !== null) return refuse(`${name}: ${badCordon}`)
+  if (badCordon !== null) return reject(`${name}: ${badCordon}`)
   const parsed = parseConfigValue(def, value)
-  return parsed.ok ? success : refuse(parsed.error)
+  return parsed.ok ? success : reject(parsed.error)
 }
 
 interface ResourceDecision {
@@ -196,13 +196,17 @@ interface ResourceDecision {
   readonly outcome: Outcome
 }
 
-function alterResource(cluster: Cluster, resource: Resource, room: GroupRoom): ResourceDecision {
-  const refused = (outcome: Outcome): ResourceDecision => ({ records: [], outcome })
+function alterResource(
+  cluster: Cluster,
+  resource: Resource,
+  budget: GroupConfigBudget,
+): ResourceDecision {
+  const rejected = (outcome: Outcome): ResourceDecision => ({ records: [], outcome })
   const exists = checkResource(cluster, resource)
-  if (isFailure(exists)) return refused(exists)
+  if (isFailure(exists)) return rejected(exists)
   const { resourceType, resourceName } = resource
   if (new Set(resource.changes.map(change => change.name)).size !== resource.changes.length) {
-    return refused(failure('INVALID_REQUEST', 'Error due to duplicate config keys'))
+    return rejected(failure('INVALID_REQUEST', 'Error due to duplicate config keys'))
   }
   const before = cluster.image.configs.get(configKey(resourceType, resourceName)) ?? noConfigs
   const after = new Map(before)
@@ -210,11 +214,11 @@ function alterResource(cluster: Cluster, resource: Resource, room: GroupRoom): R
   for (const change of resource.changes) {
     const { name } = change
     const changed = changedValue(configDefOf(resourceType, name), change, before.get(name))
-    if (!changed.ok) return refused(changed.outcome)
+    if (!changed.ok) return rejected(changed.outcome)
     const { value } = changed
     const allowed =
       resourceType === 'broker' ? checkBrokerKey(cluster, resource, name, value) : success
-    if (isFailure(allowed)) return refused(allowed)
+    if (isFailure(allowed)) return rejected(allowed)
     if (value === null) after.delete(name)
     else after.set(name, value)
     if (value !== (before.get(name) ?? null)) {
@@ -227,7 +231,7 @@ function alterResource(cluster: Cluster, resource: Resource, room: GroupRoom): R
     )
     return problem === undefined
       ? { records, outcome: success }
-      : refused(failure('INVALID_REQUEST', problem))
+      : rejected(failure('INVALID_REQUEST', problem))
   }
   if (resourceType === 'group') {
     const checked = checkGroupConfigs(
@@ -236,18 +240,18 @@ function alterResource(cluster: Cluster, resource: Resource, room: GroupRoom): R
       resource.changes.map(({ name }) => name),
     )
     const isNew = before.size === 0 && after.size > 0
-    const outcome = isNew && !isFailure(checked) ? room.take(resourceName) : checked
-    return isFailure(outcome) ? refused(outcome) : { records, outcome }
+    const outcome = isNew && !isFailure(checked) ? budget.take(resourceName) : checked
+    return isFailure(outcome) ? rejected(outcome) : { records, outcome }
   }
   const outcome = checkTopicConfigs(
     cluster,
     [...after].map(([name, value]) => ({ name, value })),
   )
-  return isFailure(outcome) ? refused(outcome) : { records, outcome }
+  return isFailure(outcome) ? rejected(outcome) : { records, outcome }
 }
 
 /** Yields the partitions that a change to `key` may affect. */
-function* concernedBy(
+function* affectedPartitions(
   cluster: Cluster,
   key: string,
   records: readonly MetadataRecord[],
@@ -279,13 +283,13 @@ function withConsequences(cluster: Cluster, configs: readonly MetadataRecord[]):
   const keyOf = (topicId: string, partition: number): string => `${topicId}/${partition}`
   const done = new Set<string>()
   const eligibilities: MetadataRecord[] = []
-  for (const { topicId, topicName, partition } of concernedBy(cluster, minInsync, configs)) {
+  for (const { topicId, topicName, partition } of affectedPartitions(cluster, minInsync, configs)) {
     const record = changePartition(topicId, partition, targetIn(changed, topicName))
     if (record === null) continue
     done.add(keyOf(topicId, partition.partition))
     eligibilities.push(record)
   }
-  const leaderless = [...concernedBy(cluster, unclean, configs)].filter(
+  const leaderless = [...affectedPartitions(cluster, unclean, configs)].filter(
     ({ topicId, partition }) => !done.has(keyOf(topicId, partition.partition)),
   )
   return [...eligibilities, ...configs, ...electionsFor(changed, leaderless)]
@@ -303,10 +307,10 @@ export function alterConfigs(
   const responses: AlterConfigs['response']['resources'][number][] = []
   const keyOf = (each: Resource): string => configKey(each.resourceType, each.resourceName)
   const twice = repeated(resources.map(keyOf))
-  const room = new GroupRoom(cluster.image)
+  const budget = new GroupConfigBudget(cluster.image)
   for (const resource of resources) {
     const { resourceType, resourceName } = resource
-    const decided = twice.has(keyOf(resource)) ? null : alterResource(cluster, resource, room)
+    const decided = twice.has(keyOf(resource)) ? null : alterResource(cluster, resource, budget)
     const isTooMuch = records.length + (decided?.records.length ?? 0) > recordsPerOperationMax
     if (decided !== null && !isTooMuch) records.push(...decided.records)
     const outcome =

@@ -28,7 +28,7 @@ import {
   endIncarnation,
   fenceBroker,
   heartbeat,
-  nextPart,
+  nextStep,
   registerBroker,
   unregisterBroker,
 } from './brokers.ts'
@@ -37,7 +37,7 @@ import {
   type Command,
   type ControllerConfig,
   type Decision,
-  type Part,
+  type ChangeStep,
   type UnfinishedChange,
   recordsPerEntryMax,
   recordsPerOperationMax,
@@ -51,16 +51,22 @@ import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
 import { updateFeatures } from './features.ts'
 import { assertReadable, isNewCluster, raiseFormatVersion } from './format-version.ts'
-import { foundingSecurity } from './initial-security.ts'
+import { bootstrapSecurity } from './initial-security.ts'
 import { BrokerSessions } from './broker-sessions.ts'
-import { ReportedCopies } from './reported-copies.ts'
+import { ReplicaReports } from './reported-copies.ts'
 import { type ControllerMetrics, metricsOf, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, withBroker } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity, securityOperations } from './security.ts'
-import { type HowLost, type Occasion, type StampedLog, Stamper, Witness } from './stamps/stamper.ts'
+import {
+  type HowLost,
+  type WriteTrigger,
+  type StampedLog,
+  Stamper,
+  PeerObservations,
+} from './stamps/stamper.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
 
@@ -103,9 +109,9 @@ interface Term {
    */
   view: Image
   /** True for the controller that bootstraps the cluster. */
-  readonly isFounding: boolean
+  readonly isBootstrapping: boolean
   readonly sessions: BrokerSessions
-  readonly copies: ReportedCopies
+  readonly copies: ReplicaReports
   readonly stamper: Stamper
   /**
    * False while a new controller waits for the first heartbeats, until `takeOverAtMs` at the
@@ -141,7 +147,7 @@ const parkedResponsesMax = 10_000
  * A timer that fires late by this fraction of the session timeout means that the process stalled.
  * Heartbeats were left unread meanwhile, so no broker may be fenced (KAFKA-15019).
  */
-const stallPartOfSession = 1 / 4
+const stallFractionOfSession = 1 / 4
 
 /**
  * How long a new controller waits for the first heartbeats of brokers: long enough on a busy
@@ -149,8 +155,8 @@ const stallPartOfSession = 1 / 4
  */
 const firstHeartbeatsMaxMs = 100
 
-const upkeep: Occasion = { kind: 'upkeep' }
-const takeOver: Occasion = { kind: 'takeOver' }
+const upkeep: WriteTrigger = { kind: 'upkeep' }
+const takeOver: WriteTrigger = { kind: 'takeOver' }
 
 const notController = (): ClusterError =>
   new ClusterError('NOT_CONTROLLER', 'this node is not the active controller')
@@ -184,7 +190,7 @@ export class Controller {
    * failover.
    */
   readonly #gone = new Set<NodeId>()
-  readonly #witness = new Witness()
+  readonly #observations = new PeerObservations()
   readonly #mutations: MutationQuotas
   /** Indexes the view while this controller is active, and the committed image otherwise. */
   readonly #index = new ClusterIndex()
@@ -203,7 +209,7 @@ export class Controller {
   }) {
     this.#clock = options.clock
     this.#mutations = new MutationQuotas(options.clock)
-    this.#unfinished = new UnfinishedChanges(options.clock, change => this.#writeNextPart(change))
+    this.#unfinished = new UnfinishedChanges(options.clock, change => this.#writeNextStep(change))
     this.#random = options.random
     this.#log = options.log
     this.#config = options.config
@@ -236,10 +242,10 @@ export class Controller {
     const term: Term = {
       epoch,
       view: image,
-      isFounding: isNewCluster(image),
+      isBootstrapping: isNewCluster(image),
       sessions,
-      copies: new ReportedCopies(),
-      stamper: new Stamper(this.#clock, this.#log, this.#witness, epoch),
+      copies: new ReplicaReports(),
+      stamper: new Stamper(this.#clock, this.#log, this.#observations, epoch),
       expired: new Set(),
       hasTakenOver: false,
       takeOverAtMs: nowMs + firstHeartbeatsMaxMs,
@@ -256,7 +262,7 @@ export class Controller {
       nextSweepMs: nowMs,
     }
     this.#term = term
-    const records = foundingSecurity(this.#cluster(term))
+    const records = bootstrapSecurity(this.#cluster(term))
     this.#write(term, upkeep, { records }, recordsPerOperationMax + 1)
     this.#write(term, upkeep, { records: firstConfigs(this.#cluster(term)) })
     this.#takeOver(term)
@@ -295,7 +301,7 @@ export class Controller {
 
   /** Records a committed event, so that later stamps can reference it as their cause. */
   learn(event: ClusterEvent): void {
-    this.#witness.committed.learn(event)
+    this.#observations.committed.learn(event)
   }
 
   /**
@@ -317,7 +323,7 @@ export class Controller {
     const command = { kind, request } as Command
     const decision = this.#decide(term, command)
     const entryMax = userOperations.has(kind) ? recordsPerOperationMax : recordsPerEntryMax
-    const isWritten = this.#writePart(term, command, decision, entryMax)
+    const isWritten = this.#writeStep(term, command, decision, entryMax)
     if (!isWritten) return Promise.reject(notController())
     const end = decision.waitsFor ?? term.pendingEnd
     if (end <= term.committedEnd) {
@@ -333,7 +339,7 @@ export class Controller {
    * Called when a node's connections broke and reconnecting failed. Fences the broker immediately.
    */
   peerGone(nodeId: NodeId): void {
-    if (!this.#gone.has(nodeId)) this.#witness.goneAtMs.set(nodeId, this.#clock.monotonicMs())
+    if (!this.#gone.has(nodeId)) this.#observations.goneAtMs.set(nodeId, this.#clock.monotonicMs())
     this.#gone.add(nodeId)
     this.#fence(nodeId, 'peerGone')
   }
@@ -342,8 +348,8 @@ export class Controller {
    * Replaces the set of nodes that the failure detector suspects, and fences them without waiting
    * for their sessions to expire.
    */
-  peersSilent(suspects: Witness['suspects']): void {
-    this.#witness.suspects = new Map(suspects)
+  peersSilent(suspects: PeerObservations['suspects']): void {
+    this.#observations.suspects = new Map(suspects)
     if (this.#term?.hasTakenOver) for (const id of suspects.keys()) this.#fence(id, 'peerSilent')
   }
 
@@ -361,7 +367,8 @@ export class Controller {
       wallMs: () => this.#clock.wallMs(),
       nextOffset: this.#log.nextOffset,
       copies: term.copies,
-      isGone: id => this.#gone.has(id) || this.#witness.suspects.has(id) || term.expired.has(id),
+      isGone: id =>
+        this.#gone.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
       wasHeard: id => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch),
       diskStallOf: id => term.sessions.diskStallOf(id),
       isLeaving: id => this.#unfinished.isLeaving(id, term.view.brokers.get(id)?.epoch),
@@ -419,9 +426,9 @@ export class Controller {
     const { brokerId } = request
     const response = checkRegistration(this.#cluster(term), term.sessions, request, nowMs)
     if (response !== null) return { records: [], response }
-    const former = term.view.brokers.get(brokerId)
-    if (former !== undefined) {
-      const ending = endIncarnation(this.#cluster(term), former, request)
+    const previous = term.view.brokers.get(brokerId)
+    if (previous !== undefined) {
+      const ending = endIncarnation(this.#cluster(term), previous, request)
       // These records go into separate entries. If this node loses leadership here, appending the
       // registration fails too.
       this.#write(term, { kind: 'registerBroker', request }, { records: ending })
@@ -442,10 +449,12 @@ export class Controller {
       // waiting for this heartbeat.
       if (isFirst && !term.hasTakenOver) this.#takeOver(term)
       else if (isFirst && isBrokerActive(before)) {
-        this.#writePart(term, takeOver, withBroker(this.#cluster(term), brokerId))
+        this.#writeStep(term, takeOver, withBroker(this.#cluster(term), brokerId))
       }
     }
-    this.#write(term, upkeep, { records: raiseFormatVersion(this.#cluster(term), term.isFounding) })
+    this.#write(term, upkeep, {
+      records: raiseFormatVersion(this.#cluster(term), term.isBootstrapping),
+    })
     this.#sweepTokens(term)
     return heartbeat(
       this.#cluster(term),
@@ -476,9 +485,9 @@ export class Controller {
     const term = this.#term
     if (term === null) return
     term.sessions.end(brokerId)
-    const part = fenceBroker(this.#cluster(term), brokerId)
-    if (part.records.length === 0) return
-    this.#writePart(term, { kind: why, brokerId }, part)
+    const step = fenceBroker(this.#cluster(term), brokerId)
+    if (step.records.length === 0) return
+    this.#writeStep(term, { kind: why, brokerId }, step)
   }
 
   /**
@@ -498,34 +507,39 @@ export class Controller {
     term.hasTakenOver = true
     term.cancelTakeOverTimer?.()
     for (const nodeId of this.#gone) this.#fence(nodeId, 'peerGone')
-    this.peersSilent(this.#witness.suspects)
-    this.#writePart(term, takeOver, electLeaderless(this.#cluster(term)))
+    this.peersSilent(this.#observations.suspects)
+    this.#writeStep(term, takeOver, electLeaderless(this.#cluster(term)))
   }
 
   /** Writes the first step and schedules the rest, one per event loop iteration. */
-  #writePart(term: Term, occasion: Occasion, part: Part, entryMax?: number): boolean {
-    if (!this.#write(term, occasion, part, entryMax)) return false
-    if (part.unfinished !== undefined) this.#unfinished.add(part.unfinished)
+  #writeStep(term: Term, trigger: WriteTrigger, step: ChangeStep, entryMax?: number): boolean {
+    if (!this.#write(term, trigger, step, entryMax)) return false
+    if (step.unfinished !== undefined) this.#unfinished.add(step.unfinished)
     return true
   }
 
-  #writeNextPart(change: UnfinishedChange): void {
+  #writeNextStep(change: UnfinishedChange): void {
     const term = this.#term
     if (term === null) return
-    this.#writePart(term, { kind: 'nextPart', change }, nextPart(this.#cluster(term), change))
+    this.#writeStep(term, { kind: 'nextPart', change }, nextStep(this.#cluster(term), change))
   }
 
   /**
    * Replays the records before appending them, so that an invalid record never reaches the log.
    * Resigns and returns false if this node is no longer the leader.
    */
-  #write(term: Term, occasion: Occasion, part: Part, entryMax = recordsPerEntryMax): boolean {
+  #write(
+    term: Term,
+    trigger: WriteTrigger,
+    step: ChangeStep,
+    entryMax = recordsPerEntryMax,
+  ): boolean {
     if (this.#term !== term) return false
-    const { records } = part
+    const { records } = step
     if (records.length === 0) {
-      if (occasion.kind === 'nextPart' && part.unfinished !== undefined) return true
+      if (trigger.kind === 'nextPart' && step.unfinished !== undefined) return true
       // A stamp-only entry changes no metadata, so no response waits for it.
-      const stamp = term.stamper.bareStamp(term.view, occasion)
+      const stamp = term.stamper.bareStamp(term.view, trigger)
       if (stamp !== null) this.#log.append([], stamp)
       return true
     }
@@ -534,7 +548,7 @@ export class Controller {
       assertReadable(delta.view.formatVersion, record)
       delta.replay(record)
     }
-    const stampOf = term.stamper.stamps(term.view, occasion, part)
+    const stampOf = term.stamper.stamps(term.view, trigger, step)
     let endOffset = term.pendingEnd
     for (let at = 0; at < records.length; at += entryMax) {
       const entry = records.slice(at, at + entryMax)
@@ -582,7 +596,7 @@ export class Controller {
     if (term === null) return
     const nowMs = this.#clock.monotonicMs()
     const lateMs = nowMs - dueMs
-    if (lateMs > this.#config.sessionTimeoutMs * stallPartOfSession) {
+    if (lateMs > this.#config.sessionTimeoutMs * stallFractionOfSession) {
       this.#logEvent('warn', 'controller stalled', { lateMs })
       term.sessions.restartAll(nowMs)
     }

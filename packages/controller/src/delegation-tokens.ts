@@ -27,12 +27,12 @@ const mismatch = failure(
 const later = (nowMs: number, durationMs: number): number =>
   Math.min(nowMs + durationMs, Number.MAX_SAFE_INTEGER)
 
-const refusal = (outcome: Outcome): TokenDecision => ({
+const rejection = (outcome: Outcome): TokenDecision => ({
   records: [],
   response: { ...outcome, times: null },
 })
 
-function answer(token: DelegationToken, records: readonly MetadataRecord[]): TokenDecision {
+function respond(token: DelegationToken, records: readonly MetadataRecord[]): TokenDecision {
   const { issueTimestampMs, expiryTimestampMs, maxTimestampMs } = token
   return {
     records,
@@ -41,18 +41,18 @@ function answer(token: DelegationToken, records: readonly MetadataRecord[]): Tok
 }
 
 const recorded = (token: DelegationToken): TokenDecision =>
-  answer(token, [{ kind: 'delegationToken', ...token }])
+  respond(token, [{ kind: 'delegationToken', ...token }])
 
 export function createDelegationToken(
   { image, wallMs }: Cluster,
   { lifetimeMs, periodMs, ...names }: Creation['request'],
 ): TokenDecision {
   const known = image.delegationTokens.get(names.tokenId)
-  if (known !== undefined) return answer(known, [])
+  if (known !== undefined) return respond(known, [])
   if (isTooLong(names.owner) || isTooLong(names.requester))
-    return refusal(failure('INVALID_REQUEST', nameTooLong))
+    return rejection(failure('INVALID_REQUEST', nameTooLong))
   if (names.renewers.join('').length > renewersLengthMax) {
-    return refusal(
+    return rejection(
       failure(
         'INVALID_REQUEST',
         `The renewer names may total at most ${renewersLengthMax} characters.`,
@@ -64,7 +64,7 @@ export function createDelegationToken(
   )
   if (image.delegationTokens.size >= tokensMax || own.length >= tokensPerRequesterMax) {
     const limits = `The limit is ${tokensMax} tokens per cluster and ${tokensPerRequesterMax} per requester. Expire unused tokens first.`
-    return refusal(failure('POLICY_VIOLATION', limits))
+    return rejection(failure('POLICY_VIOLATION', limits))
   }
   const nowMs = wallMs()
   return recorded({
@@ -87,9 +87,9 @@ export function renewDelegationToken(
 ): TokenDecision {
   const token = image.delegationTokens.get(tokenId)
   const nowMs = wallMs()
-  if (token === undefined) return refusal(notFound)
-  if (token.expiryTimestampMs < nowMs) return refusal(expired)
-  return mayChange(token, principal) ? withExpiry(token, nowMs, periodMs) : refusal(mismatch)
+  if (token === undefined) return rejection(notFound)
+  if (token.expiryTimestampMs < nowMs) return rejection(expired)
+  return mayChange(token, principal) ? withExpiry(token, nowMs, periodMs) : rejection(mismatch)
 }
 
 export function expireDelegationToken(
@@ -98,14 +98,14 @@ export function expireDelegationToken(
 ): TokenDecision {
   const token = image.delegationTokens.get(tokenId)
   const nowMs = wallMs()
-  if (token === undefined) return refusal(notFound)
-  if (!mayChange(token, principal)) return refusal(mismatch)
+  if (token === undefined) return rejection(notFound)
+  if (!mayChange(token, principal)) return rejection(mismatch)
   if (periodMs < 0) {
-    return answer({ ...token, expiryTimestampMs: nowMs }, [
+    return respond({ ...token, expiryTimestampMs: nowMs }, [
       { kind: 'removeDelegationToken', tokenId },
     ])
   }
-  return token.expiryTimestampMs < nowMs ? refusal(expired) : withExpiry(token, nowMs, periodMs)
+  return token.expiryTimestampMs < nowMs ? rejection(expired) : withExpiry(token, nowMs, periodMs)
 }
 
 /** Returns the records that remove expired tokens. */

@@ -30,7 +30,7 @@ type ElectLeaders = ControllerRequests['electLeaders']
 type Kind = ElectLeaders['request']['kind']
 
 /** Returns true if the leader has reported a corrupt log and no complete replica can take over. */
-function isLedByDamagedCopy(
+function isLedByCorruptReplica(
   cluster: Cluster,
   topicId: TopicId,
   partition: PartitionImage,
@@ -44,8 +44,8 @@ function* needingElection(cluster: Cluster, kind: Kind): IterableIterator<NamedP
   const { imbalanced, leaderless } = cluster.index
   yield* partitionsOf(cluster, kind === 'preferred' ? imbalanced : leaderless)
   if (kind === 'preferred') return
-  for (const named of partitionsOf(cluster, cluster.copies.damagedLeaders())) {
-    if (isLedByDamagedCopy(cluster, named.topicId, named.partition)) yield named
+  for (const named of partitionsOf(cluster, cluster.copies.corruptLeaders())) {
+    if (isLedByCorruptReplica(cluster, named.topicId, named.partition)) yield named
   }
 }
 
@@ -54,7 +54,7 @@ function elect(
   kind: Kind,
   { topicId, topicName, partition }: NamedPartition,
 ): { readonly record: MetadataRecord | null; readonly outcome: Outcome } {
-  if (kind === 'unclean' && isLedByDamagedCopy(cluster, topicId, partition)) {
+  if (kind === 'unclean' && isLedByCorruptReplica(cluster, topicId, partition)) {
     // A new leader epoch with `recovering` set makes the leader continue without the corrupt
     // records.
     const record = {

@@ -17,19 +17,20 @@ export const isNewCluster = ({ formatVersion, configs, brokers }: Image): boolea
  * voters that have never connected, or a new cluster would lack features until all of them had
  * started.
  */
-function commonFormatVersion({ image, config }: Cluster, isFounding: boolean): number {
-  const said = config.formatVersions()
+function commonFormatVersion({ image, config }: Cluster, isBootstrapping: boolean): number {
+  const reported = config.formatVersions()
   let common = newestFormatVersion
-  for (const version of said.values())
-    common = Math.min(common, version ?? (isFounding ? common : 0))
-  for (const brokerId of image.brokers.keys()) common = Math.min(common, said.get(brokerId) ?? 0)
+  for (const version of reported.values())
+    common = Math.min(common, version ?? (isBootstrapping ? common : 0))
+  for (const brokerId of image.brokers.keys())
+    common = Math.min(common, reported.get(brokerId) ?? 0)
   return Math.max(common, image.formatVersion)
 }
 
 /** Returns the record that upgrades the metadata format, if all nodes support a newer one. */
-export function raiseFormatVersion(cluster: Cluster, isFounding: boolean): MetadataRecord[] {
+export function raiseFormatVersion(cluster: Cluster, isBootstrapping: boolean): MetadataRecord[] {
   if (cluster.image.formatVersion === newestFormatVersion) return []
-  const version = commonFormatVersion(cluster, isFounding)
+  const version = commonFormatVersion(cluster, isBootstrapping)
   return version > cluster.image.formatVersion ? [{ kind: 'formatVersion', version }] : []
 }
 

@@ -52,7 +52,7 @@ export function checkGroupConfigs(
  * Enforces `groupSettingsBytesMax` during one request. Usage is computed only if the request adds a
  * group.
  */
-export class GroupRoom {
+export class GroupConfigBudget {
   readonly #image: Image
   #usedBytes: number | null = null
 

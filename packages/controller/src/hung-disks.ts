@@ -1,6 +1,6 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { MetadataRecord } from '@trimaran/metadata'
-import { type Cluster, isAliveIn, partitionsPerTurnMax } from './cluster.ts'
+import { type Cluster, isAliveIn, partitionsPerStepMax } from './cluster.ts'
 import { changePartition, partitionsOf, targetIn } from './partition-changes.ts'
 
 /**
@@ -24,7 +24,7 @@ export function failOverHungDisk(cluster: Cluster, brokerId: BrokerId): Metadata
     const target = { ...targetIn(cluster, topicName, isHealthy), unclean: false }
     const record = changePartition(topicId, partition, target)
     if (record !== null && (record.leader ?? noLeader) !== noLeader) records.push(record)
-    if (records.length === partitionsPerTurnMax) break
+    if (records.length === partitionsPerStepMax) break
   }
   return records
 }

@@ -50,7 +50,7 @@ export function recordInitialSecurity(
  * never see the cluster without its users and ACLs. It does not wait for absent voters to report
  * their format: a release that cannot read these records could not enforce them either.
  */
-export function foundingSecurity(cluster: Cluster): MetadataRecord[] {
+export function bootstrapSecurity(cluster: Cluster): MetadataRecord[] {
   const { image, config } = cluster
   if (!isNewCluster(image) || config.initialSecurity === undefined) return []
   const { credentials, acls } = config.initialSecurity

@@ -1,11 +1,11 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
-import type { Copy } from './reported-copies.ts'
+import type { ReplicaLog } from './reported-copies.ts'
 
 /**
  * Bounds the leader epoch of the record at `offset`. A report omits the epochs of deleted records
  * and all but the most recent ones, and older releases report only the epoch of the last record.
  */
-function epochBounds(copy: Copy, offset: Offset): { min: LeaderEpoch; max: LeaderEpoch } {
+function epochBounds(copy: ReplicaLog, offset: Offset): { min: LeaderEpoch; max: LeaderEpoch } {
   const { epochStarts, latestEpoch, logEndOffset } = copy
   const epoch =
     offset === logEndOffset - 1
@@ -15,7 +15,7 @@ function epochBounds(copy: Copy, offset: Offset): { min: LeaderEpoch; max: Leade
 }
 
 /** Returns the first offset at which two logs provably hold different records, or null. */
-export function divergenceOffset(a: Copy, b: Copy): Offset | null {
+export function divergenceOffset(a: ReplicaLog, b: ReplicaLog): Offset | null {
   // Logs that end in the same epoch are both prefixes of the log of that epoch's leader.
   if (a.latestEpoch === b.latestEpoch || a.latestEpoch < 0 || b.latestEpoch < 0) return null
   const differAt = (offset: Offset): boolean => {
@@ -29,5 +29,5 @@ export function divergenceOffset(a: Copy, b: Copy): Offset | null {
 }
 
 /** Logs that share an epoch are identical below their divergence, including deleted records. */
-export const shareAnEpoch = (a: Copy, b: Copy): boolean =>
+export const shareAnEpoch = (a: ReplicaLog, b: ReplicaLog): boolean =>
   a.epochStarts.some(({ epoch }) => b.epochStarts.some(start => start.epoch === epoch))

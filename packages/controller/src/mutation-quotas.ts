@@ -33,11 +33,11 @@ export class MutationQuotas {
     let throttleTimeMs = 0
     const count: CountMutations = partitionCount => {
       if (bucket === null) return success
-      const isRefused = client?.isStrict === true && bucket.waitMs(nowMs) > 0
-      if (!isRefused) bucket.take(partitionCount, nowMs)
-      if (isRefused || client?.isStrict === false)
+      const isRejected = client?.isStrict === true && bucket.waitMs(nowMs) > 0
+      if (!isRejected) bucket.take(partitionCount, nowMs)
+      if (isRejected || client?.isStrict === false)
         throttleTimeMs = Math.min(bucket.waitMs(nowMs), Number.MAX_SAFE_INTEGER)
-      return isRefused
+      return isRejected
         ? failure('THROTTLING_QUOTA_EXCEEDED', 'The throttling quota has been exceeded.')
         : success
     }

@@ -4,14 +4,14 @@ import {
   type Cluster,
   isAliveIn,
   type NamedPartition,
-  type Part,
-  partitionsPerTurnMax,
+  type ChangeStep,
+  partitionsPerStepMax,
   topicConfigIn,
 } from './cluster.ts'
 import type { PartitionRef } from './cluster-index.ts'
 import { standingOf } from './compared-copies.ts'
 import { type ElectionRules, electLeader } from './partition-state-machine.ts'
-import type { Copy } from './reported-copies.ts'
+import type { ReplicaLog } from './reported-copies.ts'
 import { completed, type ReplicaAssignment } from './replica-assignment.ts'
 
 /**
@@ -43,7 +43,11 @@ export interface PartitionTarget {
   /** False when a leader that was elected uncleanly reports that it has recovered. */
   readonly recovering?: boolean
   /** Returns a broker's report on its replica, or null if there is none. */
-  readonly copyOf: (topicId: TopicId, partition: PartitionImage, brokerId: BrokerId) => Copy | null
+  readonly copyOf: (
+    topicId: TopicId,
+    partition: PartitionImage,
+    brokerId: BrokerId,
+  ) => ReplicaLog | null
   /**
    * The new assignment when a reassignment starts or is cancelled. It includes every member of
    * `isr`.
@@ -172,7 +176,7 @@ function withDoubt(
 ): PartitionTarget {
   const { leader, replicas, isr, elr = [], lastKnownElr = [] } = before
   if (leader !== noLeader || (target.gaveUp ?? target.uncleanShutdown) !== undefined) return target
-  const copyOf = (id: BrokerId): Copy | null => target.copyOf(topicId, before, id)
+  const copyOf = (id: BrokerId): ReplicaLog | null => target.copyOf(topicId, before, id)
   const behind = [...isr, ...elr].find(
     id => !lastKnownElr.includes(id) && standingOf(id, replicas, copyOf) === 'behind',
   )
@@ -201,8 +205,8 @@ export function changePartition(
 ): PartitionChangeRecord | null {
   const target = withDoubt(topicId, before, wanted)
   const elrBefore = before.elr ?? []
-  const asked = liveIsr(target.isr ?? before.isr, target.isActive)
-  let isr = withoutLost(asked, before, target)
+  const requested = liveIsr(target.isr ?? before.isr, target.isActive)
+  let isr = withoutLost(requested, before, target)
   let assignment: ReplicaAssignment = target.assignment ?? before
   assignment = completed(assignment, isr) ?? assignment
   if (assignment !== before) isr = within(isr, assignment)
@@ -309,9 +313,9 @@ export function withoutBroker(
     )) {
       if (records.length >= max) return records
       const how = isAffected?.(topicId, partition.partition) === false ? undefined : options.how
-      const isConcerned =
+      const isInvolved =
         partition.isr.includes(brokerId) || (how !== undefined && isInAnyElr(partition, brokerId))
-      if (!isConcerned) continue
+      if (!isInvolved) continue
       const record = changePartition(topicId, partition, {
         ...targetIn(cluster, topicName, isActive),
         ...(how === undefined ? {} : { [how]: brokerId, hasNewDisk }),
@@ -329,12 +333,12 @@ const isInAnyElr = ({ elr = [], lastKnownElr = [] }: PartitionImage, id: BrokerI
  * Elects leaders for the offline partitions of a broker that has become active. The broker rejoins
  * other ISRs later, at their leaders' request.
  */
-export function withBroker(cluster: Cluster, brokerId: BrokerId): Part {
+export function withBroker(cluster: Cluster, brokerId: BrokerId): ChangeStep {
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id === brokerId || isAlive(id)
   const { index } = cluster
   const leaderless = [...index.hosted(brokerId, 'passive')].filter(ref => index.leaderless.has(ref))
-  return electForOneTurn(cluster, inTurns(leaderless), isActive)
+  return electOneStep(cluster, inSteps(leaderless), isActive)
 }
 
 /** Elects leaders for the given offline partitions, where possible. */
@@ -352,24 +356,24 @@ export function electionsFor(
 }
 
 /** Elects leaders for all offline partitions, where possible. Returns the first step. */
-export function electLeaderless(cluster: Cluster): Part {
-  return electForOneTurn(cluster, inTurns([...cluster.index.leaderless]))
+export function electLeaderless(cluster: Cluster): ChangeStep {
+  return electOneStep(cluster, inSteps([...cluster.index.leaderless]))
 }
 
-const inTurns = (refs: readonly PartitionRef[]): PartitionRef[][] =>
-  Array.from({ length: Math.ceil(refs.length / partitionsPerTurnMax) }, (_, turn) =>
-    refs.slice(turn * partitionsPerTurnMax, (turn + 1) * partitionsPerTurnMax),
+const inSteps = (refs: readonly PartitionRef[]): PartitionRef[][] =>
+  Array.from({ length: Math.ceil(refs.length / partitionsPerStepMax) }, (_, turn) =>
+    refs.slice(turn * partitionsPerStepMax, (turn + 1) * partitionsPerStepMax),
   )
 
 /**
  * Runs the first step's elections. Each partition is tried once, so blocked ones do not slow down
  * later steps.
  */
-export function electForOneTurn(
+export function electOneStep(
   cluster: Cluster,
   [first = [], ...turns]: readonly (readonly PartitionRef[])[],
   isActive = isAliveIn(cluster),
-): Part {
+): ChangeStep {
   const leaderless = [...partitionsOf(cluster, first)].filter(
     ({ partition }) => partition.leader === noLeader,
   )

@@ -1,7 +1,7 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { ElectionBlocker, PartitionImage } from '@trimaran/metadata'
 import { recoveryElection, standingOf, uncleanElection } from './compared-copies.ts'
-import type { Copy } from './reported-copies.ts'
+import type { ReplicaLog } from './reported-copies.ts'
 
 export type Election =
   | { readonly kind: 'kept' }
@@ -37,7 +37,7 @@ export interface ElectionRules {
   /** Elects the preferred leader if it is eligible. */
   readonly preferred: boolean
   /** Returns null if the broker has not reported on its replica. */
-  readonly copyOf: (brokerId: BrokerId) => Copy | null
+  readonly copyOf: (brokerId: BrokerId) => ReplicaLog | null
 }
 
 export type Electable = Pick<

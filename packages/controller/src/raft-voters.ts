@@ -12,10 +12,10 @@ type RemoveRequest = ControllerRequests['removeRaftVoter']['request']
 
 export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<Outcome> {
   const { nodeId, directoryId, host, port, waitsForCommit } = request
-  const mistake = mistakeOf(cluster, request)
-  if (mistake !== null) return refused(mistake)
+  const error = validationError(cluster, request)
+  if (error !== null) return rejected(error)
   if (directoryId === zeroUuid) {
-    return refused(
+    return rejected(
       invalid(
         `The request for node ${nodeId} has no directory id. A voter needs both a node id and a directory id.`,
       ),
@@ -27,24 +27,24 @@ export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<Ou
 
 export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decision<Outcome> {
   const { nodeId, directoryId } = request
-  const mistake = mistakeOf(cluster, request)
-  if (mistake !== null) return refused(mistake)
+  const error = validationError(cluster, request)
+  if (error !== null) return rejected(error)
   const known = directoryId === zeroUuid ? null : directoryId
   return begin(cluster, { kind: 'remove', nodeId, directoryId: known }, true)
 }
 
 function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<Outcome> {
   const begun = cluster.config.changeVoters(change)
-  if (typeof begun === 'string') return refused(outcomeOf(begun, change))
+  if (typeof begun === 'string') return rejected(outcomeOf(begun, change))
   return { records: [], response: success, waitsFor: waits ? begun.endOffset : 0 }
 }
 
 /** Rejections do not wait for a commit, because the quorum may be unable to make progress. */
-const refused = (response: Outcome): Decision<Outcome> => ({ records: [], response, waitsFor: 0 })
+const rejected = (response: Outcome): Decision<Outcome> => ({ records: [], response, waitsFor: 0 })
 
 const invalid = (message: string): Outcome => failure('INVALID_REQUEST', message)
 
-function mistakeOf(
+function validationError(
   { config }: Cluster,
   { clusterId, nodeId }: { readonly clusterId: string | null; readonly nodeId: NodeId },
 ): Outcome | null {

@@ -30,7 +30,7 @@ interface Decided {
   readonly outcome: Outcome
 }
 
-const refused = (outcome: Outcome): Decided => ({ record: null, outcome })
+const rejected = (outcome: Outcome): Decided => ({ record: null, outcome })
 
 /** The replication factor after any ongoing reassignment completes. */
 const replicationFactorOf = ({ replicas, removingReplicas }: PartitionImage): number =>
@@ -43,11 +43,11 @@ function begin(
   mayChangeFactor: boolean,
 ): Decided {
   const valid = checkReplicas(cluster.image, partition.partition, replicas, null)
-  if (isFailure(valid)) return refused(valid)
+  if (isFailure(valid)) return rejected(valid)
   const factor = replicationFactorOf(partition)
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The replication factor is changed from ${factor} to ${replicas.length}`
-    return refused(failure('INVALID_REPLICATION_FACTOR', message))
+    return rejected(failure('INVALID_REPLICATION_FACTOR', message))
   }
   const target = { ...targetIn(cluster, topicName), assignment: towards(partition, replicas) }
   return { record: changePartition(topicId, partition, target), outcome: success }
@@ -60,7 +60,7 @@ function begin(
 function cancel(cluster: Cluster, { topicId, topicName, partition }: NamedPartition): Decided {
   if (!isReassigning(partition)) {
     const message = 'No partition reassignment is in progress.'
-    return refused(failure('NO_REASSIGNMENT_IN_PROGRESS', message))
+    return rejected(failure('NO_REASSIGNMENT_IN_PROGRESS', message))
   }
   const replicas = originalReplicas(partition)
   const isr = partition.isr.filter(id => replicas.includes(id))
@@ -85,7 +85,7 @@ function cancel(cluster: Cluster, { topicId, topicName, partition }: NamedPartit
       ? 'none of its original replicas is alive.'
       : 'it would require an unclean leader election.'
     const message = `Unable to revert partition assignment for ${name} because ${why}`
-    return refused(failure('INVALID_REPLICA_ASSIGNMENT', message))
+    return rejected(failure('INVALID_REPLICA_ASSIGNMENT', message))
   }
   return { record: changePartition(topicId, partition, target), outcome: success }
 }
@@ -98,7 +98,7 @@ function decide(cluster: Cluster, item: Item, mayChangeFactor: boolean): Decided
       topic === undefined
         ? `Unable to find a topic named ${item.topic}.`
         : `Unable to find partition ${item.topic}:${item.partition}.`
-    return refused(failure('UNKNOWN_TOPIC_OR_PARTITION', message))
+    return rejected(failure('UNKNOWN_TOPIC_OR_PARTITION', message))
   }
   const named = { topicId: topic.id, topicName: topic.name, partition }
   return item.replicas === null
@@ -123,14 +123,14 @@ export function alterPartitionReassignments(
   const twice = repeated(partitions.map(keyOf))
   const responses = partitions.map(item => {
     const { topic, partition } = item
-    const answer = (outcome: Outcome) => ({ ...outcome, topic, partition })
+    const respond = (outcome: Outcome) => ({ ...outcome, topic, partition })
     if (twice.has(keyOf(item))) {
-      return answer(failure('INVALID_REQUEST', `${topic}-${partition} is listed more than once.`))
+      return respond(failure('INVALID_REQUEST', `${topic}-${partition} is listed more than once.`))
     }
-    if (records.length === recordsPerOperationMax) return answer(tooManyRecords)
+    if (records.length === recordsPerOperationMax) return respond(tooManyRecords)
     const { record, outcome } = decide(cluster, item, allowReplicationFactorChange)
     if (record !== null) records.push(record)
-    return answer(outcome)
+    return respond(outcome)
   })
   return { records, response: { ...success, partitions: responses } }
 }

@@ -15,9 +15,9 @@ import {
 } from '@trimaran/metadata'
 
 /** The reported state of a replica's log. Logs are compared by last epoch, then by end offset. */
-export type Copy = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'>
+export type ReplicaLog = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'>
 
-interface Reported extends Copy {
+interface Reported extends ReplicaLog {
   readonly brokerEpoch: BrokerEpoch
   /**
    * The partition's leader epoch at the time of the report. Nothing is appended without a leader,
@@ -30,9 +30,9 @@ interface Reported extends Copy {
  * Stores brokers' reports on their replicas of offline partitions, and leaders' reports of corrupt
  * logs. The reports are not replicated, because brokers resend them to a new controller.
  */
-export class ReportedCopies {
-  readonly #copies = new Map<string, Map<BrokerId, Reported>>()
-  readonly #damagedLeaders = new Map<string, { topicId: TopicId; partition: number }>()
+export class ReplicaReports {
+  readonly #reports = new Map<string, Map<BrokerId, Reported>>()
+  readonly #corruptLeaders = new Map<string, { topicId: TopicId; partition: number }>()
 
   report(
     image: Image,
@@ -42,10 +42,10 @@ export class ReportedCopies {
       const leader = partitionOf(image, topicId, partition)?.leader
       const key = partitionKey(topicId, partition)
       if (leader === brokerId && copy.isDamaged)
-        this.#damagedLeaders.set(key, { topicId, partition })
+        this.#corruptLeaders.set(key, { topicId, partition })
       else if (leader !== noLeader) continue
-      let copies = this.#copies.get(key)
-      if (copies === undefined) this.#copies.set(key, (copies = new Map()))
+      let copies = this.#reports.get(key)
+      if (copies === undefined) this.#reports.set(key, (copies = new Map()))
       copies.set(brokerId, { ...copy, brokerEpoch })
     }
   }
@@ -56,20 +56,20 @@ export class ReportedCopies {
     topicId: TopicId,
     partition: PartitionImage,
     brokerId: BrokerId,
-  ): Copy | null {
-    const copy = this.#copies.get(partitionKey(topicId, partition.partition))?.get(brokerId)
+  ): ReplicaLog | null {
+    const copy = this.#reports.get(partitionKey(topicId, partition.partition))?.get(brokerId)
     if (copy === undefined || copy.leaderEpoch !== partition.leaderEpoch) return null
     return copy.brokerEpoch === image.brokers.get(brokerId)?.epoch ? copy : null
   }
 
   /** Returns the partitions whose leader has reported a corrupt log. */
-  damagedLeaders(): Iterable<{ readonly topicId: TopicId; readonly partition: number }> {
-    return this.#damagedLeaders.values()
+  corruptLeaders(): Iterable<{ readonly topicId: TopicId; readonly partition: number }> {
+    return this.#corruptLeaders.values()
   }
 
   /** Discards a partition's reports once it has a new leader. */
   forget(topicId: TopicId, partition: number): void {
-    this.#copies.delete(partitionKey(topicId, partition))
-    this.#damagedLeaders.delete(partitionKey(topicId, partition))
+    this.#reports.delete(partitionKey(topicId, partition))
+    this.#corruptLeaders.delete(partitionKey(topicId, partition))
   }
 }

@@ -8,7 +8,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { rejected, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Alteration = ControllerRequests['alterScramCredentials']
 type Deletion = Alteration['request']['deletions'][number]
@@ -34,7 +34,7 @@ export function alterScramCredentials(
   { deletions, upsertions }: Alteration['request'],
 ): Decision<Alteration['response']> {
   const { image } = cluster
-  if (deletions.length + upsertions.length > recordsPerOperationMax) return refused(tooManyRecords)
+  if (deletions.length + upsertions.length > recordsPerOperationMax) return rejected(tooManyRecords)
   const byUser = new Map<string, SecurityRecord | Outcome>()
   const note = (user: string, change: SecurityRecord | Outcome): void => {
     const before = byUser.get(user)
@@ -48,9 +48,9 @@ export function alterScramCredentials(
     record => record.kind === 'scramCredential' && !image.scramCredentials.has(record.user),
   )
   if (image.scramCredentials.size + added.length > securityItemsMax)
-    return refused(tooManyItems('users'))
+    return rejected(tooManyItems('users'))
   if (added.length > 0) records.push(...missingDecoyKey(cluster))
-  if (records.length > recordsPerOperationMax) return refused(tooManyRecords)
+  if (records.length > recordsPerOperationMax) return rejected(tooManyRecords)
   const results = [...byUser].map(([user, change]) => ({
     ...('kind' in change ? success : change),
     user,

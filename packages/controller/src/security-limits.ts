@@ -15,7 +15,7 @@ export const tooManyItems = (what: string): Outcome =>
   )
 
 /** Rejects the entire request. */
-export const refused = (outcome: Outcome): Decision<Outcome & { readonly results: never[] }> => ({
+export const rejected = (outcome: Outcome): Decision<Outcome & { readonly results: never[] }> => ({
   records: [],
   response: { ...outcome, results: [] },
 })

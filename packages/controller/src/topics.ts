@@ -144,7 +144,7 @@ export function createTopics(
   const records: MetadataRecord[] = []
   const responses: CreateTopics['response']['topics'][number][] = []
   const twice = repeated(topics.map(topic => topic.name))
-  const answered = new Set<string>()
+  const responded = new Set<string>()
   const created = new Map<string, string>()
   for (const topic of topics) {
     const failed = {
@@ -154,8 +154,8 @@ export function createTopics(
       replicationFactor: -1,
     }
     if (twice.has(topic.name)) {
-      if (answered.has(topic.name)) continue
-      answered.add(topic.name)
+      if (responded.has(topic.name)) continue
+      responded.add(topic.name)
       responses.push({ ...failure('INVALID_REQUEST', 'Duplicate topic name.'), ...failed })
       continue
     }
@@ -275,16 +275,16 @@ export function deleteTopics(
   const responses = found.map(({ request, topic }) => {
     const name = request.name ?? ('id' in topic ? topic.name : null)
     const topicId = request.topicId ?? ('id' in topic ? topic.id : zeroUuid)
-    const answer = (outcome: Outcome) => ({ ...outcome, name, topicId })
-    if (!cluster.config.deleteTopicEnable) return answer(disabled)
-    if (!('id' in topic)) return answer(topic)
-    if (twice.has(topic.id)) return answer(failure('INVALID_REQUEST', 'Duplicate topic.'))
+    const respond = (outcome: Outcome) => ({ ...outcome, name, topicId })
+    if (!cluster.config.deleteTopicEnable) return respond(disabled)
+    if (!('id' in topic)) return respond(topic)
+    if (twice.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))
     if (records.length + removalRecordCount(topic) > recordsPerOperationMax) {
-      return answer(tooManyRecords)
+      return respond(tooManyRecords)
     }
     const counted = count(topic.partitions.length)
     if (!isFailure(counted)) records.push(...removeTopic(cluster, topic))
-    return answer(counted)
+    return respond(counted)
   })
   return { records, response: { topics: responses } }
 }

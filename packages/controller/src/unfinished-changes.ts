@@ -4,15 +4,15 @@ import type { UnfinishedChange } from './cluster.ts'
 /** A deduplicated queue of multi-step changes. One step is written per event loop iteration. */
 export class UnfinishedChanges {
   readonly #clock: Clock
-  readonly #writeNextPart: (change: UnfinishedChange) => void
+  readonly #writeNextStep: (change: UnfinishedChange) => void
   readonly #queue = new Map<string, UnfinishedChange>()
   /** Cancels the next step; null if none is scheduled. */
-  #cancelTurn: (() => void) | null = null
+  #cancelStep: (() => void) | null = null
 
   /** The callback re-adds the remainder of the change, which moves it to the back of the queue. */
-  constructor(clock: Clock, writeNextPart: (change: UnfinishedChange) => void) {
+  constructor(clock: Clock, writeNextStep: (change: UnfinishedChange) => void) {
     this.#clock = clock
-    this.#writeNextPart = writeNextPart
+    this.#writeNextStep = writeNextStep
   }
 
   add(change: UnfinishedChange): void {
@@ -21,7 +21,7 @@ export class UnfinishedChanges {
       const earlier = known?.kind === 'elect' ? known.turns : []
       this.#queue.set(change.kind, { ...change, turns: [...earlier, ...change.turns] })
     } else this.#queue.set(keyOf(change.kind, change.brokerId, change.brokerEpoch), change)
-    this.#scheduleTurn()
+    this.#scheduleStep()
   }
 
   isLeaving(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
@@ -31,23 +31,23 @@ export class UnfinishedChanges {
 
   clear(): void {
     this.#queue.clear()
-    this.#cancelTurn?.()
-    this.#cancelTurn = null
+    this.#cancelStep?.()
+    this.#cancelStep = null
   }
 
-  #scheduleTurn(): void {
+  #scheduleStep(): void {
     if (this.#queue.size === 0) return
-    this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn())
+    this.#cancelStep ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#step())
   }
 
-  #turn(): void {
-    this.#cancelTurn = null
+  #step(): void {
+    this.#cancelStep = null
     const [first] = this.#queue
     if (first === undefined) return
     const [key, change] = first
     this.#queue.delete(key)
-    this.#writeNextPart(change)
-    this.#scheduleTurn()
+    this.#writeNextStep(change)
+    this.#scheduleStep()
   }
 }
 

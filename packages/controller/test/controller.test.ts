@@ -2,7 +2,7 @@ import { ClusterError, type VoterRefusal } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { type ControllerRequests, encodeSnapshot } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { partitionsPerTurnMax, recordsPerEntryMax } from '../src/cluster.ts'
+import { partitionsPerStepMax, recordsPerEntryMax } from '../src/cluster.ts'
 import { TestCluster } from './harness.ts'
 
 const createOrders = {
@@ -172,9 +172,9 @@ test('fencing a broker with many partitions is split into steps and entries, eac
   const entries = cluster.log.entries.length
   cluster.log.appended = []
   cluster.controller.peerGone(1)
-  expect(cluster.log.entries.length - entries).toBe(partitionsPerTurnMax / recordsPerEntryMax)
+  expect(cluster.log.entries.length - entries).toBe(partitionsPerStepMax / recordsPerEntryMax)
   // The broker's own record is the last one.
-  expect(recordsByTurn(cluster)).toEqual([partitionsPerTurnMax, partitionsPerTurnMax, 401])
+  expect(recordsByTurn(cluster)).toEqual([partitionsPerStepMax, partitionsPerStepMax, 401])
   const replayed = new TestCluster()
   for (const entry of cluster.log.entries) {
     replayed.loader.committed([entry], entry.offset + 1)
@@ -200,7 +200,7 @@ test('a controlled shutdown transfers leadership in steps, and the broker is not
   const cluster = await largeCluster()
   cluster.log.appended = []
   const asked = cluster.beat(1, { wantShutDown: true })
-  expect(recordsByTurn(cluster)).toEqual([partitionsPerTurnMax, partitionsPerTurnMax, 401])
+  expect(recordsByTurn(cluster)).toEqual([partitionsPerStepMax, partitionsPerStepMax, 401])
   expect(await asked).toMatchObject({ isFenced: false, shouldShutDown: false })
   expect(cluster.image.brokers.get(1)).toMatchObject({ inControlledShutdown: true, fenced: false })
   await cluster.beat(2)
@@ -220,7 +220,7 @@ test('a returning broker is elected in steps, and a new controller continues the
   cluster.log.appended = []
   void cluster.beat(2)
   // The broker's own record, and elections.
-  expect(cluster.log.appended).toHaveLength(1 + partitionsPerTurnMax)
+  expect(cluster.log.appended).toHaveLength(1 + partitionsPerStepMax)
   cluster.commit()
   cluster.controller.resign()
   expect(cluster.clock.turn()).toBe(false)
@@ -228,7 +228,7 @@ test('a returning broker is elected in steps, and a new controller continues the
   next.log.appended = []
   next.activate()
   await next.beat(2)
-  expect(recordsByTurn(next)).toEqual([partitionsPerTurnMax, 400])
+  expect(recordsByTurn(next)).toEqual([partitionsPerStepMax, 400])
   expect(next.partition('b', 1_199)).toMatchObject({ leader: 2 })
 })
 
@@ -254,7 +254,7 @@ test('brokers that return together are both elected in steps', async () => {
   }
   for (const brokerId of [1, 2])
     await cluster.start(brokerId, { previousBrokerEpoch: cluster.epoch(brokerId) })
-  expect(Math.max(...recordsByTurn(cluster).slice(1))).toBe(partitionsPerTurnMax)
+  expect(Math.max(...recordsByTurn(cluster).slice(1))).toBe(partitionsPerStepMax)
   expect(cluster.controller.metrics.offlinePartitionsCount).toBe(2_500)
 })
 

@@ -118,20 +118,20 @@ export class GroupCoordinator {
    */
   #inGroup<R>(
     groupId: string,
-    refused: (errorCode: number) => R,
+    errorResponse: (errorCode: number) => R,
     operate: Operate<R>,
     conditions: Pick<Operation<ClassicGroup>, 'waitsForWrites' | 'requester'> = {},
   ): Promise<R> {
     return new Promise(resolve => {
       const shard = this.#shards.of(groupId)
       if (shard === undefined) {
-        resolve(refused(errorCodes.NOT_COORDINATOR))
+        resolve(errorResponse(errorCodes.NOT_COORDINATOR))
         return
       }
       shard.enqueue(groupId, {
         ...conditions,
         run: group => operate(shard, group, resolve),
-        refuse: errorCode => resolve(refused(errorCode)),
+        reject: errorCode => resolve(errorResponse(errorCode)),
       })
     })
   }
@@ -141,13 +141,13 @@ export class GroupCoordinator {
    */
   decide<R>(
     groupId: string,
-    refused: (errorCode: number) => R,
+    errorResponse: (errorCode: number) => R,
     decide: (host: ModernHost) => Decision<R>,
   ): Promise<R> {
-    if (isTooLong(groupId)) return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
+    if (isTooLong(groupId)) return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
     const host = this.#shards.of(groupId)?.decisions
-    if (host === undefined) return Promise.resolve(refused(errorCodes.NOT_COORDINATOR))
-    return host.run(groupId, refused, () => decide(host))
+    if (host === undefined) return Promise.resolve(errorResponse(errorCodes.NOT_COORDINATOR))
+    return host.run(groupId, errorResponse, () => decide(host))
   }
 
   /**
@@ -156,7 +156,7 @@ export class GroupCoordinator {
    */
   #asMember<R>(
     groupId: string,
-    refused: (errorCode: number) => R,
+    errorResponse: (errorCode: number) => R,
     inClassic: Operate<R>,
     inModern: (
       members: ClassicMembers<ModernGroup>,
@@ -164,13 +164,13 @@ export class GroupCoordinator {
       group: ModernGroup,
     ) => Decision<R>,
   ): Promise<R> {
-    return this.#inGroup(groupId, refused, (shard, group, reply) => {
+    return this.#inGroup(groupId, errorResponse, (shard, group, reply) => {
       const { modern } = group.stored
       const members = modern?.isEmpty === false ? typeNamed(modern.type).classicMembers : undefined
       if (modern === null || members === undefined) inClassic(shard, group, reply)
       else {
         const decision = inModern(members, shard.decisions, modern)
-        shard.decisions.carryOut(groupId, decision, reply, code => reply(refused(code)))
+        shard.decisions.carryOut(groupId, decision, reply, code => reply(errorResponse(code)))
       }
     })
   }
@@ -206,24 +206,24 @@ export class GroupCoordinator {
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve({ errorCode })
     // As in Kafka, a heartbeat succeeds while the group loads, so that the member keeps consuming.
-    const refused = (code: number) => ({
+    const errorResponse = (code: number) => ({
       errorCode: code === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ? errorCodes.NONE : code,
     })
     return this.#asMember(
       request.groupId,
-      refused,
+      errorResponse,
       (shard, group, reply) => reply({ errorCode: heartbeat(shard, group, request) }),
       (members, host, group) => members.heartbeat(host, group, request),
     )
   }
 
   leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse> {
-    const refused = (errorCode: number): LeaveGroupResponse => ({ errorCode, members: [] })
+    const errorResponse = (errorCode: number): LeaveGroupResponse => ({ errorCode, members: [] })
     const errorCode = groupIdError(request.groupId)
-    if (errorCode !== errorCodes.NONE) return Promise.resolve(refused(errorCode))
+    if (errorCode !== errorCodes.NONE) return Promise.resolve(errorResponse(errorCode))
     return this.#asMember(
       request.groupId,
-      refused,
+      errorResponse,
       (shard, group, reply) => leave(shard, group, request, reply),
       (members, host, group) => members.leave(host, group, request),
     )
@@ -264,15 +264,15 @@ export class GroupCoordinator {
   ): Promise<CommitOffsetsResponse> {
     const { config, clock } = this.#options
     const transaction = 'guard' in request ? request : undefined
-    const refused = (errorCode: number) => ({ topics: failedCommit(request, errorCode) })
+    const errorResponse = (errorCode: number) => ({ topics: failedCommit(request, errorCode) })
     const operate: Operate<CommitOffsetsResponse> = (shard, group, reply) => {
       const errorCode = admit(shard, group)
       if (errorCode !== errorCodes.NONE) {
-        const refuse = (code: number) => reply(refused(code || errorCode))
+        const reject = (code: number) => reply(errorResponse(code || errorCode))
         // A modern group's state may be ahead of the committed log, and a member must not be fenced
         // by a record that could still be lost.
-        if (group.stored.modern === null) refuse(errorCode)
-        else shard.whenCommitted(group.groupId, { settled: refuse, stalled: refuse })
+        if (group.stored.modern === null) reject(errorCode)
+        else shard.whenCommitted(group.groupId, { settled: reject, stalled: reject })
         return
       }
       const { records, topics } = commitRecords(request, config, clock.wallMs())
@@ -281,10 +281,16 @@ export class GroupCoordinator {
         return
       }
       shard.writeOffsets(group.groupId, records, transaction, code =>
-        reply(code === errorCodes.NONE ? { topics } : refused(commitError(coordinatorError(code)))),
+        reply(
+          code === errorCodes.NONE
+            ? { topics }
+            : errorResponse(commitError(coordinatorError(code))),
+        ),
       )
     }
-    return this.#inGroup(request.groupId, refused, operate, { requester: transaction?.requester })
+    return this.#inGroup(request.groupId, errorResponse, operate, {
+      requester: transaction?.requester,
+    })
   }
 
   /**
@@ -307,8 +313,8 @@ export class GroupCoordinator {
     const pending = shard.stored.pendingOf(request.groupId)
     const idOf = this.#options.config.topicIdOf
     const stored = shard.stored.get(request.groupId)
-    const refusal = admitFetch(stored, request)
-    if (refusal !== errorCodes.NONE) return { errorCode: refusal, topics: [] }
+    const rejection = admitFetch(stored, request)
+    if (rejection !== errorCodes.NONE) return { errorCode: rejection, topics: [] }
     return { errorCode, topics: fetchOffsets(stored, request, { idOf, pending }) }
   }
 
@@ -330,7 +336,7 @@ export class GroupCoordinator {
   /** Returns the summary of a group of any type, or null if it is not coordinated here. */
   faceOf(groupId: string): GroupFace | null {
     const shard = this.#shards.of(groupId)
-    return shard?.availability === errorCodes.NONE ? shard.decisions.faceOf(groupId) : null
+    return shard?.availability === errorCodes.NONE ? shard.decisions.summaryOf(groupId) : null
   }
 
   holdingsOf(groupId: string): Holding[] {
@@ -345,7 +351,7 @@ export class GroupCoordinator {
     const group = shard.peek(groupId)
     return new Set([
       ...group.stored.offsets.keys(),
-      ...(group.face.subscribedTopics()?.keys() ?? []),
+      ...(group.summary.subscribedTopics()?.keys() ?? []),
     ])
   }
 
@@ -358,7 +364,7 @@ export class GroupCoordinator {
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        if (!group.isVacant && passes(group.face)) groups.push(listed(group.face))
+        if (!group.isVacant && passes(group.summary)) groups.push(listed(group.summary))
       }
     }
     return { errorCode: errorCodes.NONE, groups }
@@ -373,14 +379,14 @@ export class GroupCoordinator {
       const errorCode = await deletion.prepare(shard.decisions, groupId)
       if (errorCode !== errorCodes.NONE) return { errorCode }
     }
-    const refused = (errorCode: number) => ({ errorCode })
-    return this.#inGroup(groupId, refused, deleteGroup, { waitsForWrites: true })
+    const errorResponse = (errorCode: number) => ({ errorCode })
+    return this.#inGroup(groupId, errorResponse, deleteGroup, { waitsForWrites: true })
   }
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
-    const refused = (errorCode: number): DeleteOffsetsResponse => ({ errorCode, topics: [] })
+    const errorResponse = (errorCode: number): DeleteOffsetsResponse => ({ errorCode, topics: [] })
     const errorCode = groupIdError(request.groupId)
-    if (errorCode !== errorCodes.NONE) return Promise.resolve(refused(errorCode))
+    if (errorCode !== errorCodes.NONE) return Promise.resolve(errorResponse(errorCode))
     const operate: Operate<DeleteOffsetsResponse> = (shard, group, reply) => {
       const decision = deleteOffsetsDecision(group, request)
       if (decision.errorCode !== errorCodes.NONE || decision.records.length === 0) {
@@ -391,11 +397,11 @@ export class GroupCoordinator {
         reply(
           code === errorCodes.NONE
             ? { errorCode: code, topics: decision.topics }
-            : refused(coordinatorError(code)),
+            : errorResponse(coordinatorError(code)),
         )
       shard.write(group.groupId, decision.records, { settled, stalled: settled })
     }
-    return this.#inGroup(request.groupId, refused, operate, { waitsForWrites: true })
+    return this.#inGroup(request.groupId, errorResponse, operate, { waitsForWrites: true })
   }
 
   /** Deletes all groups' offsets for the topic, because its name may be reused. */
@@ -410,13 +416,13 @@ export class GroupCoordinator {
     for (const shard of this.#shards.values()) {
       if (shard.availability !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        const { face } = group
+        const { summary } = group
         yield {
           groupId: group.groupId,
-          type: face.type,
-          memberCount: face.size,
+          type: summary.type,
+          memberCount: summary.size,
           offsets: group.stored.offsets,
-          isSubscribedTo: topic => face.subscribedTopics()?.has(topic) ?? false,
+          isSubscribedTo: topic => summary.subscribedTopics()?.has(topic) ?? false,
         }
       }
     }
@@ -438,7 +444,7 @@ export class GroupCoordinator {
       if (shard.availability === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) loadingPartitions++
       if (shard.availability !== errorCodes.NONE) continue
       for (const {
-        face: { type, state },
+        summary: { type, state },
       } of shard.groups())
         groups[type][state] = (groups[type][state] ?? 0) + 1
     }
@@ -474,7 +480,7 @@ const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, repl
     modern === null || (typeNamed(modern.type).deletion?.isPrepared(modern) ?? true)
   if (group.isVacant) {
     reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
-  } else if (!group.face.isEmpty) {
+  } else if (!group.summary.isEmpty) {
     reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
   } else if (!isPrepared) {
     // The group was used again after its deletion started, so the client must retry.

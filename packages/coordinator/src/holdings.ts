@@ -19,19 +19,19 @@ export interface Holding {
 
 export function holdingsOf(shard: GroupShard, groupId: string): Holding[] {
   const host = shard.decisions
-  const face = host.faceOf(groupId)
-  if (face?.type === 'consumer')
+  const summary = host.summaryOf(groupId)
+  if (summary?.type === 'consumer')
     return describe(host, groupId).members.map(({ memberId, assignment, targetAssignment }) => ({
       memberId,
       assigned: assignment.topicPartitions,
       target: targetAssignment.topicPartitions,
     }))
-  if (face?.type === 'share')
+  if (summary?.type === 'share')
     return describeShareGroup(host, groupId).members.map(({ memberId, assignment }) =>
       settled(memberId, assignment.topicPartitions),
     )
   return describeGroup(shard.peek(groupId)).members.map(({ memberId, memberAssignment }) =>
-    settled(memberId, face?.protocolType === 'consumer' ? decoded(memberAssignment) : []),
+    settled(memberId, summary?.protocolType === 'consumer' ? decoded(memberAssignment) : []),
   )
 }
 

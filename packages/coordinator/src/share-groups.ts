@@ -53,11 +53,11 @@ export class ShareGroups {
     const { groupId } = request
     const problem = shapeProblem(request)
     if (problem !== null) return heartbeatError(errorCodes.INVALID_REQUEST, problem)
-    const answer = await this.#coordinator.decide(groupId, heartbeatError, host =>
+    const response = await this.#coordinator.decide(groupId, heartbeatError, host =>
       heartbeat(host, request),
     )
-    if (!('heldBy' in answer)) return answer
-    const host = answer.heldBy
+    if (!('heldBy' in response)) return response
+    const host = response.heldBy
     // An initialization that was already in progress may not include this member's topics.
     const initialized = initialize(host, groupId).then(() =>
       isStateMissing(host, groupId) ? initialize(host, groupId) : undefined,
@@ -67,10 +67,10 @@ export class ShareGroups {
   }
 
   describe(groupId: string): Promise<DescribedShareGroup> {
-    const refused = (errorCode: number) => describedError(groupId, errorCode)
-    if (groupId === '') return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
-    return this.#coordinator.decide(groupId, refused, host => ({
-      answer: describeShareGroup(host, groupId),
+    const errorResponse = (errorCode: number) => describedError(groupId, errorCode)
+    if (groupId === '') return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
+    return this.#coordinator.decide(groupId, errorResponse, host => ({
+      response: describeShareGroup(host, groupId),
     }))
   }
 
@@ -88,15 +88,15 @@ export class ShareGroups {
 
   async #withHost<Request extends { readonly groupId: string }, Response>(
     request: Request,
-    refused: (errorCode: number) => NoInfer<Response>,
+    errorResponse: (errorCode: number) => NoInfer<Response>,
     serve: (host: ModernHost, request: Request) => Promise<Response>,
   ): Promise<Response> {
-    if (request.groupId === '') return refused(errorCodes.INVALID_GROUP_ID)
+    if (request.groupId === '') return errorResponse(errorCodes.INVALID_GROUP_ID)
     const host = await this.#coordinator.decide<ModernHost | number>(
       request.groupId,
       code => code,
-      answer => ({ answer }),
+      response => ({ response }),
     )
-    return typeof host === 'number' ? refused(host) : serve(host, request)
+    return typeof host === 'number' ? errorResponse(host) : serve(host, request)
   }
 }

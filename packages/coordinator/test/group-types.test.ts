@@ -139,7 +139,7 @@ test('a share group has no offsets and no classic members, and never expires', a
   ])
   expect((await world.join()).errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
   expect(await world.heartbeat({ memberId: 's' })).toBe(UNKNOWN_MEMBER_ID)
-  expect(world.face).toBe('share Empty 0')
+  expect(world.summary).toBe('share Empty 0')
 })
 
 test('a consumer group keeps the offsets of its topics, and all for the retention time after its last member', async () => {
@@ -170,10 +170,13 @@ test('an open transaction keeps an empty consumer group, and its offsets survive
   expect(commitCode(await world.wait(commit))).toBe(NONE)
   await leave()
   await world.clock.run(2 * retentionMs)
-  expect(world.face).toBe('consumer Empty 0')
+  expect(world.summary).toBe('consumer Empty 0')
   await joinAs.classic(world)
   await world.wait(world.coordinator.writeMarker(0, marking(true)))
-  expect([world.face, fetch(world).topics[0].partitions[0].offset]).toEqual(['classic Stable 1', 5])
+  expect([world.summary, fetch(world).topics[0].partitions[0].offset]).toEqual([
+    'classic Stable 1',
+    5,
+  ])
 })
 
 test("a partition's next owner reads the last commit of the one before, however slow the log", async () => {
@@ -263,7 +266,7 @@ test.each([
       logs.push(world.log.records())
     }
     const world = await loaded(logs.flat())
-    expect(world.face).toBe(`${types[1]} Stable 1`)
+    expect(world.summary).toBe(`${types[1]} Stable 1`)
     expect(standing(world.log.records())).toEqual(standing(logs[1]))
   },
 )

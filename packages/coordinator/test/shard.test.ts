@@ -26,7 +26,7 @@ let shard: WordShard
 /** Replayed records, operations and error codes, in the order in which they came. */
 let trace: (string | number)[]
 const note = (what: string | number): void => void trace.push(what)
-const noting = (what: string) => ({ run: () => note(what), refuse: note })
+const noting = (what: string) => ({ run: () => note(what), reject: note })
 
 beforeEach(async () => {
   log = new SimLog(new SimClock())
@@ -50,8 +50,8 @@ beforeEach(async () => {
 /** Holds key `a` until the returned function is called. */
 function held(requester = { closed: false }): (result: string) => void {
   const { promise, resolve } = Promise.withResolvers<string>()
-  const next = { run: (_key: string, result: string) => note(result), refuse: note, requester }
-  shard.enqueue('a', { run: key => shard.holdDuring(key, promise, next), refuse: null })
+  const next = { run: (_key: string, result: string) => note(result), reject: note, requester }
+  shard.enqueue('a', { run: key => shard.holdDuring(key, promise, next), reject: null })
   return resolve
 }
 
@@ -90,7 +90,7 @@ test('a write that follows from a settled one comes before any waiting operation
     shard.enqueue('a', noting('waiting'))
     shard.write('a', ['second'], { settled: note })
   }
-  shard.enqueue('a', { run: key => shard.write(key, ['first'], { settled }), refuse: null })
+  shard.enqueue('a', { run: key => shard.write(key, ['first'], { settled }), reject: null })
   await log.clock.run(1)
   expect(trace).toEqual(['first', 'second', NONE, 'waiting'])
 })
@@ -107,7 +107,7 @@ test('a stalled write of many keys rejects their requests, keeps their deadlines
   log.faults.delayMs = () => 6000
   shard.writeEach(new Map(['a', 'b'].map(key => [key, key])), note)
   shard.enqueue('a', noting('request'))
-  shard.enqueue('b', { ...noting('deadline'), refuse: null })
+  shard.enqueue('b', { ...noting('deadline'), reject: null })
   await log.clock.run(7000)
   expect(trace).toEqual([COORDINATOR_NOT_AVAILABLE, 'a', 'b', 'deadline', NONE])
 })

@@ -12,7 +12,7 @@ import {
 } from '@trimaran/metadata'
 import { isSuccessor } from '../brokers.ts'
 import type { RecentEvents } from './recent-events.ts'
-import { aboutNode, type Telling } from './telling.ts'
+import { aboutNode, type EventCollector } from './telling.ts'
 
 /**
  * Minimum interval between events for a disk that stays slow, because each one is written to every
@@ -20,8 +20,8 @@ import { aboutNode, type Telling } from './telling.ts'
  */
 export const slowDiskQuietMs = 60_000
 
-export function tellFenced(
-  telling: Telling,
+export function emitFenced(
+  collector: EventCollector,
   broker: BrokerImage,
   why: {
     readonly reason: FenceReason
@@ -31,43 +31,55 @@ export function tellFenced(
   },
 ): Motive {
   const { reason, cause, heardMs, patienceMs } = why
-  const silentMs = heardMs === undefined ? null : Math.round(telling.nowMs - heardMs)
+  const silentMs = heardMs === undefined ? null : Math.round(collector.nowMs - heardMs)
   const replicaStates = isBrokerActive(broker)
     ? (['online', 'offline'] as const)
     : (['offline'] as const)
   const about = aboutNode(broker.id)
   const facts = { reason, silentMs, replicaStates, ...(patienceMs !== undefined && { patienceMs }) }
-  return { reason: 'fenced', cause: telling.tell({ kind: 'broker.fenced', about, facts, cause }) }
+  return { reason: 'fenced', cause: collector.emit({ kind: 'broker.fenced', about, facts, cause }) }
 }
 
-export function tellRegistered(
-  telling: Telling,
-  former: BrokerImage | undefined,
+export function emitRegistered(
+  collector: EventCollector,
+  previousBroker: BrokerImage | undefined,
   { brokerId, logDirs, previousBrokerEpoch }: ControllerRequests['registerBroker']['request'],
 ): Motive {
-  const ending = former?.epoch === previousBrokerEpoch ? 'clean' : 'unclean'
-  const previous = former === undefined ? 'none' : isSuccessor(former, logDirs) ? ending : 'newDisk'
+  const ending = previousBroker?.epoch === previousBrokerEpoch ? 'clean' : 'unclean'
+  const previous =
+    previousBroker === undefined
+      ? 'none'
+      : isSuccessor(previousBroker, logDirs)
+        ? ending
+        : 'newDisk'
   const about = aboutNode(brokerId)
-  const cause = telling.tell({ kind: 'broker.registered', about, facts: { previous } })
-  if (former === undefined || former.fenced) return { reason: 'restarted', cause }
-  return { ...tellFenced(telling, former, { reason: 'restarted', cause }), reason: 'restarted' }
+  const cause = collector.emit({ kind: 'broker.registered', about, facts: { previous } })
+  if (previousBroker === undefined || previousBroker.fenced) return { reason: 'restarted', cause }
+  return {
+    ...emitFenced(collector, previousBroker, { reason: 'restarted', cause }),
+    reason: 'restarted',
+  }
 }
 
-export function tellUnfenced(telling: Telling, brokerId: BrokerId): Motive {
-  const { recent, time } = telling
-  const fenced = recent.standing('broker.fenced', brokerId, ['broker.unfenced'])
+export function emitUnfenced(collector: EventCollector, brokerId: BrokerId): Motive {
+  const { recent, time } = collector
+  const fenced = recent.lastInEffect('broker.fenced', brokerId, ['broker.unfenced'])
   const awayMs = fenced === undefined ? null : Math.max(0, time - fenced.time)
-  const cause = telling.tell({
+  const cause = collector.emit({
     kind: 'broker.unfenced',
     about: aboutNode(brokerId),
     facts: { awayMs, replicaStates: ['offline', 'online'] },
-    cause: recent.standing('broker.registered', brokerId, ['broker.unfenced'])?.id ?? null,
+    cause: recent.lastInEffect('broker.registered', brokerId, ['broker.unfenced'])?.id ?? null,
   })
   return { reason: 'unfenced', cause }
 }
 
 /** Reuses the slow-disk state and reason, which earlier releases can display. */
-export function tellHungDisk(telling: Telling, brokerId: BrokerId, waitMs: number): Motive {
+export function emitHungDisk(
+  collector: EventCollector,
+  brokerId: BrokerId,
+  waitMs: number,
+): Motive {
   const facts = {
     state: 'slow',
     isHung: true,
@@ -75,13 +87,13 @@ export function tellHungDisk(telling: Telling, brokerId: BrokerId, waitMs: numbe
     totalBytes: null,
     waitMs,
   } as const
-  const cause = telling.tell({ kind: 'disk.reported', about: aboutNode(brokerId), facts })
+  const cause = collector.emit({ kind: 'disk.reported', about: aboutNode(brokerId), facts })
   return { reason: 'lagging', cause }
 }
 
-export function tellStopping(telling: Telling, brokerId: BrokerId): Motive {
+export function emitStopping(collector: EventCollector, brokerId: BrokerId): Motive {
   const facts = { replicaStates: ['online', 'offline'] } as const
-  const cause = telling.tell({ kind: 'broker.stopping', about: aboutNode(brokerId), facts })
+  const cause = collector.emit({ kind: 'broker.stopping', about: aboutNode(brokerId), facts })
   return { reason: 'controlledShutdown', cause }
 }
 
@@ -90,13 +102,13 @@ export function tellStopping(telling: Telling, brokerId: BrokerId): Motive {
  * halved, or it is slow and was not reported recently. Every heartbeat repeats the report, so none
  * is lost in a controller failover.
  */
-export function isDiskNews(
+export function shouldReportDisk(
   recent: RecentEvents,
   brokerId: BrokerId,
   report: DiskReport,
   time: number,
 ): boolean {
-  const last = recent.standing('disk.reported', brokerId, ['broker.registered'])
+  const last = recent.lastInEffect('disk.reported', brokerId, ['broker.registered'])
   if (last === undefined) return true
   const isQuiet = Math.abs(time - last.time) >= slowDiskQuietMs
   if (report.state === 'slow') return isQuiet

@@ -2,7 +2,7 @@
 import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
 import type { ControllerRequests, Image, MetadataRecord, Motive } from '@trimaran/metadata'
 import { slowDiskQuietMs } from './broker-events.ts'
-import { aboutNode, type Telling } from './telling.ts'
+import { aboutNode, type EventCollector } from './telling.ts'
 
 type Request = ControllerRequests['alterPartition']['request']
 type Reason = NonNullable<Request['partitions'][number]['trouble']>['reason'] | 'unknown'
@@ -24,8 +24,8 @@ const larger = (a: number | null, b: number | null): number | null =>
   a === null || b === null ? (a ?? b) : Math.max(a, b)
 
 /** Returns the motive of each record. */
-export function tellIsrChanges(
-  telling: Telling,
+export function emitIsrChanges(
+  collector: EventCollector,
   image: Image,
   request: Request,
   records: readonly MetadataRecord[],
@@ -40,14 +40,14 @@ export function tellIsrChanges(
     const before = topic?.partitions[record.partition]
     const item = items.get(partitionKey(record.topicId, record.partition))
     if (topic === undefined || before === undefined || item === undefined) return {}
-    const asked = item.newIsr.map(({ brokerId }) => brokerId)
-    const node = [request.brokerId, ...before.isr].find(id => !asked.includes(id))
+    const requested = item.newIsr.map(({ brokerId }) => brokerId)
+    const node = [request.brokerId, ...before.isr].find(id => !requested.includes(id))
     if (node === undefined) {
-      const added = asked.find(id => !before.isr.includes(id))
+      const added = requested.find(id => !before.isr.includes(id))
       if (added === undefined) return { reason: 'unknown' }
       const isMoving = before.addingReplicas.includes(added)
-      const move = isMoving ? telling.recent.last('reassign.started', topic.name) : undefined
-      return { reason: 'caughtUp', cause: move?.id ?? causeOfCatchingUp(telling, added) }
+      const move = isMoving ? collector.recent.last('reassign.started', topic.name) : undefined
+      return { reason: 'caughtUp', cause: move?.id ?? causeOfCatchingUp(collector, added) }
     }
     const { reason = 'unknown', lagMs = null, lagRecords = null } = item.trouble ?? {}
     const key = `${node}/${reason}`
@@ -59,34 +59,44 @@ export function tellIsrChanges(
   })
   const motives = new Map<Failing | Motive, Motive>()
   for (const failing of failings.values()) {
-    motives.set(failing, { reason: failing.reason, cause: tellFailing(telling, failing) })
+    motives.set(failing, { reason: failing.reason, cause: emitFailing(collector, failing) })
   }
   return subjects.map(subject => motives.get(subject) ?? subject)
 }
 
-const isLately = (telling: Telling, event: { readonly time: number }, ms: number): boolean =>
-  Math.abs(telling.time - event.time) < ms
+const isRecent = (
+  collector: EventCollector,
+  event: { readonly time: number },
+  ms: number,
+): boolean => Math.abs(collector.time - event.time) < ms
 
-function causeOfCatchingUp(telling: Telling, node: BrokerId): EventId {
-  const { recent } = telling
-  const unfenced = recent.standing('broker.unfenced', node, ['replica.failing'])
+function causeOfCatchingUp(collector: EventCollector, node: BrokerId): EventId {
+  const { recent } = collector
+  const unfenced = recent.lastInEffect('broker.unfenced', node, ['replica.failing'])
   if (unfenced !== undefined && unfenced.facts.awayMs !== null) return unfenced.id
-  const told = recent.standing('replica.caughtUp', node, ['replica.failing', 'broker.fenced'])
-  if (told !== undefined && isLately(telling, told, sameEventMs)) return told.id
-  return telling.tell({ kind: 'replica.caughtUp', about: aboutNode(node), facts: {} })
+  const emitted = recent.lastInEffect('replica.caughtUp', node, [
+    'replica.failing',
+    'broker.fenced',
+  ])
+  if (emitted !== undefined && isRecent(collector, emitted, sameEventMs)) return emitted.id
+  return collector.emit({ kind: 'replica.caughtUp', about: aboutNode(node), facts: {} })
 }
 
-function tellFailing(telling: Telling, { node, ...facts }: Failing): EventId {
-  const { recent } = telling
-  const told = recent.standing('replica.failing', node, ['replica.caughtUp', 'broker.unfenced'])
-  if (told?.facts.reason === facts.reason && isLately(telling, told, sameEventMs)) return told.id
-  const disk = recent.standing('disk.reported', node, ['broker.registered', 'replica.caughtUp'])
+function emitFailing(collector: EventCollector, { node, ...facts }: Failing): EventId {
+  const { recent } = collector
+  const emitted = recent.lastInEffect('replica.failing', node, [
+    'replica.caughtUp',
+    'broker.unfenced',
+  ])
+  if (emitted?.facts.reason === facts.reason && isRecent(collector, emitted, sameEventMs))
+    return emitted.id
+  const disk = recent.lastInEffect('disk.reported', node, ['broker.registered', 'replica.caughtUp'])
   const isFull = facts.reason === 'diskFull' && disk?.facts.state === 'full'
   const isSlow =
     facts.reason === 'lagging' &&
     disk?.facts.state === 'slow' &&
-    isLately(telling, disk, 2 * slowDiskQuietMs)
-  return telling.tell({
+    isRecent(collector, disk, 2 * slowDiskQuietMs)
+  return collector.emit({
     kind: 'replica.failing',
     about: aboutNode(node),
     facts,

@@ -6,31 +6,31 @@ import type {
   QuorumLeaderReason,
   WonElection,
 } from '@trimaran/common'
-import { aboutNode, type Loss, type Telling, tellLoss } from './telling.ts'
+import { aboutNode, type Loss, type EventCollector, emitLoss } from './telling.ts'
 
 type LeaderChange = Extract<QuorumChange, { kind: 'leader' }>
 
 /** Adds a lost previous leader to `losses`, so that its fencing references the same event. */
-export function tellQuorumChanges(
-  telling: Telling,
+export function emitQuorumChanges(
+  collector: EventCollector,
   changes: readonly QuorumChange[],
   term: {
     readonly activeAtMs: number
     /** True if the current request may have caused the last change. */
-    readonly isAsked: boolean
+    readonly isRequested: boolean
     readonly voters: readonly NodeId[]
     readonly losses: Map<NodeId, Loss>
   },
 ): void {
   // Changes that earlier leaders did not report happened before the current election.
   const wonAtMs = changes.findLast(change => change.kind === 'leader')?.election?.wonAtMs
-  let time = wonAtMs === undefined ? telling.time : telling.timeOf(wonAtMs)
+  let time = wonAtMs === undefined ? collector.time : collector.timeOf(wonAtMs)
   for (const change of changes) {
     if (change.kind === 'voters') {
       const { voters, added, removed, reason } = change
-      const isAsked = term.isAsked && reason === 'asked' && change === changes.at(-1)
-      const { by, facts } = isAsked ? telling.asked : { by: null, facts: {} }
-      telling.tell({
+      const isRequested = term.isRequested && reason === 'asked' && change === changes.at(-1)
+      const { by, facts } = isRequested ? collector.requested : { by: null, facts: {} }
+      collector.emit({
         kind: 'quorum.voters',
         about: { nodes: [...added, ...removed] },
         facts: { voters, added, removed, reason, ...facts },
@@ -41,22 +41,22 @@ export function tellQuorumChanges(
       const { leader, epoch, isFirst } = change
       const reason = isFirst ? 'founded' : 'unknown'
       const facts = { leader, epoch, former: null, reason, votes: [] } as const
-      telling.tell({ kind: 'quorum.leader', about: aboutNode(leader), facts, time })
+      collector.emit({ kind: 'quorum.leader', about: aboutNode(leader), facts, time })
     } else {
-      telling.tell({
+      collector.emit({
         kind: 'controller.active',
         about: aboutNode(change.leader),
         facts: { epoch: change.epoch },
-        cause: tellElection(telling, change, change.election, term),
-        time: telling.timeOf(term.activeAtMs),
+        cause: emitElection(collector, change, change.election, term),
+        time: collector.timeOf(term.activeAtMs),
       })
-      time = telling.time
+      time = collector.time
     }
   }
 }
 
-function tellElection(
-  telling: Telling,
+function emitElection(
+  collector: EventCollector,
   { leader, epoch, isFirst }: LeaderChange,
   { former, votes, lostAtMs, wonAtMs, ...election }: WonElection,
   { voters, losses }: { readonly voters: readonly NodeId[]; readonly losses: Map<NodeId, Loss> },
@@ -64,9 +64,9 @@ function tellElection(
   let reason: QuorumLeaderReason = isFirst ? 'founded' : election.reason
   let cause: EventId | null = null
   if (former !== null && lostAtMs !== null) {
-    const stopping = telling.recent.standing('broker.stopping', former, ['broker.registered'])
+    const stopping = collector.recent.lastInEffect('broker.stopping', former, ['broker.registered'])
     if (reason === 'linkBroken' || reason === 'silent') {
-      const loss = tellLoss(telling, former, reason, lostAtMs)
+      const loss = emitLoss(collector, former, reason, lostAtMs)
       losses.set(former, loss)
       cause = loss.id
     } else if (!voters.includes(former)) reason = 'removed'
@@ -75,12 +75,12 @@ function tellElection(
       cause = stopping.id
     }
   }
-  return telling.tell({
+  return collector.emit({
     kind: 'quorum.leader',
     about: { nodes: former === null || former === leader ? [leader] : [leader, former] },
     facts: { leader, epoch, former, reason, votes },
     cause,
-    time: telling.timeOf(wonAtMs),
+    time: collector.timeOf(wonAtMs),
     cost: lostAtMs === null ? {} : { pauseMs: Math.round(wonAtMs - lostAtMs) },
   })
 }

@@ -72,7 +72,11 @@ export class RecentEvents {
   }
 
   /** Returns the latest event of `kind`, unless an event of a kind in `endedBy` came after it. */
-  standing<K extends Kind>(kind: K, node: NodeId, endedBy: readonly Kind[]): Recent<K> | undefined {
+  lastInEffect<K extends Kind>(
+    kind: K,
+    node: NodeId,
+    endedBy: readonly Kind[],
+  ): Recent<K> | undefined {
     const event = this.last(kind, node)
     if (event === undefined) return undefined
     const isEnded = endedBy.some(other => isAfter(this.last(other, node)?.id ?? event.id, event.id))

@@ -9,24 +9,24 @@ import type {
   Motive,
   Stamp,
 } from '@trimaran/metadata'
-import type { Command, Part, UnfinishedChange } from '../cluster.ts'
+import type { Command, ChangeStep, UnfinishedChange } from '../cluster.ts'
 import {
-  isDiskNews,
-  tellFenced,
-  tellHungDisk,
-  tellRegistered,
-  tellStopping,
-  tellUnfenced,
+  shouldReportDisk,
+  emitFenced,
+  emitHungDisk,
+  emitRegistered,
+  emitStopping,
+  emitUnfenced,
 } from './broker-events.ts'
-import { tellIsrChanges } from './isr-events.ts'
-import { tellQuorumChanges } from './quorum-events.ts'
+import { emitIsrChanges } from './isr-events.ts'
+import { emitQuorumChanges } from './quorum-events.ts'
 import { RecentEvents } from './recent-events.ts'
-import { aboutNode, type Loss, Telling, tellLoss } from './telling.ts'
+import { aboutNode, type Loss, EventCollector, emitLoss } from './telling.ts'
 
 export type HowLost = 'peerGone' | 'peerSilent' | 'sessionTimeout'
 
 /** The request or event that triggers a controller write. */
-export type Occasion =
+export type WriteTrigger =
   | Command
   | { readonly kind: HowLost; readonly brokerId: BrokerId }
   | { readonly kind: 'nextPart'; readonly change: UnfinishedChange }
@@ -48,7 +48,7 @@ export type StampOf = (start: number, end: number) => Stamp
  * State that standby controllers also keep, so that a new controller can attribute causes
  * immediately.
  */
-export class Witness {
+export class PeerObservations {
   readonly committed = new RecentEvents()
   /** When each node last disconnected, in monotonic time. */
   readonly goneAtMs = new Map<NodeId, number>()
@@ -77,7 +77,7 @@ const keyOf = (change: UnfinishedChange): string =>
 export class Stamper {
   readonly #clock: Clock
   readonly #log: StampedLog
-  readonly #witness: Witness
+  readonly #observations: PeerObservations
   readonly #epoch: QuorumEpoch
   readonly #activeAtMs: number
   readonly #recent: RecentEvents
@@ -88,13 +88,13 @@ export class Stamper {
   /** A registration is written in two steps; only the first emits its event. */
   #lastRegistration: object | null = null
 
-  constructor(clock: Clock, log: StampedLog, witness: Witness, epoch: QuorumEpoch) {
+  constructor(clock: Clock, log: StampedLog, observations: PeerObservations, epoch: QuorumEpoch) {
     this.#clock = clock
     this.#log = log
-    this.#witness = witness
+    this.#observations = observations
     this.#epoch = epoch
     this.#activeAtMs = clock.monotonicMs()
-    this.#recent = new RecentEvents(witness.committed)
+    this.#recent = new RecentEvents(observations.committed)
   }
 
   heard(brokerId: BrokerId): void {
@@ -106,12 +106,12 @@ export class Stamper {
    * Stamps a non-empty step, whose entries must be appended next. `image` is the metadata before
    * the step.
    */
-  stamps(image: Image, occasion: Occasion, { records, unfinished }: Part): StampOf {
+  stamps(image: Image, trigger: WriteTrigger, { records, unfinished }: ChangeStep): StampOf {
     const { nextOffset } = this.#log
-    const { telling, base } = this.#begin(nextOffset, occasion)
-    const key = continuedBy(image, occasion)
+    const { collector, base } = this.#begin(nextOffset, trigger)
+    const key = continuedBy(image, trigger)
     const open = this.#open.get(key)
-    const motives = open?.motive ?? this.#motives(telling, image, occasion, records)
+    const motives = open?.motive ?? this.#motives(collector, image, trigger, records)
     const first = open?.first ?? nextOffset
     this.#open.delete(key)
     // Pending elections from two triggers merge into one change, which keeps the first motive.
@@ -119,7 +119,7 @@ export class Stamper {
     if (goesOn) this.#open.set(keyOf(unfinished), { first, motive: [motives].flat()[0] ?? {} })
     return (start, end) => ({
       ...base,
-      ...(start === 0 && telling.events.length > 0 && { events: telling.events }),
+      ...(start === 0 && collector.events.length > 0 && { events: collector.events }),
       ...motiveFields(Array.isArray(motives) ? motives.slice(start, end) : [motives]),
       ...((start > 0 || open !== undefined) && { first }),
       ...((goesOn || end < records.length) && { goesOn: true }),
@@ -127,46 +127,54 @@ export class Stamper {
   }
 
   /** Returns the stamp for an entry without records, or null if there are no events to write. */
-  bareStamp(image: Image, occasion: Occasion): Stamp | null {
-    const key = occasion.kind === 'nextPart' ? keyOf(occasion.change) : ''
+  bareStamp(image: Image, trigger: WriteTrigger): Stamp | null {
+    const key = trigger.kind === 'nextPart' ? keyOf(trigger.change) : ''
     const open = this.#open.get(key)
-    const disk = this.#diskNews(image, occasion)
+    const disk = this.#newDiskReport(image, trigger)
     const changes = this.#log.untoldChanges()
     // Until takeover, defer the election event to the first entry with records, so that no extra
     // entry delays failover.
     const isNew = changes.some(({ kind }) => kind === 'leader')
-    const isUntold = changes.length > 0 && (!isNew || occasion.kind === 'takeOver')
-    if (open === undefined && disk === null && !isUntold) return null
+    const isUnreported = changes.length > 0 && (!isNew || trigger.kind === 'takeOver')
+    if (open === undefined && disk === null && !isUnreported) return null
     this.#open.delete(key)
-    const { telling, base } = this.#begin(this.#log.nextOffset, occasion)
+    const { collector, base } = this.#begin(this.#log.nextOffset, trigger)
     if (disk !== null) {
       const { state, usableBytes, totalBytes, waitMs } = disk.report
       const facts = { state, usableBytes, totalBytes, waitMs }
-      telling.tell({ kind: 'disk.reported', about: aboutNode(disk.brokerId), facts })
+      collector.emit({ kind: 'disk.reported', about: aboutNode(disk.brokerId), facts })
     }
-    return { ...base, events: telling.events, ...(open !== undefined && { first: open.first }) }
+    return { ...base, events: collector.events, ...(open !== undefined && { first: open.first }) }
   }
 
-  #diskNews(image: Image, occasion: Occasion): { brokerId: BrokerId; report: DiskReport } | null {
-    if (occasion.kind !== 'heartbeat') return null
-    const { brokerId, brokerEpoch, disk: report } = occasion.request
+  #newDiskReport(
+    image: Image,
+    trigger: WriteTrigger,
+  ): { brokerId: BrokerId; report: DiskReport } | null {
+    if (trigger.kind !== 'heartbeat') return null
+    const { brokerId, brokerEpoch, disk: report } = trigger.request
     if (!report || image.brokers.get(brokerId)?.epoch !== brokerEpoch) return null
-    const isNews = isDiskNews(this.#recent, brokerId, report, this.#clock.wallMs())
-    return isNews ? { brokerId, report } : null
+    const isReportable = shouldReportDisk(this.#recent, brokerId, report, this.#clock.wallMs())
+    return isReportable ? { brokerId, report } : null
   }
 
-  #begin(offset: Offset, occasion: Occasion): { telling: Telling; base: Stamp } {
-    const asker = askerOf(occasion)
-    const telling = new Telling(this.#clock, this.#recent, offset, asker)
+  #begin(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
+    const asker = requesterOf(trigger)
+    const collector = new EventCollector(this.#clock, this.#recent, offset, asker)
     const changes = this.#log.untoldChanges()
     if (changes.length > 0) {
-      const isAsked = occasion.kind === 'addRaftVoter' || occasion.kind === 'removeRaftVoter'
-      const term = { activeAtMs: this.#activeAtMs, voters: this.#log.voterIds, isAsked }
-      tellQuorumChanges(telling, changes, { ...term, losses: this.#losses })
+      const isRequested = trigger.kind === 'addRaftVoter' || trigger.kind === 'removeRaftVoter'
+      const term = { activeAtMs: this.#activeAtMs, voters: this.#log.voterIds, isRequested }
+      emitQuorumChanges(collector, changes, { ...term, losses: this.#losses })
     }
     const { nodeId: node } = this.#log
-    const base = { time: telling.time, node, epoch: this.#epoch, ...(asker !== null && { asker }) }
-    return { telling, base }
+    const base = {
+      time: collector.time,
+      node,
+      epoch: this.#epoch,
+      ...(asker !== null && { asker }),
+    }
+    return { collector, base }
   }
 
   /**
@@ -174,44 +182,44 @@ export class Stamper {
    * record.
    */
   #motives(
-    telling: Telling,
+    collector: EventCollector,
     image: Image,
-    occasion: Occasion,
+    trigger: WriteTrigger,
     records: readonly MetadataRecord[],
   ): Motive | Motive[] {
-    const { by, facts } = telling.asked
-    switch (occasion.kind) {
+    const { by, facts } = collector.requested
+    switch (trigger.kind) {
       case 'peerGone':
       case 'peerSilent':
       case 'sessionTimeout':
-        return this.#tellLost(telling, image.brokers.get(occasion.brokerId), occasion.kind)
+        return this.#emitLost(collector, image.brokers.get(trigger.brokerId), trigger.kind)
       case 'heartbeat':
-        return this.#tellHeartbeat(telling, image, occasion.request)
+        return this.#emitHeartbeat(collector, image, trigger.request)
       case 'registerBroker': {
-        const { request } = occasion
+        const { request } = trigger
         if (this.#lastRegistration === request) return {}
         this.#lastRegistration = request
-        return tellRegistered(telling, image.brokers.get(request.brokerId), request)
+        return emitRegistered(collector, image.brokers.get(request.brokerId), request)
       }
       case 'unregisterBroker': {
-        const about = aboutNode(occasion.request.brokerId)
-        const cause = telling.tell({ kind: 'broker.unregistered', about, facts, by })
+        const about = aboutNode(trigger.request.brokerId)
+        const cause = collector.emit({ kind: 'broker.unregistered', about, facts, by })
         return { reason: 'unregistered', cause }
       }
       case 'alterPartition':
-        return tellIsrChanges(telling, image, occasion.request, records)
+        return emitIsrChanges(collector, image, trigger.request, records)
       case 'electLeaders': {
-        const { kind: type } = occasion.request
-        const asked = {
+        const { kind: type } = trigger.request
+        const requested = {
           kind: 'election.requested',
           about: {},
           facts: { type, ...facts },
           by,
         } as const
-        return { reason: `${type}Election`, cause: telling.tell(asked) }
+        return { reason: `${type}Election`, cause: collector.emit(requested) }
       }
       case 'rebalance': {
-        const cause = telling.tell({ kind: 'leaders.rebalanced', about: {}, facts: {} })
+        const cause = collector.emit({ kind: 'leaders.rebalanced', about: {}, facts: {} })
         return { reason: 'rebalance', cause }
       }
       case 'takeOver':
@@ -219,7 +227,7 @@ export class Stamper {
         return { reason: 'newController', cause: this.#activation }
       case 'reportReplicas':
       case 'replicasDeleted':
-        return records.map(record => this.#motiveOfReport(image, occasion.request.brokerId, record))
+        return records.map(record => this.#motiveOfReport(image, trigger.request.brokerId, record))
       case 'alterConfigs':
         return { reason: 'configChanged' }
       case 'alterPartitionReassignments':
@@ -233,19 +241,19 @@ export class Stamper {
     return this.#recent.last('controller.active', this.#log.nodeId)?.id ?? null
   }
 
-  #tellLost(telling: Telling, broker: BrokerImage | undefined, how: HowLost): Motive {
+  #emitLost(collector: EventCollector, broker: BrokerImage | undefined, how: HowLost): Motive {
     if (broker === undefined) return {}
     const { id } = broker
-    const suspicion = how === 'peerSilent' ? this.#witness.suspects.get(id) : undefined
+    const suspicion = how === 'peerSilent' ? this.#observations.suspects.get(id) : undefined
     const heardMs = suspicion?.sinceMs ?? this.#heardMs.get(id)
     const isGone = how === 'peerGone'
-    const atMs = isGone ? this.#witness.goneAtMs.get(id) : (heardMs ?? this.#activeAtMs)
+    const atMs = isGone ? this.#observations.goneAtMs.get(id) : (heardMs ?? this.#activeAtMs)
     const loss =
       this.#losses.get(id) ??
-      tellLoss(telling, id, isGone ? 'linkBroken' : 'silent', atMs ?? telling.nowMs)
+      emitLoss(collector, id, isGone ? 'linkBroken' : 'silent', atMs ?? collector.nowMs)
     const reason = isGone ? 'linkBroken' : how === 'peerSilent' ? 'silent' : how
     return {
-      ...tellFenced(telling, broker, {
+      ...emitFenced(collector, broker, {
         reason,
         cause: loss.id,
         heardMs,
@@ -255,23 +263,23 @@ export class Stamper {
     }
   }
 
-  #tellHeartbeat(
-    telling: Telling,
+  #emitHeartbeat(
+    collector: EventCollector,
     image: Image,
     { brokerId, wantFence, wantShutDown, diskStall }: ControllerRequests['heartbeat']['request'],
   ): Motive {
     const broker = image.brokers.get(brokerId)
     if (broker === undefined) return {}
-    if (broker.fenced) return tellUnfenced(telling, brokerId)
+    if (broker.fenced) return emitUnfenced(collector, brokerId)
     if (broker.inControlledShutdown) {
       const cause = this.#recent.last('broker.stopping', brokerId)?.id ?? null
-      return tellFenced(telling, broker, { reason: 'controlledShutdown', cause })
+      return emitFenced(collector, broker, { reason: 'controlledShutdown', cause })
     }
     if (diskStall && !wantFence && !wantShutDown)
-      return tellHungDisk(telling, brokerId, diskStall.waitMs)
+      return emitHungDisk(collector, brokerId, diskStall.waitMs)
     return wantFence
-      ? tellFenced(telling, broker, { reason: 'asked', cause: null })
-      : tellStopping(telling, brokerId)
+      ? emitFenced(collector, broker, { reason: 'asked', cause: null })
+      : emitStopping(collector, brokerId)
   }
 
   /** A broker's report either completes a topic deletion or unblocks an election. */
@@ -289,15 +297,15 @@ export class Stamper {
   }
 }
 
-const askerOf = (occasion: Occasion): Asker | null =>
-  ('request' in occasion && 'asker' in occasion.request ? occasion.request.asker : null) ?? null
+const requesterOf = (trigger: WriteTrigger): Asker | null =>
+  ('request' in trigger && 'asker' in trigger.request ? trigger.request.asker : null) ?? null
 
 /** Returns the key of the open change that `occasion` continues, or ''. */
-function continuedBy(image: Image, occasion: Occasion): string {
-  if (occasion.kind === 'nextPart') return keyOf(occasion.change)
-  if ('brokerId' in occasion) return `fence/${occasion.brokerId}`
-  if (occasion.kind !== 'heartbeat') return ''
-  const { brokerId, wantFence } = occasion.request
+function continuedBy(image: Image, trigger: WriteTrigger): string {
+  if (trigger.kind === 'nextPart') return keyOf(trigger.change)
+  if ('brokerId' in trigger) return `fence/${trigger.brokerId}`
+  if (trigger.kind !== 'heartbeat') return ''
+  const { brokerId, wantFence } = trigger.request
   const broker = image.brokers.get(brokerId)
   if (broker === undefined || broker.fenced) return ''
   return `${broker.inControlledShutdown || wantFence ? 'fence' : 'shutdown'}/${brokerId}`

@@ -5,21 +5,21 @@ import type { RecentEvents } from './recent-events.ts'
 /**
  * Collects the events of one stamp. Their IDs are derived from the offset that the entry will have.
  */
-export class Telling {
+export class EventCollector {
   readonly events: StampedEvent[] = []
   readonly recent: RecentEvents
   /** The wall time of the decision. */
   readonly time: number
   readonly nowMs: number
   readonly #offset: Offset
-  readonly #asker: Asker | null
+  readonly #requester: Asker | null
 
   constructor(clock: Clock, recent: RecentEvents, offset: Offset, asker: Asker | null) {
     this.recent = recent
     this.time = Math.round(clock.wallMs())
     this.nowMs = clock.monotonicMs()
     this.#offset = offset
-    this.#asker = asker
+    this.#requester = asker
   }
 
   /** Converts a monotonic time to wall time. */
@@ -28,13 +28,13 @@ export class Telling {
   }
 
   /** The event fields that identify the requesting client. */
-  get asked(): { readonly by: string | null; readonly facts: Asked } {
-    if (this.#asker === null) return { by: null, facts: {} }
-    const { principal, clientId, host } = this.#asker
+  get requested(): { readonly by: string | null; readonly facts: Asked } {
+    if (this.#requester === null) return { by: null, facts: {} }
+    const { principal, clientId, host } = this.#requester
     return { by: principal, facts: { client: { id: clientId, host } } }
   }
 
-  tell(event: StampedEvent): EventId {
+  emit(event: StampedEvent): EventId {
     const id = replicatedEventId(this.#offset, this.events.length)
     this.events.push(event)
     this.recent.learn({ ...event, id, time: event.time ?? this.time })
@@ -52,13 +52,13 @@ export interface Loss {
   readonly time: number
 }
 
-export function tellLoss(
-  telling: Telling,
+export function emitLoss(
+  collector: EventCollector,
   node: NodeId,
   reason: 'linkBroken' | 'silent',
   atMs: number,
 ): Loss {
-  const time = telling.timeOf(atMs)
-  const id = telling.tell({ kind: 'node.lost', about: aboutNode(node), facts: { reason }, time })
+  const time = collector.timeOf(atMs)
+  const id = collector.emit({ kind: 'node.lost', about: aboutNode(node), facts: { reason }, time })
   return { id, time }
 }

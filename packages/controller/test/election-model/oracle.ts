@@ -1,5 +1,5 @@
 import type { electLeader } from '../../src/partition-state-machine.ts'
-import type { Copy } from '../../src/reported-copies.ts'
+import type { ReplicaLog } from '../../src/reported-copies.ts'
 import {
   type Bounds,
   commonLength,
@@ -23,7 +23,7 @@ export const modelBounds: readonly Bounds[] = [
 const ids = [0, 1, 2]
 
 /** A replica's report, or null if it is down. Equal reports are one object, with one `number`. */
-type Report = { readonly number: number; readonly text: string; readonly copy: Copy } | null
+type Report = { readonly number: number; readonly text: string; readonly copy: ReplicaLog } | null
 
 export interface Group {
   readonly reports: readonly Report[]
@@ -143,7 +143,7 @@ export function check(elect: typeof electLeader, bounds: Bounds) {
   for (const group of groups) {
     const { reports, inDoubtCount } = group
     const isActive = (id: number): boolean => reports[id] !== null
-    const copyOf = (id: number): Copy | null => reports[id]?.copy ?? null
+    const copyOf = (id: number): ReplicaLog | null => reports[id]?.copy ?? null
     const isSafe = (id: number): boolean => isActive(id) && (group.unsafe & (1 << id)) === 0
     // The assignment order breaks ties, so each pair of replicas is tried in both orders.
     const leaders = [ids, ids.toReversed()].flatMap(replicas => {

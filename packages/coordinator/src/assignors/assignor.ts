@@ -38,7 +38,7 @@ export type Assignor = (
 ) => Work<Targets>
 
 /** A member and the target assignment being built for it. */
-export interface Seat {
+export interface MemberTarget {
   readonly member: AssignorMember
   readonly target: Map<TopicId, number[]>
 }
@@ -46,12 +46,12 @@ export interface Seat {
 /** Compares UTF-16 code units, as Java does. */
 export const byText = (a: string, b: string): number => (a < b ? -1 : Number(a > b))
 
-export const seatsOf = (members: readonly AssignorMember[]): Seat[] =>
+export const emptyTargetsOf = (members: readonly AssignorMember[]): MemberTarget[] =>
   members
     .toSorted((a, b) => byText(a.memberId, b.memberId))
     .map(member => ({ member, target: new Map() }))
 
-export function give({ target }: Seat, topicId: TopicId, partition: number): void {
+export function assign({ target }: MemberTarget, topicId: TopicId, partition: number): void {
   const partitions = target.get(topicId)
   if (partitions === undefined) target.set(topicId, [partition])
   else partitions.push(partition)
@@ -59,39 +59,39 @@ export function give({ target }: Seat, topicId: TopicId, partition: number): voi
 
 export interface Subscribers {
   /** Subscribers by topic, ordered by topic ID. Each list keeps the order of the input members. */
-  readonly byTopic: ReadonlyMap<TopicId, readonly Seat[]>
+  readonly byTopic: ReadonlyMap<TopicId, readonly MemberTarget[]>
   /** The common subscriber list if all members have the same subscription; otherwise null. */
-  readonly ofAll: readonly Seat[] | null
+  readonly ofAll: readonly MemberTarget[] | null
 }
 
 export function* subscribersOf(
-  seats: readonly Seat[],
+  assignees: readonly MemberTarget[],
   assignable: ReadonlyMap<TopicId, unknown>,
   steps: Steps,
 ): Work<Subscribers> {
   // Skip members with an unresolved pattern, so that they do not make the subscriptions look
   // heterogeneous.
-  const subscribed = seats.filter(({ member }) => member.topics.size > 0)
+  const subscribed = assignees.filter(({ member }) => member.topics.size > 0)
   const isAssignable = (topicId: TopicId) => assignable.has(topicId)
   if (yield* haveEqualTopics(subscribed, steps)) {
     const topicIds = [...(subscribed[0]?.member.topics ?? [])].filter(isAssignable).sort(byText)
     return { byTopic: new Map(topicIds.map(id => [id, subscribed])), ofAll: subscribed }
   }
-  const byTopic = new Map<TopicId, Seat[]>()
-  for (const seat of subscribed) {
-    for (const topicId of seat.member.topics) {
+  const byTopic = new Map<TopicId, MemberTarget[]>()
+  for (const assignee of subscribed) {
+    for (const topicId of assignee.member.topics) {
       const subscribers = byTopic.get(topicId)
-      if (subscribers !== undefined) subscribers.push(seat)
-      else if (isAssignable(topicId)) byTopic.set(topicId, [seat])
+      if (subscribers !== undefined) subscribers.push(assignee)
+      else if (isAssignable(topicId)) byTopic.set(topicId, [assignee])
     }
-    if (steps.endSlice(seat.member.topics.size)) yield
+    if (steps.endSlice(assignee.member.topics.size)) yield
   }
   return { byTopic: new Map([...byTopic].sort(([a], [b]) => byText(a, b))), ofAll: null }
 }
 
-function* haveEqualTopics(seats: readonly Seat[], steps: Steps): Work<boolean> {
-  const first = seats[0]?.member.topics ?? new Set()
-  for (const { member } of seats) {
+function* haveEqualTopics(assignees: readonly MemberTarget[], steps: Steps): Work<boolean> {
+  const first = assignees[0]?.member.topics ?? new Set()
+  for (const { member } of assignees) {
     if (member.topics === first) continue
     if (member.topics.size !== first.size) return false
     for (const topicId of member.topics) if (!first.has(topicId)) return false
@@ -100,9 +100,9 @@ function* haveEqualTopics(seats: readonly Seat[], steps: Steps): Work<boolean> {
   return true
 }
 
-export function* targetsOf(seats: readonly Seat[], steps: Steps): Work<Targets> {
+export function* targetsOf(assignees: readonly MemberTarget[], steps: Steps): Work<Targets> {
   const targets = new Map<string, Assignment>()
-  for (const { member, target } of seats) {
+  for (const { member, target } of assignees) {
     let isAsBefore = target.size === member.target.size
     for (const [topicId, partitions] of target) {
       partitions.sort((a, b) => a - b)

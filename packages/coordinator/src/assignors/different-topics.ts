@@ -5,7 +5,7 @@
  */
 import { Heap, must, type TopicId } from '@trimaran/common'
 import type { Steps, Work } from '../work.ts'
-import { give, type Seat, stepsPerList } from './assignor.ts'
+import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
 
 /** The same limit as Kafka's. The next assignment continues with any remaining imbalance. */
 const roundsMax = 16
@@ -13,7 +13,7 @@ const roundsMax = 16
 const stepsPerMove = 10
 
 interface Holder {
-  readonly seat: Seat
+  readonly assignee: MemberTarget
   readonly rank: number
   /** The member's partition count across all topics. */
   load: number
@@ -37,23 +37,27 @@ const isLighter = (a: Entry, b: Entry): boolean =>
   (a.load - b.load || a.holder.rank - b.holder.rank) < 0
 
 export function* balanceDifferentTopics(
-  seats: readonly Seat[],
-  byTopic: ReadonlyMap<TopicId, readonly Seat[]>,
+  assignees: readonly MemberTarget[],
+  byTopic: ReadonlyMap<TopicId, readonly MemberTarget[]>,
   partitionCounts: ReadonlyMap<TopicId, number>,
   steps: Steps,
 ): Work<void> {
-  const holders = new Map(seats.map((seat, rank) => [seat, { seat, rank, load: 0 }]))
+  const holders = new Map(
+    assignees.map((assignee, rank) => [assignee, { assignee, rank, load: 0 }]),
+  )
   const topics: Topic[] = []
   for (const [topicId, subscribers] of byTopic) {
     const topic = {
       topicId,
       count: partitionCounts.get(topicId) ?? 0,
-      subscribers: subscribers.map(seat => must(holders.get(seat), 'a subscriber is a member')),
+      subscribers: subscribers.map(assignee =>
+        must(holders.get(assignee), 'a subscriber is a member'),
+      ),
       shares: new Map(),
     }
     const isTaken = new Uint8Array(topic.count)
     for (const holder of topic.subscribers) {
-      const kept = takeHeld(holder.seat, topicId, isTaken, topic.count).length
+      const kept = takeHeld(holder.assignee, topicId, isTaken, topic.count).length
       if (kept > 0) add(topic, holder, kept)
       if (steps.endSlice(stepsPerList + kept)) yield
     }
@@ -66,7 +70,7 @@ export function* balanceDifferentTopics(
       b.count * a.subscribers.length - a.count * b.subscribers.length ||
       a.subscribers.length - b.subscribers.length,
   )
-  for (const topic of topics) yield* dealRest(topic, steps)
+  for (const topic of topics) yield* assignRemaining(topic, steps)
   for (let round = 0, moves = 1; moves > 0 && round < roundsMax; round++) {
     moves = 0
     for (const topic of topics) moves += yield* level(topic, steps)
@@ -75,9 +79,14 @@ export function* balanceDifferentTopics(
 }
 
 /** Claims up to `countMax` of the member's previous partitions that are still unclaimed. */
-function takeHeld(seat: Seat, topicId: TopicId, isTaken: Uint8Array, countMax: number): number[] {
+function takeHeld(
+  assignee: MemberTarget,
+  topicId: TopicId,
+  isTaken: Uint8Array,
+  countMax: number,
+): number[] {
   const taken: number[] = []
-  for (const partition of seat.member.target.get(topicId) ?? []) {
+  for (const partition of assignee.member.target.get(topicId) ?? []) {
     if (taken.length === countMax) break
     if (isTaken[partition] !== 0) continue
     isTaken[partition] = 1
@@ -107,7 +116,7 @@ function* heapOf(
   return heap
 }
 
-function* dealRest(topic: Topic, steps: Steps): Work<void> {
+function* assignRemaining(topic: Topic, steps: Steps): Work<void> {
   let rest = topic.count
   for (const share of topic.shares.values()) rest -= share
   if (rest === 0) return
@@ -154,15 +163,16 @@ function* level(topic: Topic, steps: Steps): Work<number> {
 
 function* choosePartitions({ topicId, count, shares }: Topic, steps: Steps): Work<void> {
   const isTaken = new Uint8Array(count)
-  for (const [{ seat }, share] of shares) {
-    for (const partition of takeHeld(seat, topicId, isTaken, share)) give(seat, topicId, partition)
+  for (const [{ assignee }, share] of shares) {
+    for (const partition of takeHeld(assignee, topicId, isTaken, share))
+      assign(assignee, topicId, partition)
     if (steps.endSlice(stepsPerList + share)) yield
   }
   let free = -1
-  for (const [{ seat }, share] of shares) {
-    for (let has = seat.target.get(topicId)?.length ?? 0; has < share; has++) {
+  for (const [{ assignee }, share] of shares) {
+    for (let has = assignee.target.get(topicId)?.length ?? 0; has < share; has++) {
       free = isTaken.indexOf(0, free + 1)
-      give(seat, topicId, free)
+      assign(assignee, topicId, free)
     }
     if (steps.endSlice(stepsPerList + share)) yield
   }

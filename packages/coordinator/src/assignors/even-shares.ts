@@ -4,7 +4,7 @@
  */
 import { must, type TopicId } from '@trimaran/common'
 import type { Steps, Work } from '../work.ts'
-import { give, type Seat, stepsPerList } from './assignor.ts'
+import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
 
 interface Partition {
   readonly topicId: TopicId
@@ -12,11 +12,11 @@ interface Partition {
   /** Orders partitions by topic and index. */
   readonly rank: number
   /** How many more members it needs. */
-  room: number
+  openSlots: number
 }
 
-interface Hand {
-  readonly seat: Seat
+interface Allocation {
+  readonly assignee: MemberTarget
   partitions: Partition[]
 }
 
@@ -25,8 +25,8 @@ interface Hand {
  * most one. Members keep their previous partitions where possible. `sharing` is 1, or the smallest
  * number that leaves no member idle.
  */
-export function* dealEvenly(
-  seats: readonly Seat[],
+export function* assignEvenly(
+  assignees: readonly MemberTarget[],
   topics: ReadonlyMap<TopicId, readonly number[]>,
   sharing: number,
   steps: Steps,
@@ -36,30 +36,30 @@ export function* dealEvenly(
   for (const [topicId, indexes] of topics) {
     const byIndex: Partition[] = []
     for (const index of indexes) {
-      all.push((byIndex[index] = { topicId, index, rank: all.length, room: sharing }))
+      all.push((byIndex[index] = { topicId, index, rank: all.length, openSlots: sharing }))
       if (steps.endSlice(2)) yield
     }
     byTopic.set(topicId, byIndex)
   }
-  const hands: Hand[] = []
-  for (const seat of seats) {
-    const partitions = heldBy(seat, byTopic)
-    hands.push({ seat, partitions })
+  const allocations: Allocation[] = []
+  for (const assignee of assignees) {
+    const partitions = heldBy(assignee, byTopic)
+    allocations.push({ assignee, partitions })
     if (steps.endSlice(stepsPerList * (1 + partitions.length))) yield
   }
   const places = all.length * sharing
-  const quota = Math.floor(places / seats.length)
-  yield* keep(hands, quota, places % seats.length, steps)
-  yield* fill(hands, quota, all, steps)
-  for (const { seat, partitions } of hands) {
+  const quota = Math.floor(places / assignees.length)
+  yield* keep(allocations, quota, places % assignees.length, steps)
+  yield* fill(allocations, quota, all, steps)
+  for (const { assignee, partitions } of allocations) {
     for (const { topicId, index } of partitions) {
-      give(seat, topicId, index)
+      assign(assignee, topicId, index)
       if (steps.endSlice(stepsPerList)) yield
     }
   }
 }
 
-function heldBy({ member }: Seat, byTopic: ReadonlyMap<TopicId, Partition[]>): Partition[] {
+function heldBy({ member }: MemberTarget, byTopic: ReadonlyMap<TopicId, Partition[]>): Partition[] {
   const held: Partition[] = []
   // Iterate over the smaller map: heterogeneous share groups call this once per topic, and must not
   // scan a whole target each time.
@@ -78,9 +78,9 @@ function heldBy({ member }: Seat, byTopic: ReadonlyMap<TopicId, Partition[]>): P
  * members whose next heartbeat is furthest away keep the extra partitions, so a new member of a
  * large group waits only a fraction of a heartbeat interval.
  */
-function byClaim(a: Hand, b: Hand): number {
-  const turnOfA = a.seat.member.turn ?? 0
-  const turnOfB = b.seat.member.turn ?? 0
+function byClaim(a: Allocation, b: Allocation): number {
+  const turnOfA = a.assignee.member.turn ?? 0
+  const turnOfB = b.assignee.member.turn ?? 0
   return (
     a.partitions.length - b.partitions.length ||
     Number(turnOfA < turnOfB) - Number(turnOfA > turnOfB)
@@ -88,13 +88,18 @@ function byClaim(a: Hand, b: Hand): number {
 }
 
 /** Lets each member keep up to `quota` previous partitions, and `extras` members one more. */
-function* keep(hands: readonly Hand[], quota: number, extras: number, steps: Steps): Work<void> {
-  for (const hand of hands.toSorted(byClaim)) {
-    const held = hand.partitions.filter(({ room }) => room > 0)
+function* keep(
+  allocations: readonly Allocation[],
+  quota: number,
+  extras: number,
+  steps: Steps,
+): Work<void> {
+  for (const allocation of allocations.toSorted(byClaim)) {
+    const held = allocation.partitions.filter(({ openSlots: room }) => room > 0)
     const count = held.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, held.length)
     // Keep an evenly spaced subset, so that a member does not lose an entire topic.
-    hand.partitions = held.filter((_, at) => (at * count) % held.length < count)
-    for (const partition of hand.partitions) partition.room--
+    allocation.partitions = held.filter((_, at) => (at * count) % held.length < count)
+    for (const partition of allocation.partitions) partition.openSlots--
     if (steps.endSlice(stepsPerList + held.length)) yield
   }
 }
@@ -103,18 +108,18 @@ function* keep(hands: readonly Hand[], quota: number, extras: number, steps: Ste
  * Assigns the remaining partitions round-robin, so that each topic is spread across the members.
  */
 function* fill(
-  hands: readonly Hand[],
+  allocations: readonly Allocation[],
   quota: number,
   all: readonly Partition[],
   steps: Steps,
 ): Work<void> {
-  const turns = hands.filter(({ partitions }) => partitions.length < quota)
-  const withoutExtra = hands.filter(({ partitions }) => partitions.length <= quota).reverse()
+  const turns = allocations.filter(({ partitions }) => partitions.length < quota)
+  const withoutExtra = allocations.filter(({ partitions }) => partitions.length <= quota).reverse()
   let turn = 0
   for (const partition of all) {
-    for (; partition.room > 0; partition.room--) {
-      const hand = turns[turn]
-      if (hand === undefined) {
+    for (; partition.openSlots > 0; partition.openSlots--) {
+      const allocation = turns[turn]
+      if (allocation === undefined) {
         // When partitions are shared the quota is one, and some remaining members may already have
         // this partition.
         const at = withoutExtra.findLastIndex(({ partitions }) => partitions[0] !== partition)
@@ -122,7 +127,7 @@ function* fill(
         withoutExtra.splice(at, 1)
       } else {
         turn++
-        if (hand.partitions.push(partition) < quota) turns.push(hand)
+        if (allocation.partitions.push(partition) < quota) turns.push(allocation)
       }
       if (steps.endSlice(2)) yield
     }

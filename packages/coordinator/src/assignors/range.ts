@@ -2,9 +2,9 @@ import { Steps } from '../work.ts'
 import {
   type Assignor,
   byText,
-  give,
-  type Seat,
-  seatsOf,
+  assign,
+  type MemberTarget,
+  emptyTargetsOf,
   stepsPerList,
   subscribersOf,
   targetsOf,
@@ -14,7 +14,7 @@ import {
  * Static members come first, so that they get the same ranges when they return under other member
  * ids.
  */
-function staticFirst({ member: a }: Seat, { member: b }: Seat): number {
+function staticFirst({ member: a }: MemberTarget, { member: b }: MemberTarget): number {
   if (a.instanceId !== null && b.instanceId !== null) return byText(a.instanceId, b.instanceId)
   return Number(a.instanceId === null) - Number(b.instanceId === null)
 }
@@ -26,18 +26,18 @@ function staticFirst({ member: a }: Seat, { member: b }: Seat): number {
  */
 export const range: Assignor = function* (members, partitionCounts) {
   const steps = new Steps()
-  const seats = seatsOf(members).sort(staticFirst)
-  const { byTopic } = yield* subscribersOf(seats, partitionCounts, steps)
+  const assignees = emptyTargetsOf(members).sort(staticFirst)
+  const { byTopic } = yield* subscribersOf(assignees, partitionCounts, steps)
   for (const [topicId, subscribers] of byTopic) {
     const count = partitionCounts.get(topicId) ?? 0
     const quota = Math.floor(count / subscribers.length)
     let partition = 0
-    for (const [at, seat] of subscribers.entries()) {
+    for (const [at, assignee] of subscribers.entries()) {
       if (partition === count) break
       const end = partition + quota + Number(at < count % subscribers.length)
-      while (partition < end) give(seat, topicId, partition++)
+      while (partition < end) assign(assignee, topicId, partition++)
       if (steps.endSlice(stepsPerList + quota)) yield
     }
   }
-  return yield* targetsOf(seats, steps)
+  return yield* targetsOf(assignees, steps)
 }

@@ -3,13 +3,13 @@ import { Steps, type Work } from '../work.ts'
 import {
   type Assignment,
   type AssignorMember,
-  type Seat,
-  seatsOf,
+  type MemberTarget,
+  emptyTargetsOf,
   subscribersOf,
   type Targets,
   targetsOf,
 } from './assignor.ts'
-import { dealEvenly } from './even-shares.ts'
+import { assignEvenly } from './even-shares.ts'
 
 /**
  * The share group assignor. Members share partitions so that none is idle: each of P partitions
@@ -19,16 +19,16 @@ import { dealEvenly } from './even-shares.ts'
  */
 export function* simple(members: readonly AssignorMember[], assignable: Assignment): Work<Targets> {
   const steps = new Steps()
-  const seats = seatsOf(members)
-  function* share(subscribers: readonly Seat[], topicIds: readonly TopicId[]): Work<void> {
+  const assignees = emptyTargetsOf(members)
+  function* share(subscribers: readonly MemberTarget[], topicIds: readonly TopicId[]): Work<void> {
     const topics = new Map(topicIds.map(topicId => [topicId, assignable.get(topicId) ?? []]))
     let count = 0
     for (const partitions of topics.values()) count += partitions.length
     if (count > 0)
-      yield* dealEvenly(subscribers, topics, Math.ceil(subscribers.length / count), steps)
+      yield* assignEvenly(subscribers, topics, Math.ceil(subscribers.length / count), steps)
   }
-  const { byTopic, ofAll } = yield* subscribersOf(seats, assignable, steps)
+  const { byTopic, ofAll } = yield* subscribersOf(assignees, assignable, steps)
   if (ofAll !== null) yield* share(ofAll, [...byTopic.keys()])
   else for (const [topicId, subscribers] of byTopic) yield* share(subscribers, [topicId])
-  return yield* targetsOf(seats, steps)
+  return yield* targetsOf(assignees, steps)
 }

@@ -1,7 +1,7 @@
 import { Steps } from '../work.ts'
-import { type Assignor, seatsOf, subscribersOf, targetsOf } from './assignor.ts'
+import { type Assignor, emptyTargetsOf, subscribersOf, targetsOf } from './assignor.ts'
 import { balanceDifferentTopics } from './different-topics.ts'
-import { dealEvenly } from './even-shares.ts'
+import { assignEvenly } from './even-shares.ts'
 
 /**
  * Balances partition counts to within one, as far as subscriptions allow. With homogeneous
@@ -10,9 +10,9 @@ import { dealEvenly } from './even-shares.ts'
  */
 export const uniform: Assignor = function* (members, partitionCounts) {
   const steps = new Steps()
-  const seats = seatsOf(members)
-  const { byTopic, ofAll } = yield* subscribersOf(seats, partitionCounts, steps)
-  if (ofAll === null) yield* balanceDifferentTopics(seats, byTopic, partitionCounts, steps)
+  const assignees = emptyTargetsOf(members)
+  const { byTopic, ofAll } = yield* subscribersOf(assignees, partitionCounts, steps)
+  if (ofAll === null) yield* balanceDifferentTopics(assignees, byTopic, partitionCounts, steps)
   else {
     const topics = new Map<string, number[]>()
     for (const topicId of byTopic.keys()) {
@@ -20,7 +20,7 @@ export const uniform: Assignor = function* (members, partitionCounts) {
       topics.set(topicId, [...Array(count).keys()])
       if (steps.endSlice(count)) yield
     }
-    yield* dealEvenly(ofAll, topics, 1, steps)
+    yield* assignEvenly(ofAll, topics, 1, steps)
   }
-  return yield* targetsOf(seats, steps)
+  return yield* targetsOf(assignees, steps)
 }

@@ -31,7 +31,7 @@ export function describeConsumerGroup(
   coordinator: GroupCoordinator,
   groupId: string,
 ): Promise<DescribeConsumerGroupResponse> {
-  const refused = (errorCode: number) => consumerGroupError(groupId, errorCode)
-  if (groupId === '') return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
-  return coordinator.decide(groupId, refused, host => ({ answer: describe(host, groupId) }))
+  const errorResponse = (errorCode: number) => consumerGroupError(groupId, errorCode)
+  if (groupId === '') return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
+  return coordinator.decide(groupId, errorResponse, host => ({ response: describe(host, groupId) }))
 }

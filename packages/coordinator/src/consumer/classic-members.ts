@@ -28,10 +28,10 @@ import {
   armRebalanceDeadline,
   armSession,
   endRebalanceDeadline,
-  enrol,
+  upsertMember,
   hasRebalanceDeadline,
-  hasRoomFor,
-  identityRefusal,
+  hasCapacityFor,
+  identityRejection,
   remove,
 } from './membership.ts'
 import { reconcile } from './reconcile.ts'
@@ -45,7 +45,7 @@ function joinErrorCode({ group, settings }: Draft, request: JoinGroupRequest): n
     protocolType === 'consumer' && protocols.some(({ name }) => group.allClassicOffer(name))
   if (!isSupported || settings.migrationPolicy === 'disabled')
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
-  if (!hasRoomFor(group, settings.maxSize, memberId, groupInstanceId))
+  if (!hasCapacityFor(group, settings.maxSize, memberId, groupInstanceId))
     return errorCodes.GROUP_MAX_SIZE_REACHED
   // Issued member IDs are not stored, so a dynamic member may join with any unused ID.
   const isNew = memberId === '' || (groupInstanceId === null && !group.profiles.has(memberId))
@@ -63,8 +63,8 @@ function memberErrorCode(
   group: ConsumerGroup,
   { memberId, groupInstanceId }: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId'>,
 ): number {
-  const refusal = identityRefusal(group, memberId, groupInstanceId)
-  if (refusal !== null) return refusal.errorCode
+  const rejection = identityRejection(group, memberId, groupInstanceId)
+  if (rejection !== null) return rejection.errorCode
   return group.profiles.get(memberId)?.classic === null
     ? errorCodes.UNKNOWN_MEMBER_ID
     : errorCodes.NONE
@@ -84,35 +84,35 @@ function join(
 ): Decision<JoinGroupResponse> {
   const draft = new Draft(host, group)
   const errorCode = joinErrorCode(draft, request)
-  if (errorCode !== errorCodes.NONE) return { answer: joinError(errorCode, request.memberId) }
+  if (errorCode !== errorCodes.NONE) return { response: joinError(errorCode, request.memberId) }
   const memberId = request.memberId || newMemberId(host, request)
   const groupInstanceId =
     request.groupInstanceId ?? group.profiles.get(memberId)?.instanceId ?? null
   if (request.memberId === '' && groupInstanceId === null && request.requireKnownMemberId)
-    return { answer: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
+    return { response: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
   const protocols = ownProtocols(request)
   const read = readClassicMember(
     { ...request, groupInstanceId, protocols, rebalanceTimeoutMs: rebalanceTimeoutOf(request) },
     draft.topics,
   )
   if (read === null)
-    return { answer: joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, request.memberId) }
+    return { response: joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, request.memberId) }
   const isReplacing = (group.holderOf(groupInstanceId) ?? memberId) !== memberId
-  const hasNewSubscription = enrol(draft, memberId, read.profile, request.reason)
+  const hasNewSubscription = upsertMember(draft, memberId, read.profile, request.reason)
   refreshTarget(draft)
   const next = reconcile(group, { memberId, ...read, hasNewSubscription }, draft.topics)
   if (next !== null) draft.advance(memberId, next)
   armSession(draft, memberId)
   armRebalanceDeadline(draft, memberId, 'sync')
-  const answer: JoinGroupResponse = {
+  const response: JoinGroupResponse = {
     ...joinError(errorCodes.NONE, memberId),
     generationId: group.progressOf(memberId).epoch,
     protocolType: group.protocolType,
     protocolName: must(protocols[0], 'a subscription was read').name,
   }
-  if (!isReplacing) return draft.end(answer)
-  return endOrDowngrade(draft, answer, ({ generation, protocolName }) => ({
-    ...answer,
+  if (!isReplacing) return draft.end(response)
+  return endOrDowngrade(draft, response, ({ generation, protocolName }) => ({
+    ...response,
     generationId: generation,
     protocolName,
   }))
@@ -125,7 +125,7 @@ function sync(
 ): Decision<SyncGroupResponse> {
   const { memberId } = request
   const errorCode = generationErrorCode(group, request)
-  if (errorCode !== errorCodes.NONE) return { answer: syncError(errorCode) }
+  if (errorCode !== errorCodes.NONE) return { response: syncError(errorCode) }
   const profile = must(group.profiles.get(memberId), 'the member is known')
   const { protocolType } = group
   const protocols = profile.classic?.protocols ?? []
@@ -136,7 +136,7 @@ function sync(
     (request.protocolType ?? protocolType) !== protocolType ||
     !protocols.some(({ name }) => name === protocolName)
   )
-    return { answer: syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL) }
+    return { response: syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL) }
   const { epoch, state, assigned } = group.progressOf(memberId)
   const draft = new Draft(host, group)
   armSession(draft, memberId)
@@ -155,7 +155,7 @@ function heartbeat(
 ): Decision<{ readonly errorCode: number }> {
   const { memberId } = request
   const errorCode = generationErrorCode(group, request)
-  if (errorCode !== errorCodes.NONE) return { answer: { errorCode } }
+  if (errorCode !== errorCodes.NONE) return { response: { errorCode } }
   const draft = new Draft(host, group)
   refreshTarget(draft)
   armSession(draft, memberId)
@@ -187,10 +187,11 @@ function leave(
   const draft = new Draft(host, group)
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
     const leaving = memberId || (group.holderOf(groupInstanceId) ?? '')
-    const errorCode = identityRefusal(group, leaving, groupInstanceId)?.errorCode ?? errorCodes.NONE
+    const errorCode =
+      identityRejection(group, leaving, groupInstanceId)?.errorCode ?? errorCodes.NONE
     if (errorCode === errorCodes.NONE) remove(draft, leaving, 'left', reason)
     return { memberId, groupInstanceId, errorCode }
   })
-  const answer = { errorCode: errorCodes.NONE, members }
-  return draft.isBumped ? endOrDowngrade(draft, answer) : draft.end(answer)
+  const response = { errorCode: errorCodes.NONE, members }
+  return draft.isBumped ? endOrDowngrade(draft, response) : draft.end(response)
 }

@@ -14,7 +14,7 @@ const memberTypes = { classic: 0, consumer: 1 } as const
 export function describe(host: ModernHost, groupId: string): DescribeConsumerGroupResponse {
   const group = consumerGroupOf(host, groupId)
   if (group === undefined) {
-    const problem = host.faceOf(groupId) === null ? 'not found' : 'is not a consumer group'
+    const problem = host.summaryOf(groupId) === null ? 'not found' : 'is not a consumer group'
     return consumerGroupError(
       groupId,
       errorCodes.GROUP_ID_NOT_FOUND,

@@ -6,22 +6,22 @@ import type { GroupMetadata } from '../group/records.ts'
 import type { Decision } from '../modern/group-type.ts'
 import { assignmentFor } from './classic-format.ts'
 import type { Draft } from './draft.ts'
-import { memberFactsOf, tellConverted } from './events.ts'
+import { memberFactsOf, emitConverted } from './events.ts'
 import { partitionsOf } from './member.ts'
 
 /**
  * Ends a decision that removed a member. `asClassic` builds the response if the group is
  * downgraded.
  */
-export function endOrDowngrade<Answer>(
+export function endOrDowngrade<Response>(
   draft: Draft,
-  answer: Answer,
-  asClassic: (metadata: GroupMetadata) => Answer = () => answer,
-): Decision<Answer> {
+  response: Response,
+  asClassic: (metadata: GroupMetadata) => Response = () => response,
+): Decision<Response> {
   const { host, group } = draft
   const { groupId } = group
   const value = classicMetadataOf(draft)
-  const decision = draft.end(answer)
+  const decision = draft.end(response)
   // The tombstones of a very large group may not fit in one batch. It then stays a consumer group.
   if (
     value === null ||
@@ -35,10 +35,10 @@ export function endOrDowngrade<Answer>(
     clientReason,
   }
   return {
-    answer: asClassic(value),
+    response: asClassic(value),
     effects: () => {
       draft.writeLog()
-      tellConverted(host, groupId, 'down', value.members.length)
+      emitConverted(host, groupId, 'down', value.members.length)
     },
     ...(value.leader === null && { classicRebalance }),
   }

@@ -113,7 +113,7 @@ export class Draft {
     for (const line of this.#lines) this.host.logEvent(...line)
   }
 
-  end<Answer>(answer: Answer): Decision<Answer> {
+  end<Response>(response: Response): Decision<Response> {
     const { group, deadlines, effects } = this
     const records = this.#records
     const isChanged = records.length > 0
@@ -123,7 +123,7 @@ export class Draft {
     for (const record of this.#overwritten.toReversed()) group.replay(record)
     group.hasLooseTargets = this.#hadLooseTargets
     return {
-      answer,
+      response,
       deadlines,
       ...(isChanged && { records }),
       ...(effects.length > 0 && { effects: () => effects.forEach(effect => effect()) }),

@@ -4,7 +4,7 @@
  * meanwhile.
  */
 import type { EventId, RebalanceReason } from '@trimaran/common'
-import { cut, factsOf, removedMax } from '../group/group-events.ts'
+import { truncate, factsOf, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import { type ConsumerGroup, consumerGroupOf } from './group.ts'
 import type { Profile } from './member.ts'
@@ -38,33 +38,37 @@ export function eventsOf(
   const about = { group: groupId }
   return () => {
     // A group's first decision is drafted on a temporary instance, so look up the stored one.
-    const { notes } = consumerGroupOf(host, groupId) ?? group
+    const { transient } = consumerGroupOf(host, groupId) ?? group
     for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
       const who = member === undefined ? null : memberFactsOf(member)
-      if (notes.rebalance === null) {
+      if (transient.rebalance === null) {
         const facts = {
           type,
           generation: epoch - 1,
           members,
           reason,
           member: who,
-          clientReason: clientReason ? cut(clientReason) : null,
+          clientReason: clientReason ? truncate(clientReason) : null,
         }
-        const eventId = host.tell({ kind: 'group.rebalancing', about, cause, facts })
-        notes.rebalance = {
+        const eventId = host.emit({ kind: 'group.rebalancing', about, cause, facts })
+        transient.rebalance = {
           eventId,
           sinceMs: host.monotonicMs(),
           membersBefore,
           facts,
           removed: [],
         }
-      } else if (isRemoval === true && who !== null && notes.rebalance.removed.length < removedMax)
-        notes.rebalance.removed.push({ ...who, reason })
+      } else if (
+        isRemoval === true &&
+        who !== null &&
+        transient.rebalance.removed.length < removedMax
+      )
+        transient.rebalance.removed.push({ ...who, reason })
     }
-    const { rebalance } = notes
+    const { rebalance } = transient
     if (rebalance === null || (state !== 'Stable' && state !== 'Empty')) return
-    notes.rebalance = null
-    host.tell({
+    transient.rebalance = null
+    host.emit({
       kind: 'group.rebalanced',
       about,
       cause: rebalance.eventId,
@@ -80,14 +84,14 @@ export function eventsOf(
   }
 }
 
-export const tellMoved = (host: ModernHost, { groupId, size }: ConsumerGroup): EventId =>
-  host.tell({
+export const emitMoved = (host: ModernHost, { groupId, size }: ConsumerGroup): EventId =>
+  host.emit({
     kind: 'group.moved',
     about: { group: groupId },
     facts: { type, members: size, partition: host.partition },
   })
 
-export function tellConverted(
+export function emitConverted(
   host: ModernHost,
   groupId: string,
   direction: 'up' | 'down' | 'empty',
@@ -96,5 +100,5 @@ export function tellConverted(
   const [from, to] = direction === 'down' ? [type, 'classic'] : ['classic', type]
   host.logEvent('info', 'group converted', { groupId, direction, type: to })
   if (direction !== 'empty')
-    host.tell({ kind: 'group.converted', about: { group: groupId }, facts: { from, to, members } })
+    host.emit({ kind: 'group.converted', about: { group: groupId }, facts: { from, to, members } })
 }

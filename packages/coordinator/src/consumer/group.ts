@@ -29,7 +29,7 @@ export interface Matching {
 }
 
 /** In-memory group state that is not persisted. Losing it only causes repeated work. */
-export class Notes {
+export class TransientState {
   /** The topics version and group epoch at which the metadata hash was last verified. */
   checked = { topicsVersion: -1, epoch: -1 }
   /**
@@ -66,7 +66,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly protocolType = 'consumer'
   readonly groupId: string
   readonly commitRules: CommitRules = commitRulesOf(this)
-  readonly notes: Notes = new Notes()
+  readonly transient: TransientState = new TransientState()
   /**
    * True if a member's target was written after the last target epoch. A draft restores it when it
    * undoes records.
@@ -339,6 +339,6 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
 
 /** Returns undefined if the group does not exist or is of another type. */
 export function consumerGroupOf(host: ModernHost, groupId: string): ConsumerGroup | undefined {
-  const face = host.faceOf(groupId)
-  return face instanceof ConsumerGroup ? face : undefined
+  const summary = host.summaryOf(groupId)
+  return summary instanceof ConsumerGroup ? summary : undefined
 }

@@ -27,10 +27,10 @@ import {
   armRebalanceDeadline,
   armSession,
   endRebalanceDeadline,
-  enrol,
-  hasRoomFor,
-  identityRefusal,
-  type Refusal,
+  upsertMember,
+  hasCapacityFor,
+  identityRejection,
+  type MemberRejection,
   remove,
   unknownMember,
 } from './membership.ts'
@@ -42,23 +42,23 @@ import {
   type ConsumerHeartbeatResponse as Response,
 } from './requests.ts'
 import { nextTargetInMs, refreshTarget } from './targets.ts'
-import { found } from './upgrade.ts'
+import { createGroup } from './upgrade.ts'
 
 /**
  * The heartbeat interval during a rebalance is 1 ms per member, and at least 100 ms. A rebalancing
  * group thus sends at most 1,000 heartbeats per second, unless its configured interval is shorter.
  */
-const briskIntervalMinMs = 100
-const briskIntervalMsPerMember = 1
+const fastIntervalMinMs = 100
+const fastIntervalMsPerMember = 1
 /**
  * librdkafka disconnects if a heartbeat response takes longer than one interval, so its interval
  * must allow for high network latency.
  */
-const impatientSoftware = /rdkafka|confluent-kafka/i
-const impatientIntervalMinMs = 1000
+const librdkafkaSoftware = /rdkafka|confluent-kafka/i
+const librdkafkaIntervalMinMs = 1000
 
-const refuse = ({ errorCode, message }: Refusal): Decision<Response> => ({
-  answer: consumerHeartbeatError(errorCode, message),
+const reject = ({ errorCode, message }: MemberRejection): Decision<Response> => ({
+  response: consumerHeartbeatError(errorCode, message),
 })
 
 /** Handles a request that has passed `requestProblem` validation. */
@@ -68,26 +68,29 @@ export function heartbeat(host: ModernHost, given: Request): Decision<Response> 
   const assignors: readonly string[] = host.config.settingsOf(groupId).consumer.assignors
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
     const message = `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${assignors.join(', ')}.`
-    return refuse({ errorCode: errorCodes.UNSUPPORTED_ASSIGNOR, message })
+    return reject({ errorCode: errorCodes.UNSUPPORTED_ASSIGNOR, message })
   }
   const group = consumerGroupOf(host, groupId)
-  if (group === undefined && memberEpoch !== joinEpoch) return refuse(missingGroup(host, request))
+  if (group === undefined && memberEpoch !== joinEpoch) return reject(missingGroup(host, request))
   const draft = new Draft(host, group ?? new ConsumerGroup(groupId))
-  const refusal =
+  const rejection =
     memberEpoch < joinEpoch
-      ? identityRefusal(draft.group, request.memberId, request.instanceId)
-      : (patternRefusal(draft.group, request) ??
-        (group === undefined ? found(draft) : null) ??
-        memberRefusal(draft, request))
-  if (refusal === null)
+      ? identityRejection(draft.group, request.memberId, request.instanceId)
+      : (patternRejection(draft.group, request) ??
+        (group === undefined ? createGroup(draft) : null) ??
+        memberRejection(draft, request))
+  if (rejection === null)
     return memberEpoch < joinEpoch ? leave(draft, request) : draft.end(stay(draft, request))
   // Only the temporary instance of a new group can have been modified, so there is nothing to roll
   // back.
-  return refuse(refusal)
+  return reject(rejection)
 }
 
-function missingGroup(host: ModernHost, { groupId, memberId, memberEpoch }: Request): Refusal {
-  const other = host.faceOf(groupId)
+function missingGroup(
+  host: ModernHost,
+  { groupId, memberId, memberEpoch }: Request,
+): MemberRejection {
+  const other = host.summaryOf(groupId)
   // The group may have been downgraded because this member's session expired. Clients rejoin only
   // after UNKNOWN_MEMBER_ID.
   if (memberEpoch > joinEpoch && other?.type === 'classic' && other.protocolType === 'consumer')
@@ -97,12 +100,12 @@ function missingGroup(host: ModernHost, { groupId, memberId, memberEpoch }: Requ
   return { errorCode: errorCodes.GROUP_ID_NOT_FOUND, message }
 }
 
-function patternRefusal(group: ConsumerGroup, request: Request): Refusal | null {
+function patternRejection(group: ConsumerGroup, request: Request): MemberRejection | null {
   const pattern =
     request.subscribedTopicRegex ?? group.profiles.get(request.memberId)?.pattern ?? ''
   if (pattern === '') return null
   const problem = group.usesPattern(pattern)
-    ? (group.notes.matchings.get(pattern)?.problem ?? null)
+    ? (group.transient.matchings.get(pattern)?.problem ?? null)
     : patternProblem(pattern)
   if (problem === null) return null
   return {
@@ -111,11 +114,11 @@ function patternRefusal(group: ConsumerGroup, request: Request): Refusal | null 
   }
 }
 
-function memberRefusal({ group, settings }: Draft, request: Request): Refusal | null {
+function memberRejection({ group, settings }: Draft, request: Request): MemberRejection | null {
   const { memberId, instanceId } = request
   if (request.memberEpoch !== joinEpoch)
-    return identityRefusal(group, memberId, instanceId) ?? epochRefusal(group, request)
-  if (!hasRoomFor(group, settings.maxSize, memberId, instanceId)) {
+    return identityRejection(group, memberId, instanceId) ?? epochRejection(group, request)
+  if (!hasCapacityFor(group, settings.maxSize, memberId, instanceId)) {
     const message = `Group ${group.groupId} has reached its maximum of ${settings.maxSize} members (group.consumer.max.size).`
     return { errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, message }
   }
@@ -131,26 +134,26 @@ function memberRefusal({ group, settings }: Draft, request: Request): Refusal | 
   return { errorCode: errorCodes.UNRELEASED_INSTANCE_ID, message }
 }
 
-function epochRefusal(
+function epochRejection(
   group: ConsumerGroup,
   { memberId, memberEpoch, topicPartitions }: Request,
-): Refusal | null {
+): MemberRejection | null {
   if (group.profiles.get(memberId)?.classic !== null) return unknownMember(group.groupId, memberId)
   const progress = group.progressOf(memberId)
-  const fenced = (why: string): Refusal => ({
+  const fenced = (why: string): MemberRejection => ({
     errorCode: errorCodes.FENCED_MEMBER_EPOCH,
     message: `${why} The member must abandon all its partitions and rejoin.`,
   })
   if (progress.state === 'unknown' && topicPartitions?.length !== 0)
     return fenced('The member is in a state that this release does not support.')
   if (memberEpoch === progress.epoch) return null
-  const hasLostAnswer =
+  const hasMissedResponse =
     memberEpoch < progress.epoch &&
     memberEpoch === progress.previousEpoch &&
     (topicPartitions ?? []).every(({ topicId, partitions }) =>
       partitions.every(partition => ownedSince(progress, topicId, partition) !== undefined),
     )
-  if (hasLostAnswer) return null
+  if (hasMissedResponse) return null
   const relation = memberEpoch > progress.epoch ? 'greater' : 'smaller'
   return fenced(
     `The member has a ${relation} epoch (${memberEpoch}) than the one known by the group coordinator (${progress.epoch}).`,
@@ -158,13 +161,13 @@ function epochRefusal(
 }
 
 function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Response> {
-  const answer = { ...consumerHeartbeatError(errorCodes.NONE), memberId, memberEpoch }
+  const response = { ...consumerHeartbeatError(errorCodes.NONE), memberId, memberEpoch }
   if (memberEpoch === leaveEpoch) {
     remove(draft, memberId, 'left')
-    return endOrDowngrade(draft, answer)
+    return endOrDowngrade(draft, response)
   }
   const before = draft.group.progressOf(memberId)
-  if (before.epoch === awayEpoch) return draft.end(answer)
+  if (before.epoch === awayEpoch) return draft.end(response)
   // The partitions stay reserved until the session expires. The replacement member starts at epoch
   // 0.
   const assigned = new Holding()
@@ -177,14 +180,14 @@ function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Respo
     revoking: nothingHeld,
   })
   endRebalanceDeadline(draft, memberId)
-  return draft.end(answer)
+  return draft.end(response)
 }
 
 function stay(draft: Draft, request: Request): Response {
   const { group, topics } = draft
   const { memberId, memberEpoch, topicPartitions: reported } = request
   const profile = profileOf(group, request)
-  const hasNewSubscription = enrol(draft, memberId, profile)
+  const hasNewSubscription = upsertMember(draft, memberId, profile)
   const awaitsPattern = refreshPattern(draft, {
     memberId,
     pattern: profile.pattern,
@@ -276,13 +279,15 @@ function intervalOf(
 ): number {
   const { host, group, settings } = draft
   const configuredMs = settings.heartbeatIntervalMs
-  const minMs = impatientSoftware.test(clientSoftware) ? impatientIntervalMinMs : briskIntervalMinMs
-  const briskMs = Math.max(minMs, group.size * briskIntervalMsPerMember)
-  const bounded = (ms: number) => Math.min(configuredMs, Math.max(briskMs, Math.ceil(ms)))
-  const calmMs = Math.abs(host.wallMs() - group.targetTimestampMs)
+  const minMs = librdkafkaSoftware.test(clientSoftware)
+    ? librdkafkaIntervalMinMs
+    : fastIntervalMinMs
+  const fastMs = Math.max(minMs, group.size * fastIntervalMsPerMember)
+  const bounded = (ms: number) => Math.min(configuredMs, Math.max(fastMs, Math.ceil(ms)))
+  const targetAgeMs = Math.abs(host.wallMs() - group.targetTimestampMs)
   // The current owner is asked to revoke within one interval. If it takes much longer it is stuck,
   // so stop polling fast.
-  if (awaitsCoordinator || (awaitsOwner && calmMs < 2 * configuredMs)) return bounded(0)
+  if (awaitsCoordinator || (awaitsOwner && targetAgeMs < 2 * configuredMs)) return bounded(0)
   if (group.needsTarget) return bounded(nextTargetInMs(draft))
-  return group.size === 1 ? configuredMs : bounded(calmMs / 2)
+  return group.size === 1 ? configuredMs : bounded(targetAgeMs / 2)
 }

@@ -9,22 +9,22 @@ import { type ConsumerGroup, consumerGroupOf } from './group.ts'
 import { noProgress, type Profile, sameNames } from './member.ts'
 import { endOrDowngrade } from './downgrade.ts'
 
-export interface Refusal {
+export interface MemberRejection {
   readonly errorCode: number
   readonly message: string
 }
 
-export const unknownMember = (groupId: string, memberId: string): Refusal => ({
+export const unknownMember = (groupId: string, memberId: string): MemberRejection => ({
   errorCode: errorCodes.UNKNOWN_MEMBER_ID,
   message: `Member ${memberId} is not a member of group ${groupId}.`,
 })
 
 /** Returns null if the member exists and, for a static member, still owns its instance ID. */
-export function identityRefusal(
+export function identityRejection(
   group: ConsumerGroup,
   memberId: string,
   instanceId: string | null,
-): Refusal | null {
+): MemberRejection | null {
   if (instanceId === null)
     return group.profiles.has(memberId) ? null : unknownMember(group.groupId, memberId)
   const holder = group.holderOf(instanceId)
@@ -41,7 +41,7 @@ export function identityRefusal(
 }
 
 /** A full group still accepts the replacement of a static member (KAFKA-20601). */
-export const hasRoomFor = (
+export const hasCapacityFor = (
   group: ConsumerGroup,
   maxSize: number,
   memberId: string,
@@ -55,7 +55,7 @@ const noSubscription = { topicNames: [], pattern: '' }
  * Stores the profile of a new or existing member, replacing any other member with its instance ID.
  * Returns true if the subscription changed.
  */
-export function enrol(
+export function upsertMember(
   draft: Draft,
   memberId: string,
   profile: Profile,
@@ -67,7 +67,7 @@ export function enrol(
   if (predecessor === memberId && before !== undefined && sameProfile(before, profile)) return false
   const assignorBefore = group.preferredAssignor(settings.assignors)
   if (predecessor === memberId) draft.write('consumerProfile', memberId, profile)
-  else succeed(draft, predecessor, memberId, profile)
+  else replaceStaticMember(draft, predecessor, memberId, profile)
   const { topicNames, pattern } = before ?? noSubscription
   releasePattern(draft, pattern)
   const hasNewNames = !sameNames(topicNames, profile.topicNames)
@@ -112,7 +112,12 @@ function sameProfile(a: Profile, b: Profile): boolean {
  * Handles a static member that rejoined with a new member ID. It inherits the old member's target
  * and partitions.
  */
-function succeed(draft: Draft, oldMemberId: string, memberId: string, profile: Profile): void {
+function replaceStaticMember(
+  draft: Draft,
+  oldMemberId: string,
+  memberId: string,
+  profile: Profile,
+): void {
   const { group } = draft
   if (group.profiles.has(memberId)) remove(draft, memberId, 'replaced')
   const target = group.targets.get(oldMemberId) ?? null
@@ -139,7 +144,7 @@ function erase(draft: Draft, memberId: string): void {
 function releasePattern(draft: Draft, pattern: string): void {
   if (pattern === '' || draft.group.usesPattern(pattern)) return
   draft.write('consumerPattern', pattern, null)
-  draft.group.notes.matchings.delete(pattern)
+  draft.group.transient.matchings.delete(pattern)
 }
 
 /** Removes a member and frees its partitions. The decision must end with `endOrDowngrade`. */
@@ -168,14 +173,14 @@ export function remove(
  * An action that a member must complete within its rebalance timeout. `join` and `sync` apply to
  * classic members.
  */
-type Duty = 'revocation' | 'join' | 'sync'
+type PendingAction = 'revocation' | 'join' | 'sync'
 
 const reasons = {
   session: 'sessionExpired',
   revocation: 'revocationTimeout',
   join: 'joinTimeout',
   sync: 'syncTimeout',
-} as const satisfies Record<Duty | 'session', RebalanceReason>
+} as const satisfies Record<PendingAction | 'session', RebalanceReason>
 
 export const sessionName = (memberId: string): string => `session ${memberId}`
 const rebalanceName = (memberId: string): string => `rebalance ${memberId}`
@@ -211,12 +216,12 @@ export function armSession(draft: Draft, memberId: string): void {
 }
 
 /** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
-export function armRebalanceDeadline(draft: Draft, memberId: string, duty: Duty): void {
+export function armRebalanceDeadline(draft: Draft, memberId: string, action: PendingAction): void {
   const { rebalanceTimeoutMs } = must(
     draft.group.profiles.get(memberId),
     'only a member has a rebalance deadline',
   )
-  arm(draft, memberId, duty, rebalanceTimeoutMs)
+  arm(draft, memberId, action, rebalanceTimeoutMs)
 }
 
 export const hasRebalanceDeadline = ({ host, group }: Draft, memberId: string): boolean =>

@@ -33,7 +33,7 @@ export interface Subscriber {
 
 function isDue(host: ModernHost, group: ConsumerGroup, pattern: string): boolean {
   if (!group.usesPattern(pattern)) return false
-  const last = group.notes.matchings.get(pattern)
+  const last = group.transient.matchings.get(pattern)
   if (last === undefined) return true
   const sinceMs = host.monotonicMs() - last.endedMs
   const isOutdated = last.topicsVersion !== host.topics().version
@@ -44,13 +44,16 @@ function isDue(host: ModernHost, group: ConsumerGroup, pattern: string): boolean
 export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
   const { host, group } = draft
   const { pattern } = subscriber
-  if (!isDue(host, group, pattern)) return group.notes.matchings.get(pattern)?.endedMs === Infinity
+  if (!isDue(host, group, pattern))
+    return group.transient.matchings.get(pattern)?.endedMs === Infinity
   draft.afterwards(stored => {
     if (!isDue(host, stored, pattern)) return
-    const { notes } = stored
+    const { transient } = stored
     const matching: Matching = { topicsVersion: -1, endedMs: Infinity, tookMs: 0, problem: null }
-    notes.matchings.set(pattern, matching)
-    notes.lastMatching = notes.lastMatching.then(() => resolve(host, stored, subscriber, matching))
+    transient.matchings.set(pattern, matching)
+    transient.lastMatching = transient.lastMatching.then(() =>
+      resolve(host, stored, subscriber, matching),
+    )
   })
   return true
 }
@@ -64,7 +67,7 @@ async function resolve(
   const { pattern } = subscriber
   const isWanted = () =>
     consumerGroupOf(host, group.groupId) === group &&
-    group.notes.matchings.get(pattern) === matching
+    group.transient.matchings.get(pattern) === matching
   if (!isWanted()) return
   const startedMs = host.monotonicMs()
   const topics = host.topics()
@@ -73,7 +76,7 @@ async function resolve(
   const decide = (topicNames: readonly string[]): Decision<number> => {
     const before = group.matches.get(pattern)
     if (!isWanted() || (before !== undefined && sameNames(before.topicNames, topicNames)))
-      return { answer: errorCodes.NONE }
+      return { response: errorCodes.NONE }
     const draft = new Draft(host, group)
     draft.write('consumerPattern', pattern, {
       topicNames,

@@ -50,7 +50,7 @@ export function refreshTarget(draft: Draft): void {
   noticeTopics(draft)
   if (!group.needsTarget) return
   const delayMs = nextTargetInMs(draft)
-  if (delayMs > 0 || host.monotonicMs() < group.notes.nextTargetMs) {
+  if (delayMs > 0 || host.monotonicMs() < group.transient.nextTargetMs) {
     if (draft.isBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
     return
   }
@@ -65,7 +65,7 @@ export function refreshTarget(draft: Draft): void {
  */
 function noticeTopics(draft: Draft): void {
   const { group, topics } = draft
-  const { checked } = group.notes
+  const { checked } = group.transient
   if (
     group.needsTarget ||
     (checked.topicsVersion === topics.version && checked.epoch === group.epoch)
@@ -73,7 +73,7 @@ function noticeTopics(draft: Draft): void {
     return
   if (metadataHash(group.topicNames(), topics) !== group.metadataHash)
     draft.bump({ reason: 'topicsChanged' })
-  else group.notes.checked = { topicsVersion: topics.version, epoch: group.epoch }
+  else group.transient.checked = { topicsVersion: topics.version, epoch: group.epoch }
 }
 
 /** Snapshots the group in the first slice, so the group may change during later ones. */
@@ -156,9 +156,9 @@ function* assertCovers(
  * never get a target.
  */
 async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<void> {
-  const { groupId, notes } = group
-  if (notes.nextTargetMs === Infinity) return
-  notes.nextTargetMs = Infinity
+  const { groupId, transient } = group
+  if (transient.nextTargetMs === Infinity) return
+  transient.nextTargetMs = Infinity
   const computed = await inSlices(host, compute(host, group))
   const decide = (): Decision<void> => {
     if (group !== consumerGroupOf(host, groupId) || computed.epoch <= group.targetEpoch)
@@ -169,7 +169,7 @@ async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<
   }
   let pauseMs = 0
   await host.run(groupId, () => void (pauseMs = retryMs), decide)
-  notes.nextTargetMs = host.monotonicMs() + pauseMs
+  transient.nextTargetMs = host.monotonicMs() + pauseMs
 }
 
 /**
@@ -187,8 +187,8 @@ function store(draft: Draft, computed: Computed): void {
   const next = new Map<string, Partitions>()
   for (const { memberId, instanceId } of computed.members) {
     // A static member may have been replaced while the target was computed.
-    const heir = group.profiles.has(memberId) ? memberId : group.holderOf(instanceId)
-    if (heir !== undefined) next.set(heir, computed.targets.get(memberId) ?? noPartitions)
+    const currentId = group.profiles.has(memberId) ? memberId : group.holderOf(instanceId)
+    if (currentId !== undefined) next.set(currentId, computed.targets.get(memberId) ?? noPartitions)
   }
   let changed = 0
   for (const [memberId, target] of changedTargets(next, id => group.targets.get(id))) {

@@ -1,7 +1,7 @@
 import { type Decision, type GroupType, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { classicMembers } from './classic-members.ts'
 import { Draft } from './draft.ts'
-import { tellMoved } from './events.ts'
+import { emitMoved } from './events.ts'
 import { ConsumerGroup, consumerGroupOf } from './group.ts'
 import { armAllDeadlines } from './membership.ts'
 import {
@@ -24,11 +24,11 @@ export const consumerType: GroupType<ConsumerRecord, ConsumerGroup> = {
 
 function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
   const draft = new Draft(host, group)
-  const eventId = group.isEmpty ? undefined : tellMoved(host, group)
+  const eventId = group.isEmpty ? undefined : emitMoved(host, group)
   if (eventId !== undefined && group.state !== 'Stable')
     draft.causes.push({ reason: 'coordinatorMoved', eventId })
   armAllDeadlines(draft)
-  draft.deadlines.push({ name: 'mend', afterMs: 0, expired: () => mend(host, group.groupId) })
+  draft.deadlines.push({ name: 'mend', afterMs: 0, expired: () => repair(host, group.groupId) })
   return draft.end(undefined)
 }
 
@@ -37,7 +37,7 @@ function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
  * `delete.retention.ms` may miss tombstones, and a repaired log may lack any record. Without this,
  * a removed member could own its partitions forever, and epochs could decrease.
  */
-function mend(host: ModernHost, groupId: string): Decision<void> {
+function repair(host: ModernHost, groupId: string): Decision<void> {
   const group = consumerGroupOf(host, groupId)
   if (group === undefined) return noDecision
   const draft = new Draft(host, group)

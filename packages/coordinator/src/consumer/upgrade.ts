@@ -8,32 +8,32 @@ import type { Member } from '../group/member.ts'
 import { metadataHash } from '../modern/topics.ts'
 import { byTopicId, readAssignment, readClassicMember } from './classic-format.ts'
 import type { Draft } from './draft.ts'
-import { tellConverted } from './events.ts'
+import { emitConverted } from './events.ts'
 import { firstEpoch } from './group.ts'
 import { Holding, noProgress, partitionsOf, type Profile, type TopicPartitions } from './member.ts'
-import { armAllDeadlines, type Refusal } from './membership.ts'
+import { armAllDeadlines, type MemberRejection } from './membership.ts'
 
 /**
  * Writes the first records of the draft's group. Returns an error if the ID cannot become a
  * consumer group.
  */
-export function found(draft: Draft): Refusal | null {
+export function createGroup(draft: Draft): MemberRejection | null {
   const { host } = draft
   const { groupId } = draft.group
-  const refusal = (message: string) => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, message })
+  const rejection = (message: string) => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, message })
   const classic = host.classicOf(groupId)
-  if (classic === undefined && host.faceOf(groupId) !== null)
-    return refusal(`Group ${groupId} is not a consumer group.`)
+  if (classic === undefined && host.summaryOf(groupId) !== null)
+    return rejection(`Group ${groupId} is not a consumer group.`)
   const members = classic?.size ?? 0
   if (classic === undefined || members === 0)
     draft.write('consumerEpoch', '', { epoch: firstEpoch, metadataHash: 0 })
   else {
-    const problem = upgradeProblem(draft, classic) ?? takeOver(draft, classic)
+    const problem = upgradeProblem(draft, classic) ?? upgrade(draft, classic)
     if (problem !== null)
-      return refusal(`Classic group ${groupId} cannot become a consumer group: ${problem}.`)
+      return rejection(`Classic group ${groupId} cannot become a consumer group: ${problem}.`)
   }
   if (classic !== undefined)
-    draft.effects.push(() => tellConverted(host, groupId, members === 0 ? 'empty' : 'up', members))
+    draft.effects.push(() => emitConverted(host, groupId, members === 0 ? 'empty' : 'up', members))
   return null
 }
 
@@ -47,7 +47,7 @@ function upgradeProblem({ settings }: Draft, { protocolType, size }: ClassicGrou
     : null
 }
 
-interface Heir {
+interface ConvertedMember {
   readonly memberId: string
   readonly profile: Profile
   readonly assigned: TopicPartitions
@@ -55,7 +55,7 @@ interface Heir {
   readonly reported: TopicPartitions
 }
 
-function heirOf({ topics }: Draft, member: Member): Heir | string {
+function convertMember({ topics }: Draft, member: Member): ConvertedMember | string {
   const { memberId } = member
   const read = readClassicMember(member, topics)
   const assignment = readAssignment(member.assignment)
@@ -70,14 +70,14 @@ function heirOf({ topics }: Draft, member: Member): Heir | string {
  * Converts the classic members, which keep their partitions. Their generation becomes their epoch.
  * Returns the reason if that is not possible.
  */
-function takeOver(draft: Draft, classic: ClassicGroup): string | null {
+function upgrade(draft: Draft, classic: ClassicGroup): string | null {
   const { group, topics } = draft
-  const heirs: Heir[] = []
+  const convertedMembers: ConvertedMember[] = []
   for (const member of classic.members()) {
     // A member in its first join owns nothing and may not know its ID, so it is asked to rejoin.
-    const heir = member.isNew ? null : heirOf(draft, member)
-    if (typeof heir === 'string') return heir
-    if (heir !== null) heirs.push(heir)
+    const converted = member.isNew ? null : convertMember(draft, member)
+    if (typeof converted === 'string') return converted
+    if (converted !== null) convertedMembers.push(converted)
   }
   const epoch = Math.max(classic.generation, firstEpoch)
   const owned = new Holding()
@@ -92,7 +92,7 @@ function takeOver(draft: Draft, classic: ClassicGroup): string | null {
     }
     return { claimed, isContested }
   }
-  const claims = heirs.map(heir => ({ ...heir, ...claim(heir.assigned) }))
+  const claims = convertedMembers.map(converted => ({ ...converted, ...claim(converted.assigned) }))
   if (claims.some(({ isContested }) => isContested))
     return 'its assignor assigns a partition to several members'
   let isSettled = classic.state === 'Stable'

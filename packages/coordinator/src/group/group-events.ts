@@ -32,7 +32,7 @@ export const removedMax = 5
  */
 const textLengthMax = 255
 
-export const cut = (text: string): string => text.slice(0, textLengthMax)
+export const truncate = (text: string): string => text.slice(0, textLengthMax)
 
 export const factsOf = ({
   memberId,
@@ -40,13 +40,13 @@ export const factsOf = ({
   clientHost,
   groupInstanceId,
 }: GroupMemberFacts): GroupMemberFacts => ({
-  memberId: cut(memberId),
-  clientId: cut(clientId),
+  memberId: truncate(memberId),
+  clientId: truncate(clientId),
   clientHost,
-  groupInstanceId: groupInstanceId && cut(groupInstanceId),
+  groupInstanceId: groupInstanceId && truncate(groupInstanceId),
 })
 
-export function tellRebalancing(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
+export function emitRebalancing(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
   const { reason, member, clientReason = null } = cause
   const facts = {
     type,
@@ -54,9 +54,9 @@ export function tellRebalancing(host: GroupHost, group: ClassicGroup, cause: Reb
     members: group.size,
     reason,
     member: member === undefined ? null : factsOf(member),
-    clientReason: clientReason && cut(clientReason),
+    clientReason: clientReason && truncate(clientReason),
   }
-  const eventId = host.tell({
+  const eventId = host.emit({
     kind: 'group.rebalancing',
     about: { group: group.groupId },
     cause: group.rebalance?.eventId ?? cause.eventId ?? null,
@@ -67,18 +67,18 @@ export function tellRebalancing(host: GroupHost, group: ClassicGroup, cause: Reb
   group.rebalance ??= { eventId, sinceMs: host.monotonicMs(), membersBefore, facts, removed: [] }
 }
 
-export function noteRemoval(group: ClassicGroup, member: Member, reason: RebalanceReason): void {
+export function recordRemoval(group: ClassicGroup, member: Member, reason: RebalanceReason): void {
   const removed = group.rebalance?.removed
   if (removed !== undefined && removed.length < removedMax)
     removed.push({ ...factsOf(member), reason })
 }
 
-export function tellRebalanced(host: GroupHost, group: ClassicGroup): void {
+export function emitRebalanced(host: GroupHost, group: ClassicGroup): void {
   const { rebalance, generation, size: members } = group
   if (rebalance === null) return
   group.rebalance = null
   const { eventId, sinceMs, membersBefore, facts, removed } = rebalance
-  host.tell({
+  host.emit({
     kind: 'group.rebalanced',
     about: { group: group.groupId },
     cause: eventId,
@@ -88,8 +88,8 @@ export function tellRebalanced(host: GroupHost, group: ClassicGroup): void {
   })
 }
 
-export const tellMoved = (host: GroupHost, group: ClassicGroup): EventId =>
-  host.tell({
+export const emitMoved = (host: GroupHost, group: ClassicGroup): EventId =>
+  host.emit({
     kind: 'group.moved',
     about: { group: group.groupId },
     facts: { type, members: group.size, partition: host.partition },

@@ -11,7 +11,7 @@ import type { ShardPlace } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
-import { answerParked, armSession, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
+import { failParked, armSession, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
 import {
   decodeGroupRecord,
   encodeGroupRecord,
@@ -42,7 +42,7 @@ interface GroupShardOptions extends ShardPlace {
 export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements GroupHost {
   readonly config: GroupConfig
   readonly random: Random
-  readonly tell: Tell
+  readonly emit: Tell
   readonly monotonicMs: () => number
   readonly stored: StoredGroups
   readonly decisions: Decisions
@@ -62,7 +62,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     })
     this.config = options.config
     this.random = options.random
-    this.tell = options.tell
+    this.emit = options.tell
     this.monotonicMs = () => options.clock.monotonicMs()
     this.stored = stored
     this.#log = options.log
@@ -95,18 +95,18 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   /** An empty group needs no mailbox between operations, because all its state is in `stored`. */
   protected isResting(group: ClassicGroup): boolean {
-    return group.face.isEmpty && group.size === 0 && group.pendingMembers.size === 0
+    return group.summary.isEmpty && group.size === 0 && group.pendingMembers.size === 0
   }
 
   protected onStalled(group: ClassicGroup, errorCode: number): void {
     for (const member of group.members()) {
       if (member.parkedJoin !== null || member.parkedSync !== null) armSession(this, member)
     }
-    answerParked(group, errorCode)
+    failParked(group, errorCode)
   }
 
   protected onClosed(group: ClassicGroup): void {
-    answerParked(group, errorCodes.NOT_COORDINATOR)
+    failParked(group, errorCodes.NOT_COORDINATOR)
     group.transitionTo('Dead')
   }
 
@@ -121,7 +121,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
       const run = () => {
         if (!timer.isArmed) expired()
       }
-      this.enqueue(groupId, { run, refuse: null })
+      this.enqueue(groupId, { run, reject: null })
     })
     return timer
   }
@@ -199,7 +199,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     for (const groupId of this.stored.groupIds()) {
       const { metadata, folds } = this.stored.get(groupId)
       if (folds.length > 0 || (metadata !== null && metadata.members.length > 0))
-        this.enqueue(groupId, { run: group => this.#restore(group), refuse: null })
+        this.enqueue(groupId, { run: group => this.#restore(group), reject: null })
     }
     for (const topic of this.#topicsDeletedDuringLoad) this.topicDeleted(topic)
     this.#topicsDeletedDuringLoad.clear()
@@ -212,7 +212,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     if (folds.length + (metadata === null ? 0 : 1) > 1) {
       // Either a release that supports only classic groups used this ID, or the load missed a
       // tombstone.
-      this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.face.type })
+      this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.summary.type })
       this.decisions.apply(groupId, [])
     }
     if (modern !== null)
@@ -227,26 +227,26 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     for (const groupId of this.stored.groupIds()) {
       const { offsets, modern } = this.stored.get(groupId)
       if (modern !== null && typeNamed(modern.type).onTopicDeleted !== undefined)
-        this.#tellTopicDeleted(groupId, topic)
+        this.#notifyTopicDeleted(groupId, topic)
       if (offsets.has(topic.name) || this.stored.pendingOf(groupId).has(topic.name))
         this.#deleteTopicOffsets(groupId, topic.name)
     }
   }
 
-  #tellTopicDeleted(groupId: string, topic: DeletedTopic): void {
+  #notifyTopicDeleted(groupId: string, topic: DeletedTopic): void {
     const run = ({ stored: { modern } }: ClassicGroup) => {
       const decision =
         modern && typeNamed(modern.type).onTopicDeleted?.(this.decisions, modern, topic)
       if (decision && !this.decisions.carryOutAlone(groupId, decision))
-        this.timers.arm(new Timer(() => this.#tellTopicDeleted(groupId, topic)), tombstoneRetryMs)
+        this.timers.arm(new Timer(() => this.#notifyTopicDeleted(groupId, topic)), tombstoneRetryMs)
     }
-    this.enqueue(groupId, { run, refuse: null })
+    this.enqueue(groupId, { run, reject: null })
   }
 
   #deleteTopicOffsets(groupId: string, topic: string): void {
     this.enqueue(groupId, {
       waitsForWrites: true,
-      refuse: null,
+      reject: null,
       run: group => {
         const currentId = this.config.topicIdOf(topic)
         const records = topicTombstones(group, { name: topic, currentId })
@@ -274,7 +274,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
       if (expiredOf(this.peek(groupId)).length === 0) continue
       this.enqueue(groupId, {
         waitsForWrites: true,
-        refuse: null,
+        reject: null,
         run: group => {
           const records = expiredOf(group)
           if (records.length === 0) return

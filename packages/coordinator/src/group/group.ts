@@ -66,7 +66,7 @@ export class ClassicGroup implements GroupFace {
   }
 
   /** The consumer or share group with this ID if there is one; otherwise this group. */
-  get face(): GroupFace {
+  get summary(): GroupFace {
     return this.stored.modern ?? this
   }
 

@@ -10,7 +10,7 @@ export interface GroupHost {
   readonly random: Random
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: Tell
   /** The partition of `__consumer_offsets`. */
   readonly partition: number
   wallMs(): number

@@ -79,9 +79,9 @@ export function join(
 ): void {
   const { memberId } = request
   const joining = { request, reply }
-  if (!hasRoomFor(host, group, memberId)) {
+  if (!hasCapacityFor(host, group, memberId)) {
     reply(joinError(errorCodes.GROUP_MAX_SIZE_REACHED, ''))
-    turnAway(host, group, memberId)
+    removeExcessMember(host, group, memberId)
   } else if (!group.supports(request.protocolType, request.protocols)) {
     reply(joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, memberId))
   } else if (memberId === '') {
@@ -94,7 +94,7 @@ export function join(
 }
 
 /** Removes an existing or pending member that does not fit in a full group. */
-function turnAway(host: GroupHost, group: ClassicGroup, memberId: string): void {
+function removeExcessMember(host: GroupHost, group: ClassicGroup, memberId: string): void {
   const member = group.member(memberId)
   if (member !== undefined) removeMember(host, group, member, 'groupFull')
   else if (takePending(host, group, memberId)) maybeCompleteJoin(host, group)
@@ -108,7 +108,7 @@ export function takePending(host: GroupHost, group: ClassicGroup, memberId: stri
   return group.pendingMembers.delete(memberId)
 }
 
-function hasRoomFor(host: GroupHost, group: ClassicGroup, memberId: string): boolean {
+function hasCapacityFor(host: GroupHost, group: ClassicGroup, memberId: string): boolean {
   const { maxSize } = host.config
   switch (group.state) {
     case 'Empty':

@@ -9,7 +9,7 @@ import type {
 } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import { type RebalanceCause, tellRebalanced } from './group-events.ts'
+import { type RebalanceCause, emitRebalanced } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { takePending } from './join.ts'
 import type { Member, Reply } from './member.ts'
@@ -98,7 +98,7 @@ function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGro
         armSession(host, member)
         reply(syncResponse(group, member))
       }
-      tellRebalanced(host, group)
+      emitRebalanced(host, group)
     },
   })
 }

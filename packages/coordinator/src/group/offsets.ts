@@ -149,7 +149,7 @@ export function fetchOffsets(
     readonly pending: PendingOfGroup
   },
 ): FetchOffsetsResponse['topics'] {
-  const answer = (topic: string, partition: number) => {
+  const resultFor = (topic: string, partition: number) => {
     if (request.requireStable && topics.pending.get(topic)?.has(partition)) {
       return { partition, ...noOffset, errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT as number }
     }
@@ -163,12 +163,12 @@ export function fetchOffsets(
       const currentId = topics.idOf(name)
       const current = [...partitions].filter(([, offset]) => !isForOtherTopic(offset, currentId))
       if (current.length === 0) return []
-      return [{ name, partitions: current.map(([partition]) => answer(name, partition)) }]
+      return [{ name, partitions: current.map(([partition]) => resultFor(name, partition)) }]
     })
   }
   return request.topics.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map(partition => answer(name, partition)),
+    partitions: partitions.map(partition => resultFor(name, partition)),
   }))
 }
 
@@ -240,12 +240,13 @@ export function deleteOffsetsDecision(
   readonly records: readonly GroupRecord[]
   readonly topics: readonly TopicErrors[]
 } {
-  const refused = (errorCode: number) => ({ errorCode, records: [], topics: [] })
+  const errorResponse = (errorCode: number) => ({ errorCode, records: [], topics: [] })
   if (group.isVacant || group.state === 'Dead' || group.stored.modern?.commitRules === null)
-    return refused(errorCodes.GROUP_ID_NOT_FOUND)
-  const { face } = group
-  if (!face.isEmpty && face.protocolType !== 'consumer') return refused(errorCodes.NON_EMPTY_GROUP)
-  const subscribed = face.isEmpty ? new Set<string>() : face.subscribedTopics()
+    return errorResponse(errorCodes.GROUP_ID_NOT_FOUND)
+  const { summary } = group
+  if (!summary.isEmpty && summary.protocolType !== 'consumer')
+    return errorResponse(errorCodes.NON_EMPTY_GROUP)
+  const subscribed = summary.isEmpty ? new Set<string>() : summary.subscribedTopics()
   const records: GroupRecord[] = []
   const topics = request.topics.map(({ name, partitions }) => {
     const inUse = subscribed === null || subscribed.has(name)
@@ -285,7 +286,7 @@ export function expiredRecords(
       else kept++
     }
   }
-  const isUnused = group.face.isEmpty && group.pendingMembers.size === 0
+  const isUnused = group.summary.isEmpty && group.pendingMembers.size === 0
   const isOver = kept === 0 && group.pendingOffsets.size === 0 && isUnused
   // Share groups never expire: without committed offsets there is no sign of whether they are in
   // use.
@@ -302,13 +303,13 @@ function expiryOf(
     offset.expireTimestampMs >= 0
       ? clock.nowMs >= offset.expireTimestampMs
       : clock.nowMs - baseMs >= clock.retentionMs
-  if (group.face.isEmpty) {
+  if (group.summary.isEmpty) {
     // A commit to an empty group restarts retention, because it shows that the group is in use.
     const emptySinceMs = modern === null ? (metadata?.currentStateTimestampMs ?? -1) : changedMs
     return (_topic, offset) => isDue(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }
   const subscribed =
-    modern !== null || group.state === 'Stable' ? group.face.subscribedTopics() : null
+    modern !== null || group.state === 'Stable' ? group.summary.subscribedTopics() : null
   if (subscribed === null) return () => false
   return (topic, offset) => !subscribed.has(topic) && isDue(offset, offset.commitTimestampMs)
 }

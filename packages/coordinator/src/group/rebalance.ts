@@ -4,10 +4,10 @@ import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
 import {
-  noteRemoval,
+  recordRemoval,
   type RebalanceCause,
-  tellRebalanced,
-  tellRebalancing,
+  emitRebalanced,
+  emitRebalancing,
 } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { type Member, metadataFor, recordOf } from './member.ts'
@@ -45,7 +45,7 @@ export function prepareRebalance(
   group.pendingSync.clear()
   const isInitial = group.state === 'Empty'
   group.transitionTo('PreparingRebalance')
-  tellRebalancing(host, group, cause)
+  emitRebalancing(host, group, cause)
   if (isInitial && host.config.initialRebalanceDelayMs > 0) {
     const delayMs = host.config.initialRebalanceDelayMs
     group.initialDelayLeftMs = Math.max(group.rebalanceTimeoutMs - delayMs, 0)
@@ -125,7 +125,7 @@ function becomeEmpty(host: GroupHost, group: ClassicGroup): void {
       }
       group.transitionTo('Empty')
       group.leaderId = null
-      tellRebalanced(host, group)
+      emitRebalanced(host, group)
     },
   })
 }
@@ -247,7 +247,7 @@ function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): voi
   }
 }
 
-export function answerParked(group: ClassicGroup, errorCode: number): void {
+export function failParked(group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
     member.parkedSync?.(syncError(errorCode))
@@ -279,7 +279,7 @@ export function drop(
   member.parkedSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID))
   member.parkedSync = null
   group.remove(member.memberId)
-  noteRemoval(group, member, reason)
+  recordRemoval(group, member, reason)
   host.logEvent('info', 'group member removed', {
     groupId: group.groupId,
     memberId: member.memberId,

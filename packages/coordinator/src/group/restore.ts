@@ -1,9 +1,9 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClassicGroup } from './group.ts'
-import { tellMoved, tellRebalancing } from './group-events.ts'
+import { emitMoved, emitRebalancing } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { memberFromRecord } from './member.ts'
-import { answerParked, armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
+import { failParked, armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
 import type { GroupMetadata } from './records.ts'
 
 /**
@@ -13,14 +13,14 @@ import type { GroupMetadata } from './records.ts'
  */
 export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: GroupMetadata): void {
   restoreMembers(host, group, metadata)
-  const eventId = tellMoved(host, group)
+  const eventId = emitMoved(host, group)
   if (metadata.leader !== null && metadata.members.some(member => member.assignment.length > 0)) {
     group.restore('Stable')
     if (group.size > host.config.maxSize)
       prepareRebalance(host, group, { reason: 'groupFull', eventId })
   } else {
     group.restore('PreparingRebalance')
-    tellRebalancing(host, group, { reason: 'coordinatorMoved', eventId })
+    emitRebalancing(host, group, { reason: 'coordinatorMoved', eventId })
     host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
   }
 }
@@ -43,7 +43,7 @@ export function restoreConverted(
  * to rejoin.
  */
 export function dissolveGroup(host: GroupHost, group: ClassicGroup): void {
-  answerParked(group, errorCodes.REBALANCE_IN_PROGRESS)
+  failParked(group, errorCodes.REBALANCE_IN_PROGRESS)
   for (const { memberId, session } of group.members()) {
     host.timers.cancel(session)
     group.remove(memberId)

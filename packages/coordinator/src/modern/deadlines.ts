@@ -52,7 +52,7 @@ export class Deadlines {
    * Restarts an armed deadline after a log failure, which either dropped the decision that would
    * have renewed it or delayed the response. A member must not be removed because of a log failure.
    */
-  putOff(groupId: string, { name }: Deadline): void {
+  restart(groupId: string, { name }: Deadline): void {
     const entry = this.#byGroup.get(groupId)?.get(name)
     if (entry !== undefined) this.#options.timers.arm(entry.timer, entry.afterMs)
   }

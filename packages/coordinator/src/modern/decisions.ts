@@ -37,7 +37,7 @@ export class Decisions implements ModernHost {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: Tell
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   readonly timers: TimerQueue
@@ -49,13 +49,13 @@ export class Decisions implements ModernHost {
     this.config = shard.config
     this.random = shard.random
     this.logEvent = shard.logEvent
-    this.tell = shard.tell
+    this.emit = shard.emit
     this.partition = shard.partition
     this.leaderEpoch = shard.leaderEpoch
     this.timers = shard.timers
     this.#deadlines = new Deadlines({
       timers: shard.timers,
-      enqueue: (groupId, run) => shard.enqueue(groupId, { run, refuse: null }),
+      enqueue: (groupId, run) => shard.enqueue(groupId, { run, reject: null }),
       carryOut: (groupId, decision) => this.carryOutAlone(groupId, decision),
     })
   }
@@ -76,7 +76,7 @@ export class Decisions implements ModernHost {
     return this.config.topics()
   }
 
-  faceOf(groupId: string): GroupFace | null {
+  summaryOf(groupId: string): GroupFace | null {
     return this.#shard.stored.get(groupId).modern ?? this.classicOf(groupId) ?? null
   }
 
@@ -93,16 +93,16 @@ export class Decisions implements ModernHost {
     return this.#deadlines.has(groupId, deadlineName)
   }
 
-  run<Answer>(
+  run<Response>(
     groupId: string,
-    refused: (errorCode: number) => Answer,
-    decide: () => Decision<Answer>,
-  ): Promise<Answer> {
+    errorResponse: (errorCode: number) => Response,
+    decide: () => Decision<Response>,
+  ): Promise<Response> {
     return new Promise(resolve => {
-      const refuse = (errorCode: number) => resolve(refused(errorCode))
+      const reject = (errorCode: number) => resolve(errorResponse(errorCode))
       this.#shard.enqueue(groupId, {
-        run: () => this.carryOut(groupId, decide(), resolve, refuse),
-        refuse,
+        run: () => this.carryOut(groupId, decide(), resolve, reject),
+        reject,
       })
     })
   }
@@ -129,17 +129,17 @@ export class Decisions implements ModernHost {
   }
 
   /** Executes the current operation's decision. Returns false if the log rejected it. */
-  carryOut<Answer>(
+  carryOut<Response>(
     groupId: string,
-    decision: Decision<Answer>,
-    reply: Reply<Answer>,
-    refuse: (errorCode: number) => void,
+    decision: Decision<Response>,
+    reply: Reply<Response>,
+    reject: (errorCode: number) => void,
   ): boolean {
     const { records, deadlines = [], effects } = decision
     const errorCode = records === undefined ? errorCodes.NONE : this.apply(groupId, records)
     if (errorCode !== errorCodes.NONE) {
-      for (const deadline of deadlines) this.#deadlines.putOff(groupId, deadline)
-      refuse(errorCode)
+      for (const deadline of deadlines) this.#deadlines.restart(groupId, deadline)
+      reject(errorCode)
       return false
     }
     const shard = this.#shard
@@ -148,16 +148,16 @@ export class Decisions implements ModernHost {
     let isLate = false
     const stalled = (code: number) => {
       isLate = true
-      refuse(code)
+      reject(code)
     }
     const settled = (code: number) => {
       if (code !== errorCodes.NONE) {
-        refuse(code)
+        reject(code)
         return
       }
-      if (isLate) for (const deadline of deadlines) this.#deadlines.putOff(groupId, deadline)
+      if (isLate) for (const deadline of deadlines) this.#deadlines.restart(groupId, deadline)
       effects?.()
-      reply(decision.answer)
+      reply(decision.response)
     }
     if (isModern || !shard.isAhead(groupId)) {
       shard.whenCommitted(groupId, { settled, stalled }, effects !== undefined)

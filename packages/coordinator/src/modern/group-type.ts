@@ -103,12 +103,12 @@ export interface ClassicMembers<Group> {
  * The result of one operation. If the log rejects its records, the request fails with that error
  * and nothing changes.
  */
-export interface Decision<Answer> {
+export interface Decision<Response> {
   /**
    * The response. It is sent once all of the group's records are committed, including those of
    * earlier decisions.
    */
-  readonly answer: Answer
+  readonly response: Response
   /**
    * One batch, replayed as soon as the log accepts it. See `ModernHost.apply` for a change of type.
    */
@@ -148,7 +148,7 @@ export interface ModernHost {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: Tell
   /** The partition of `__consumer_offsets`. */
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
@@ -166,7 +166,7 @@ export interface ModernHost {
    * Returns the group of any type with this ID. An ID that has only offsets is an empty classic
    * group.
    */
-  faceOf(groupId: string): GroupFace | null
+  summaryOf(groupId: string): GroupFace | null
   /** Returns the classic group with this ID. The caller must not modify or retain it. */
   classicOf(groupId: string): ClassicGroup | undefined
   isArmed(groupId: string, deadlineName: string): boolean
@@ -176,11 +176,11 @@ export interface ModernHost {
    * Runs `decide` in the group's mailbox. `errorResponse` builds the response for an error code.
    * The promise never rejects.
    */
-  run<Answer>(
+  run<Response>(
     groupId: string,
-    refused: (errorCode: number) => Answer,
-    decide: () => Decision<Answer>,
-  ): Promise<Answer>
+    errorResponse: (errorCode: number) => Response,
+    decide: () => Decision<Response>,
+  ): Promise<Response>
   /**
    * Writes and replays the first part of the current decision, which then continues from the new
    * state. That part must be valid on its own. Returns NONE, or the error for the client.
@@ -193,4 +193,4 @@ export interface ModernHost {
 }
 
 /** The result of a timer or hook that has nothing to do. */
-export const noDecision: Decision<void> = Object.freeze({ answer: undefined })
+export const noDecision: Decision<void> = Object.freeze({ response: undefined })

@@ -18,7 +18,7 @@ export interface Batch<Rec> {
   bytes: number
 }
 
-export interface Cutting<Rec> {
+export interface SplitOptions<Rec> {
   readonly codec: RecordCodec<Rec>
   /** The log rejects larger batches. */
   readonly batchBytesMax: number
@@ -47,20 +47,23 @@ export function addTo<Rec>(batch: Batch<Rec>, more: Batch<Rec>): void {
 }
 
 /** Encodes the records and splits them into as few batches as the limits allow. */
-export function cutIntoBatches<Rec>(records: readonly Rec[], cutting: Cutting<Rec>): Batch<Rec>[] {
+export function splitIntoBatches<Rec>(
+  records: readonly Rec[],
+  splitting: SplitOptions<Rec>,
+): Batch<Rec>[] {
   const batches: Batch<Rec>[] = []
-  let whole = emptyBatch<Rec>()
+  let run = emptyBatch<Rec>()
   for (const [at, record] of records.entries()) {
-    const encoded = cutting.codec.encode(record)
-    whole.records.push(record)
-    whole.encoded.push(encoded)
-    whole.bytes += encoded.key.length + (encoded.value?.length ?? 0) + recordOverheadBytes
+    const encoded = splitting.codec.encode(record)
+    run.records.push(record)
+    run.encoded.push(encoded)
+    run.bytes += encoded.key.length + (encoded.value?.length ?? 0) + recordOverheadBytes
     const next = records[at + 1]
-    if (next !== undefined && !cutting.mayCut(record, next)) continue
+    if (next !== undefined && !splitting.mayCut(record, next)) continue
     const last = batches.at(-1)
-    if (last !== undefined && fitsInto(last, whole, cutting.batchBytesMax)) addTo(last, whole)
-    else batches.push(whole)
-    whole = emptyBatch()
+    if (last !== undefined && fitsInto(last, run, splitting.batchBytesMax)) addTo(last, run)
+    else batches.push(run)
+    run = emptyBatch()
   }
   return batches
 }

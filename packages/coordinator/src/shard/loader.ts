@@ -17,7 +17,7 @@ const pauseMsMax = 100
  * Other software may have written compressed batches. Allow them to decompress to 100 times the
  * topic's batch limit.
  */
-const unpackedBytesMax = 100 << 20
+const decompressedBytesMax = 100 << 20
 
 export type LoadResult =
   | { readonly kind: 'loaded'; readonly records: number; readonly skipped: number }
@@ -126,7 +126,7 @@ export class ShardLoader<Rec> {
         if (marker !== null) stored.replayMarker?.(marker.producerId, marker.isCommit)
         return
       }
-      const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax })
+      const { records } = decodeBatch(batches, at, { maxDecompressedBytes: decompressedBytesMax })
       const producer = header.isTransactional ? header : undefined
       for (const { key, value, timestampMs } of records) {
         const record = key === null ? null : codec.decode(key, value)

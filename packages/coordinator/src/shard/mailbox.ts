@@ -7,7 +7,7 @@ export interface Operation<Subject> {
    * Called instead of `run` if the key cannot be served. Null if `run` must happen regardless, as
    * for a timer.
    */
-  readonly refuse: ((errorCode: number) => void) | null
+  readonly reject: ((errorCode: number) => void) | null
   /** Wait until the key has no concurrent writes in flight. */
   readonly waitsForWrites?: boolean
   /**
@@ -46,8 +46,8 @@ export class Mailbox<Subject> {
   }
 
   enqueue(operation: Operation<Subject>, place: 'first' | 'last'): void {
-    if (this.#isStalled && operation.refuse !== null) {
-      operation.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    if (this.#isStalled && operation.reject !== null) {
+      operation.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
     if (place === 'first') this.#queue.unshift(operation)
@@ -78,13 +78,13 @@ export class Mailbox<Subject> {
    */
   stall(errorCode: number): void {
     this.#isStalled = true
-    this.#refuseWaiting(errorCode)
+    this.#rejectWaiting(errorCode)
   }
 
-  #refuseWaiting(errorCode: number): void {
+  #rejectWaiting(errorCode: number): void {
     for (const operation of this.#queue.splice(0)) {
-      if (operation.refuse === null) this.#queue.push(operation)
-      else operation.refuse(errorCode)
+      if (operation.reject === null) this.#queue.push(operation)
+      else operation.reject(errorCode)
     }
   }
 
@@ -115,12 +115,12 @@ export class Mailbox<Subject> {
     for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
       if (this.#isHeld || this.#isStopped) break
       if (head.waitsForWrites === true && this.#concurrentWrites > 0) {
-        if (this.#stalledWrites > 0) this.#refuseWaiting(errorCodes.COORDINATOR_NOT_AVAILABLE)
+        if (this.#stalledWrites > 0) this.#rejectWaiting(errorCodes.COORDINATOR_NOT_AVAILABLE)
         if (this.#queue[0] === head) break
         continue
       }
       this.#queue.shift()
-      if (head.requester?.closed === true) head.refuse?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      if (head.requester?.closed === true) head.reject?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
       else head.run(this.subject)
     }
     this.#isRunning = false

@@ -20,7 +20,7 @@ import type { Appending } from './coordinator-log.ts'
 import type { StoredState } from './stored-state.ts'
 
 /** A batch that is accepted but not yet committed. */
-interface Flight {
+interface InFlightBatch {
   readonly keys: Set<string>
   readonly waiters: WriteOutcome[]
   isStalled: boolean
@@ -34,14 +34,14 @@ interface PipelineOptions<Rec> {
   readonly append: (batch: Uint8Array) => Appending
 }
 
-const newFlight = (): Flight => ({ keys: new Set(), waiters: [], isStalled: false })
+const newFlight = (): InFlightBatch => ({ keys: new Set(), waiters: [], isStalled: false })
 
 export class Pipeline<Rec> {
   readonly #options: PipelineOptions<Rec>
   /** The in-flight batch with the latest record for each key. */
-  readonly #lastFlights = new Map<string, Flight>()
+  readonly #lastFlights = new Map<string, InFlightBatch>()
   readonly #endOfTurn: EndOfTurn
-  #shared: { readonly batch: Batch<Rec>; readonly flight: Flight } | null = null
+  #shared: { readonly batch: Batch<Rec>; readonly flight: InFlightBatch } | null = null
   #isSharing = false
   #linger: Timer | null = null
   #stalledCount = 0
@@ -135,14 +135,14 @@ export class Pipeline<Rec> {
     this.flush()
   }
 
-  #share(batch: Batch<Rec>): Flight {
+  #share(batch: Batch<Rec>): InFlightBatch {
     this.#shared ??= { batch: emptyBatch(), flight: newFlight() }
     addTo(this.#shared.batch, batch)
     return this.#shared.flight
   }
 
   /** Returns an error code if the log has not accepted the batch. */
-  #appendNow(batch: Batch<Rec>): Flight | number {
+  #appendNow(batch: Batch<Rec>): InFlightBatch | number {
     const appending = this.#append(batch)
     if ('kind' in appending && appending.kind === 'refused') return appending.errorCode
     const flight = newFlight()
@@ -154,7 +154,7 @@ export class Pipeline<Rec> {
     return this.#options.append(bytesOf(batch, this.#options.clock.wallMs()))
   }
 
-  #follow(flight: Flight, start: () => Appending): void {
+  #follow(flight: InFlightBatch, start: () => Appending): void {
     this.#options.appends.add({
       start,
       replay: () => {},
@@ -167,7 +167,7 @@ export class Pipeline<Rec> {
     })
   }
 
-  #settle(flight: Flight, errorCode: number): void {
+  #settle(flight: InFlightBatch, errorCode: number): void {
     if (flight.isStalled) this.#stalledCount--
     for (const key of flight.keys) {
       if (this.#lastFlights.get(key) === flight) this.#lastFlights.delete(key)

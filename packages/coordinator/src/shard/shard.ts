@@ -19,7 +19,7 @@
 import { assert, type LeaderEpoch, type LogEvent, must, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Append, AppendQueue, type WriteOutcome } from './append-queue.ts'
-import { bytesOf, cutIntoBatches, type Cutting } from './batches.ts'
+import { bytesOf, splitIntoBatches, type SplitOptions } from './batches.ts'
 import { type LoadOptions, ShardLoader } from './loader.ts'
 import { Mailbox, type Operation } from './mailbox.ts'
 import { Pipeline } from './pipeline.ts'
@@ -167,7 +167,7 @@ export abstract class Shard<Rec, Subject> {
   /** Queues the operation. It runs synchronously if the mailbox is idle. */
   enqueue(key: string, operation: Operation<Subject>, place: 'first' | 'last' = 'last'): void {
     if (this.#phase === 'active') this.#mailboxOf(key).enqueue(operation, place)
-    else operation.refuse?.(this.availability)
+    else operation.reject?.(this.availability)
   }
 
   /**
@@ -246,15 +246,15 @@ export abstract class Shard<Rec, Subject> {
   writeAhead(
     key: string,
     records: readonly Rec[],
-    mayCut: Cutting<Rec>['mayCut'] = () => false,
+    mayCut: SplitOptions<Rec>['mayCut'] = () => false,
     lingerMs = 0,
   ): number {
     if (this.#phase !== 'active') return this.availability
-    const cutting = this.#cutting(mayCut)
+    const splitting = this.#splitOptions(mayCut)
     return this.#pipeline.write(
       key,
-      cutIntoBatches(records, cutting),
-      cutting.batchBytesMax,
+      splitIntoBatches(records, splitting),
+      splitting.batchBytesMax,
       lingerMs,
     )
   }
@@ -310,7 +310,7 @@ export abstract class Shard<Rec, Subject> {
   afterWrite(key: string, settled: (errorCode: number) => void): void {
     const mailbox = this.#mailboxes.get(key)
     if (mailbox?.isHeld !== true) settled(errorCodes.NONE)
-    else mailbox.enqueue({ run: () => settled(errorCodes.NONE), refuse: settled }, 'first')
+    else mailbox.enqueue({ run: () => settled(errorCodes.NONE), reject: settled }, 'first')
   }
 
   /**
@@ -361,9 +361,9 @@ export abstract class Shard<Rec, Subject> {
 
   #appendSplit(all: readonly Rec[], outcome: Required<WriteOutcome>): void {
     const { log, stored } = this.#options
-    const batches = cutIntoBatches(
+    const batches = splitIntoBatches(
       all,
-      this.#cutting(() => true),
+      this.#splitOptions(() => true),
     )
     let batchesLeft = batches.length
     let firstError: number = errorCodes.NONE
@@ -383,7 +383,7 @@ export abstract class Shard<Rec, Subject> {
     }
   }
 
-  #cutting(mayCut: Cutting<Rec>['mayCut']): Cutting<Rec> {
+  #splitOptions(mayCut: SplitOptions<Rec>['mayCut']): SplitOptions<Rec> {
     const { codec, log } = this.#options
     return { codec, mayCut, batchBytesMax: log.batchBytesMax?.() ?? defaultBatchBytesMax }
   }

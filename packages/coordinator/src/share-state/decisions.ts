@@ -24,7 +24,7 @@ export interface Decision {
   readonly result: ShareStateResult
 }
 
-interface Circumstances {
+interface DecisionContext {
   readonly nowMs: number
   readonly updatesPerSnapshot: number
 }
@@ -39,11 +39,11 @@ const without = (errorCode: number): Decision => ({
 export function decide(
   state: StoredShareState | undefined,
   operation: ShareStateOperation,
-  circumstances: Circumstances,
+  context: DecisionContext,
 ): Decision {
   const { kind, stateEpoch, leaderEpoch } = operation
   if (state === undefined) {
-    if (kind === 'initialize' || kind === 'reset') return begin(operation, 0, circumstances)
+    if (kind === 'initialize' || kind === 'reset') return begin(operation, 0, context)
     // A deposed coordinator may have stale state. Only committing this tombstone proves that the
     // state does not exist.
     if (kind === 'read') {
@@ -64,19 +64,19 @@ export function decide(
     case 'reset':
       if (stateEpoch < value.stateEpoch) return without(FENCED_STATE_EPOCH)
       if (stateEpoch === value.stateEpoch) return unchanged
-      return begin(operation, value.snapshotEpoch + 1, circumstances)
+      return begin(operation, value.snapshotEpoch + 1, context)
     case 'delete':
       return { ...without(NONE), record: { kind: 'snapshot', key, value: null } }
     case 'read':
       if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
       if (rewound !== null) {
         const after = { ...rewound, leaderEpoch }
-        const record = snapshotOf(key, after, circumstances.nowMs)
+        const record = snapshotOf(key, after, context.nowMs)
         return { record, result: resultOf(after, operation) }
       }
       // Write even if the epoch is unchanged: only a commit proves that no other coordinator has
       // newer state.
-      return advance(state, { ...operation, startOffset: -1, batches: [] }, circumstances)
+      return advance(state, { ...operation, startOffset: -1, batches: [] }, context)
     case 'write':
       if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
       // A recreated group reuses state epochs. Its new state is recognizable because no leader has
@@ -84,7 +84,7 @@ export function decide(
       if (stateEpoch !== value.stateEpoch || leaderEpoch > value.leaderEpoch)
         return without(FENCED_STATE_EPOCH)
       if (!operation.batches.every(isStorable)) return without(INVALID_REQUEST)
-      return advance(state, operation, circumstances)
+      return advance(state, operation, context)
     default:
       return kind satisfies never
   }
@@ -112,7 +112,7 @@ const batchesPerSnapshotMax = 50_000
 function begin(
   operation: ShareStateOperation,
   snapshotEpoch: number,
-  { nowMs }: Circumstances,
+  { nowMs }: DecisionContext,
 ): Decision {
   const { groupId, topicId, partition, stateEpoch, startOffset } = operation
   const value = {
@@ -133,7 +133,7 @@ function begin(
 function advance(
   { key, value: before, updateCount }: StoredShareState,
   operation: ShareStateOperation,
-  { nowMs, updatesPerSnapshot }: Circumstances,
+  { nowMs, updatesPerSnapshot }: DecisionContext,
 ): Decision {
   const startOffset = Math.max(before.startOffset, operation.startOffset)
   const change = {

@@ -40,7 +40,7 @@ type Rewrite = (state: StoredShareState) => ShareStateRecord | null
 export class ShareStateShard extends Shard<ShareStateRecord, string> {
   readonly stored: StoredShareStates
   readonly #options: ShareCoordinatorOptions
-  readonly #upkeepTimer = new Timer(() => void this.#keepUp())
+  readonly #upkeepTimer = new Timer(() => void this.#runMaintenance())
   #isPruning = false
   #writesSincePruning = 0
   #wasFull = false
@@ -63,20 +63,20 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
 
   serve(name: string, operation: ShareStateOperation): Promise<ShareStateResult> {
     return new Promise(resolve => {
-      const refuse = (errorCode: number) => resolve(shareStateError(errorCode))
+      const reject = (errorCode: number) => resolve(shareStateError(errorCode))
       const run = () => {
         const state = this.stored.byName.get(name)
-        const errorCode = this.#refusal(operation, state)
-        if (errorCode !== errorCodes.NONE) return refuse(errorCode)
+        const errorCode = this.#validate(operation, state)
+        if (errorCode !== errorCodes.NONE) return reject(errorCode)
         const { updatesPerSnapshot } = this.#options.config
         const nowMs = this.wallMs()
         const { record, result } = decide(state, operation, { nowMs, updatesPerSnapshot })
         this.#commit(name, record, code =>
-          code === errorCodes.NONE ? resolve(result) : refuse(code),
+          code === errorCodes.NONE ? resolve(result) : reject(code),
         )
         if (record !== null) this.#onWritten(record, operation)
       }
-      this.enqueue(name, { run, refuse })
+      this.enqueue(name, { run, reject })
     })
   }
 
@@ -105,7 +105,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     // Share partitions have no work outside their mailboxes.
   }
 
-  #refusal(operation: ShareStateOperation, state: StoredShareState | undefined): number {
+  #validate(operation: ShareStateOperation, state: StoredShareState | undefined): number {
     const { kind, groupId, topicId, partition, leaderEpoch } = operation
     const { metadata } = this.#options
     if (kind === 'initialize' || kind === 'reset' || kind === 'delete') {
@@ -148,7 +148,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
    * The load does not do that, because at that point a topic may just be newer than this broker's
    * metadata.
    */
-  async #keepUp(): Promise<void> {
+  async #runMaintenance(): Promise<void> {
     const { metadata, config } = this.#options
     await this.#deleteWhere(topicId => metadata.partitionCountOf(topicId) === 0)
     await this.#prune()

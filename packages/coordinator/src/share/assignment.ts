@@ -9,7 +9,7 @@ import { inSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import { Steps, type Work } from '../work.ts'
-import { tellRebalanced } from './events.ts'
+import { emitRebalanced } from './events.ts'
 import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 import { step } from './state-turns.ts'
@@ -88,7 +88,7 @@ export function storeTarget(
   const isLatest = epoch >= group.epoch
   const effects = () => {
     host.logEvent('info', 'target computed', fields)
-    if (isLatest) tellRebalanced(host, groupId, epoch, byMember.size)
+    if (isLatest) emitRebalanced(host, groupId, epoch, byMember.size)
   }
   return { records, effects }
 }
@@ -102,18 +102,18 @@ export async function finishTarget(
   groupId: string,
   work: Work<Target>,
 ): Promise<void> {
-  const notes = shareGroupOf(host, groupId)?.notes
-  if (notes === undefined || notes.nextTargetMs === Infinity) return
-  notes.nextTargetMs = Infinity
+  const transient = shareGroupOf(host, groupId)?.transient
+  if (transient === undefined || transient.nextTargetMs === Infinity) return
+  transient.nextTargetMs = Infinity
   const { epoch, topics, byMember } = await inSlices(host, work)
   await step(host, groupId, group => {
     const isOutdated =
-      group.notes !== notes || topics !== group.topics || epoch <= group.assignmentEpoch
+      group.transient !== transient || topics !== group.topics || epoch <= group.assignmentEpoch
     if (isOutdated) return noDecision
     const present = new Map([...byMember].filter(([memberId]) => group.members.has(memberId)))
-    return { ...storeTarget(host, group, { epoch, byMember: present }), answer: undefined }
+    return { ...storeTarget(host, group, { epoch, byMember: present }), response: undefined }
   })
-  notes.nextTargetMs = -Infinity
+  transient.nextTargetMs = -Infinity
 }
 
 export const sameNames = (a: readonly string[], b: readonly string[]): boolean =>

@@ -7,7 +7,14 @@ import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { type ShareRecord, stateless } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
-import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
+import {
+  sendCommands,
+  failedTopics,
+  serialized,
+  type StateCommand,
+  step,
+  topicsRecord,
+} from './state-turns.ts'
 
 const { NONE } = errorCodes
 
@@ -39,19 +46,23 @@ export async function finishDeleting(
   const allFail = (errorCode: number) => new Map(topicIds.map(topicId => [topicId, errorCode]))
   if (topicIds.length === 0) return new Map()
   // The mark's commit may have timed out. Wait for it before deleting any state.
-  const errorCode = await step<number>(host, groupId, () => ({ answer: NONE }))
+  const errorCode = await step<number>(host, groupId, () => ({ response: NONE }))
   if (errorCode !== NONE) return allFail(errorCode)
-  const orders = topicIds.flatMap(topicId => {
+  const commands = topicIds.flatMap(topicId => {
     const length = host.topics().byId(topicId)?.partitionCount ?? 0
-    return Array.from({ length }, (_, partition): Order => ({ kind: 'delete', topicId, partition }))
+    return Array.from({ length }, (_, partition): StateCommand => ({
+      kind: 'delete',
+      topicId,
+      partition,
+    }))
   })
-  const failed = failedTopics(orders, await carryOut(host, groupId, orders))
+  const failed = failedTopics(commands, await sendCommands(host, groupId, commands))
   const deleted = topicIds
     .filter(topicId => !failed.has(topicId))
     .map(topicId => [topicId, null] as const)
   if (deleted.length === 0) return failed
   const outcome = await step<number>(host, groupId, group => ({
-    answer: NONE,
+    response: NONE,
     records: [topicsRecord(host, group, deleted)],
   }))
   return outcome === NONE ? failed : allFail(outcome)
@@ -59,15 +70,15 @@ export async function finishDeleting(
 
 /** Deletes all state of a group without members, so that its tombstones can follow. */
 export function deleteAllState(host: ModernHost, groupId: string): Promise<number> {
-  return inTurn(
+  return serialized(
     host,
     groupId,
     errorCode => errorCode,
     async () => {
       const errorCode = await step<number>(host, groupId, group =>
         group.isEmpty
-          ? { answer: NONE, records: markDeleting(host, group, new Set(group.topics.keys())) }
-          : { answer: errorCodes.NON_EMPTY_GROUP },
+          ? { response: NONE, records: markDeleting(host, group, new Set(group.topics.keys())) }
+          : { response: errorCodes.NON_EMPTY_GROUP },
       )
       if (errorCode !== NONE) return errorCode
       const [failure = NONE] = (await finishDeleting(host, groupId)).values()
@@ -82,5 +93,5 @@ export function deleteAllState(host: ModernHost, groupId: string): Promise<numbe
 export function forgetDeletedTopics(host: ModernHost, group: ShareGroup): Decision<void> {
   const view = host.topics()
   if ([...group.topics.keys()].every(topicId => view.byId(topicId) !== undefined)) return noDecision
-  return { answer: undefined, records: [topicsRecord(host, group)] }
+  return { response: undefined, records: [topicsRecord(host, group)] }
 }

@@ -7,7 +7,7 @@ import { factsOf, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
-import type { Order } from './state-turns.ts'
+import type { StateCommand } from './state-turns.ts'
 
 interface Change {
   readonly reason: RebalanceReason
@@ -20,37 +20,43 @@ const type = 'share'
  * Captures the group's state before a decision, and returns a callback that emits the change's
  * events on commit.
  */
-export function tellChange(host: ModernHost, before: ShareGroup, change: Change): () => void {
+export function changeEmitter(host: ModernHost, before: ShareGroup, change: Change): () => void {
   const { groupId, epoch, size: membersBefore } = before
   const { reason } = change
   const isRemoval = reason === 'left' || reason === 'sessionExpired'
   const members = membersBefore + (reason === 'joined' ? 1 : 0) - (isRemoval ? 1 : 0)
   return () => {
-    const notes = shareGroupOf(host, groupId)?.notes
-    if (notes === undefined) return
+    const transient = shareGroupOf(host, groupId)?.transient
+    if (transient === undefined) return
     const member = change.member ? factsOf({ ...change.member, groupInstanceId: null }) : null
-    if (notes.rebalance === null) {
+    if (transient.rebalance === null) {
       const facts = { type, generation: epoch, members, reason, member, clientReason: null }
-      const eventId = host.tell({ kind: 'group.rebalancing', about: { group: groupId }, facts })
-      notes.rebalance = { eventId, sinceMs: host.monotonicMs(), membersBefore, facts, removed: [] }
-    } else if (isRemoval && member !== null && notes.rebalance.removed.length < removedMax)
-      notes.rebalance.removed.push({ ...member, reason })
-    if (members === 0) tellRebalanced(host, groupId, epoch + 1, members)
+      const eventId = host.emit({ kind: 'group.rebalancing', about: { group: groupId }, facts })
+      transient.rebalance = {
+        eventId,
+        sinceMs: host.monotonicMs(),
+        membersBefore,
+        facts,
+        removed: [],
+      }
+    } else if (isRemoval && member !== null && transient.rebalance.removed.length < removedMax)
+      transient.rebalance.removed.push({ ...member, reason })
+    if (members === 0) emitRebalanced(host, groupId, epoch + 1, members)
   }
 }
 
 /** The event has no cost, because share group members keep consuming during a rebalance. */
-export function tellRebalanced(
+export function emitRebalanced(
   host: ModernHost,
   groupId: string,
   generation: number,
   members: number,
 ): void {
-  const notes = shareGroupOf(host, groupId)?.notes
-  if (!notes?.rebalance) return
-  const { eventId, membersBefore, facts, removed } = notes.rebalance
-  notes.rebalance = null
-  host.tell({
+  const transient = shareGroupOf(host, groupId)?.transient
+  if (!transient?.rebalance) return
+  const { eventId, membersBefore, facts, removed } = transient.rebalance
+  transient.rebalance = null
+  host.emit({
     kind: 'group.rebalanced',
     about: { group: groupId },
     cause: eventId,
@@ -58,20 +64,24 @@ export function tellRebalanced(
   })
 }
 
-export function reportLostState(host: ModernHost, groupId: string, lost: readonly Order[]): void {
-  for (const [topicId, orders] of Map.groupBy(lost, order => order.topicId)) {
+export function reportLostState(
+  host: ModernHost,
+  groupId: string,
+  lost: readonly StateCommand[],
+): void {
+  for (const [topicId, commands] of Map.groupBy(lost, command => command.topicId)) {
     const name = host.topics().byId(topicId)?.name ?? topicId
-    const partitions = orders.map(({ partition }) => [partition, partition] as const)
-    host.tell({
+    const partitions = commands.map(({ partition }) => [partition, partition] as const)
+    host.emit({
       kind: 'share.reset',
       about: { group: groupId, topics: [{ name, partitions }] },
       facts: { reason: 'stateLost', fromOffset: null, toOffset: null },
-      details: { partitions: orders.length },
+      details: { partitions: commands.length },
     })
   }
 }
 
-export function tellMoved(host: ModernHost, { groupId, size: members }: ShareGroup): void {
+export function emitMoved(host: ModernHost, { groupId, size: members }: ShareGroup): void {
   const facts = { type, members, partition: host.partition }
-  if (members > 0) host.tell({ kind: 'group.moved', about: { group: groupId }, facts })
+  if (members > 0) host.emit({ kind: 'group.moved', about: { group: groupId }, facts })
 }

@@ -13,7 +13,7 @@ import {
   subscribedPart,
   type Target,
 } from './assignment.ts'
-import { tellChange } from './events.ts'
+import { changeEmitter } from './events.ts'
 import {
   initializationRetryMs,
   initialize,
@@ -76,18 +76,20 @@ export function heartbeat(
   request: ShareHeartbeatRequest,
 ): Decision<ShareHeartbeatResponse | Held> {
   const { groupId, memberId, memberEpoch } = request
-  const isNew = memberEpoch === joinEpoch && host.faceOf(groupId) === null
+  const isNew = memberEpoch === joinEpoch && host.summaryOf(groupId) === null
   const group = isNew ? new ShareGroup(groupId) : shareGroupOf(host, groupId)
   if (group === undefined)
-    return { answer: heartbeatError(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId)) }
-  const refusal = refusalOf(host, group, request)
-  if (refusal !== null) return { answer: refusal }
+    return {
+      response: heartbeatError(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId)),
+    }
+  const rejection = rejectionOf(host, group, request)
+  if (rejection !== null) return { response: rejection }
   if (memberEpoch === leaveEpoch) {
-    const answer = { ...heartbeatError(errorCodes.NONE), memberId, memberEpoch }
-    return { ...removal(host, group, memberId, 'left'), answer }
+    const response = { ...heartbeatError(errorCodes.NONE), memberId, memberEpoch }
+    return { ...removal(host, group, memberId, 'left'), response }
   }
-  const beat = new Beat(host, group, request, updatedMember(group, request))
-  return beat.mustWait ? beat.held() : beat.answered()
+  const beat = new HeartbeatDecision(host, group, request, updatedMember(group, request))
+  return beat.mustWait ? beat.held() : beat.respond()
 }
 
 /**
@@ -99,8 +101,8 @@ export function resumeHeartbeat(
 ): Decision<ShareHeartbeatResponse> {
   const group = shareGroupOf(host, request.groupId)
   const member = group?.members.get(request.memberId)
-  if (group === undefined || member === undefined) return { answer: unknownMember(request) }
-  return new Beat(host, group, request, member).answered()
+  if (group === undefined || member === undefined) return { response: unknownMember(request) }
+  return new HeartbeatDecision(host, group, request, member).respond()
 }
 
 /** True if some of the group's subscribed partitions still have no share state. */
@@ -121,7 +123,7 @@ const unassigned: CurrentAssignment = {
   assigned: noPartitions,
 }
 
-function refusalOf(
+function rejectionOf(
   host: ModernHost,
   group: ShareGroup,
   request: ShareHeartbeatRequest,
@@ -165,7 +167,7 @@ function updatedMember(group: ShareGroup, request: ShareHeartbeatRequest): Share
  * Builds the decision for a validated heartbeat. One that changes nothing does not scan other
  * members or topics.
  */
-class Beat {
+class HeartbeatDecision {
   readonly #host: ModernHost
   readonly #group: ShareGroup
   readonly #request: ShareHeartbeatRequest
@@ -193,7 +195,7 @@ class Beat {
     const stored = group.members.get(memberId)
     if (member !== stored)
       this.#records.push({ kind: 'shareMember', groupId, memberId, value: member })
-    if (member !== stored || group.notes.settledVersion !== host.topics().version)
+    if (member !== stored || group.transient.settledVersion !== host.topics().version)
       this.#checkSubscriptions(stored)
   }
 
@@ -202,17 +204,17 @@ class Beat {
    * only a heartbeat interval later.
    */
   get mustWait(): boolean {
-    const { notes } = this.#group
+    const { transient } = this.#group
     const isJoining = this.#request.memberEpoch === joinEpoch
     const isNeeded = this.#lacksState || (isJoining && !isStateConfirmed(this.#host, this.#group))
-    return isNeeded && this.#host.monotonicMs() >= notes.retryAtMs
+    return isNeeded && this.#host.monotonicMs() >= transient.retryAtMs
   }
 
   held(): Decision<Held> {
     return this.#decision({ heldBy: this.#host })
   }
 
-  answered(): Decision<ShareHeartbeatResponse> {
+  respond(): Decision<ShareHeartbeatResponse> {
     const host = this.#host
     const { groupId, memberId, memberEpoch: knownEpoch, subscribedTopicNames } = this.#request
     const before = this.#group.currents.get(memberId) ?? unassigned
@@ -225,7 +227,7 @@ class Beat {
     if (this.#lacksState || !isStateConfirmed(host, this.#group))
       this.#effects.push(() => void initialize(host, groupId))
     // A member with an old epoch may have missed the response with its assignment.
-    const isTold =
+    const sendsAssignment =
       knownEpoch !== before.memberEpoch ||
       knownEpoch === joinEpoch ||
       subscribedTopicNames !== null ||
@@ -236,7 +238,7 @@ class Beat {
       memberId,
       memberEpoch: current.memberEpoch,
       heartbeatIntervalMs: this.#heartbeatIntervalMs,
-      assignment: isTold ? { topicPartitions: listOf(current.assigned) } : null,
+      assignment: sendsAssignment ? { topicPartitions: listOf(current.assigned) } : null,
     })
   }
 
@@ -256,13 +258,13 @@ class Beat {
       this.#isEpochNew = true
       const reason = stored === undefined ? 'joined' : 'subscriptionChanged'
       this.#effects.push(
-        tellChange(
+        changeEmitter(
           host,
           group,
           hasOtherNames ? { reason, member: { ...member, memberId } } : { reason: 'topicsChanged' },
         ),
       )
-    } else if (!this.#lacksState) group.notes.settledVersion = host.topics().version
+    } else if (!this.#lacksState) group.transient.settledVersion = host.topics().version
   }
 
   /** Returns the new target, or null if the stored one stays for now. */
@@ -272,7 +274,8 @@ class Beat {
     const { groupId, memberId } = this.#request
     if (group.assignmentEpoch === this.#groupEpoch) return null
     const nowMs = host.monotonicMs()
-    const delayMs = nowMs < group.notes.nextTargetMs ? slicedTargetMs : nextTargetInMs(host, group)
+    const delayMs =
+      nowMs < group.transient.nextTargetMs ? slicedTargetMs : nextTargetInMs(host, group)
     if (delayMs > 0) {
       this.#returnWithin(Math.ceil(delayMs))
       if (this.#isEpochNew)
@@ -284,7 +287,7 @@ class Beat {
     const first = work.next()
     if (first.done !== true) {
       // Continue only after the new epoch is committed, because the log may still reject it.
-      group.notes.nextTargetMs = nowMs + slicedTargetMs
+      group.transient.nextTargetMs = nowMs + slicedTargetMs
       this.#returnWithin(slicedTargetMs)
       this.#effects.push(() => void finishTarget(host, groupId, work))
       return null
@@ -322,11 +325,11 @@ class Beat {
     return value
   }
 
-  #decision<Answer>(answer: Answer): Decision<Answer> {
+  #decision<Response>(response: Response): Decision<Response> {
     const { groupId, memberId } = this.#request
     const effects = this.#effects
     return {
-      answer,
+      response,
       deadlines: [sessionOf(this.#host, groupId, memberId)],
       ...(this.#records.length > 0 && { records: this.#records }),
       ...(effects.length > 0 && { effects: () => effects.forEach(effect => effect()) }),

@@ -7,10 +7,17 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
 import type { TopicFacts } from '../modern/topics.ts'
 import { finishDeleting } from './deletion.ts'
-import { reportLostState, tellChange } from './events.ts'
+import { reportLostState, changeEmitter } from './events.ts'
 import { ascending, stateless, type TopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
-import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
+import {
+  sendCommands,
+  failedTopics,
+  serialized,
+  type StateCommand,
+  step,
+  topicsRecord,
+} from './state-turns.ts'
 
 const { NONE } = errorCodes
 
@@ -24,8 +31,8 @@ export const initializationRetryMs = 1000
  */
 const confirmationIntervalMs = 300_000
 
-export const isStateConfirmed = (host: ModernHost, { notes }: ShareGroup): boolean =>
-  host.monotonicMs() < notes.confirmedMs + confirmationIntervalMs
+export const isStateConfirmed = (host: ModernHost, { transient }: ShareGroup): boolean =>
+  host.monotonicMs() < transient.confirmedMs + confirmationIntervalMs
 
 const topicsNamed = (host: ModernHost, names: Iterable<string>): TopicFacts[] =>
   [...names].flatMap(name => host.topics().byName(name) ?? [])
@@ -49,7 +56,11 @@ export function withAllPartitions(group: ShareGroup, topic: TopicFacts): TopicSt
  * produced before the group noticed it. A topic's partitions are first initialized together, so any
  * later ones are such additions.
  */
-export function initializeOrders(topicId: TopicId, state: TopicState, stateEpoch: number): Order[] {
+export function initializeCommands(
+  topicId: TopicId,
+  state: TopicState,
+  stateEpoch: number,
+): StateCommand[] {
   const startOffset = state.initialized.length > 0 ? 0 : -1
   return state.initializing.map(partition => ({
     kind: 'initialize',
@@ -72,10 +83,14 @@ export function markInitialized(
     const initialized = ascending([...state.initialized, ...state.initializing])
     return [[topicId, { ...state, initializing: [], initialized }] as const]
   })
-  if (changes.length === 0) return { answer: NONE }
+  if (changes.length === 0) return { response: NONE }
   const records = [group.nextEpoch(), topicsRecord(host, group, changes)]
-  if (group.isEmpty) return { answer: NONE, records }
-  return { answer: NONE, records, effects: tellChange(host, group, { reason: 'topicsChanged' }) }
+  if (group.isEmpty) return { response: NONE, records }
+  return {
+    response: NONE,
+    records,
+    effects: changeEmitter(host, group, { reason: 'topicsChanged' }),
+  }
 }
 
 /**
@@ -84,24 +99,26 @@ export function markInitialized(
  */
 export function initialize(host: ModernHost, groupId: string): Promise<void> {
   const group = shareGroupOf(host, groupId)
-  if (group === undefined || host.monotonicMs() < group.notes.retryAtMs) return Promise.resolve()
-  const { notes } = group
+  if (group === undefined || host.monotonicMs() < group.transient.retryAtMs)
+    return Promise.resolve()
+  const { transient } = group
   const confirms = !isStateConfirmed(host, group)
   const onEnd = (errorCode: number): void => {
-    const isFirstFailure = errorCode !== NONE && notes.retryAtMs === -Infinity
+    const isFirstFailure = errorCode !== NONE && transient.retryAtMs === -Infinity
     if (isFirstFailure && host.isActive)
       host.logEvent('warn', 'share state not initialized', { groupId, errorCode })
-    if (errorCode === NONE && confirms && !group.isEmpty) notes.confirmedMs = host.monotonicMs()
-    notes.retryAtMs = errorCode === NONE ? -Infinity : host.monotonicMs() + initializationRetryMs
-    notes.initialization = null
+    if (errorCode === NONE && confirms && !group.isEmpty) transient.confirmedMs = host.monotonicMs()
+    transient.retryAtMs =
+      errorCode === NONE ? -Infinity : host.monotonicMs() + initializationRetryMs
+    transient.initialization = null
   }
-  notes.initialization ??= inTurn(
+  transient.initialization ??= serialized(
     host,
     groupId,
     code => code,
     () => initializeAll(host, groupId, confirms),
   ).then(onEnd)
-  return notes.initialization
+  return transient.initialization
 }
 
 async function initializeAll(
@@ -112,18 +129,18 @@ async function initializeAll(
   const undeleted = await finishDeleting(host, groupId)
   const planned = await step(host, groupId, group => plan(host, group, confirms))
   if (typeof planned === 'number') return planned
-  const { orders, confirmationCount } = planned
-  const results = await carryOut(host, groupId, orders)
+  const { commands, confirmationCount } = planned
+  const results = await sendCommands(host, groupId, commands)
   // State that survived has an older epoch than this plan's, or has been read by a leader.
-  const lost = orders.filter(
+  const lost = commands.filter(
     ({ stateEpoch }, at) =>
       at < confirmationCount &&
       results[at]?.stateEpoch === stateEpoch &&
       results[at]?.leaderEpoch === -1,
   )
   reportLostState(host, groupId, lost)
-  const failed = failedTopics(orders, results)
-  const done = [...new Set(orders.map(({ topicId }) => topicId))].filter(
+  const failed = failedTopics(commands, results)
+  const done = [...new Set(commands.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
   )
   const errorCode = await step(host, groupId, group => markInitialized(host, group, done))
@@ -135,29 +152,29 @@ async function initializeAll(
 
 interface Plan {
   /** The first `confirmationCount` commands are for partitions that should already have state. */
-  readonly orders: readonly Order[]
+  readonly commands: readonly StateCommand[]
   readonly confirmationCount: number
 }
 
 function plan(host: ModernHost, group: ShareGroup, confirms: boolean): Decision<Plan> {
   const changes: [TopicId, TopicState][] = []
-  const orders: Order[][] = []
-  const confirmations: Order[][] = []
+  const commands: StateCommand[][] = []
+  const confirmations: StateCommand[][] = []
   for (const topic of topicsNamed(host, group.subscribedTopics().keys())) {
     const before = group.topics.get(topic.id)
     if (before?.isDeleting === true) continue
     const state = withAllPartitions(group, topic)
     if (state.initializing.length !== before?.initializing.length) changes.push([topic.id, state])
-    orders.push(initializeOrders(topic.id, state, group.epoch))
+    commands.push(initializeCommands(topic.id, state, group.epoch))
     if (confirms) {
       // Lost state restarts at offset 0, because `latest` would skip unprocessed records.
       const again = { ...state, initializing: state.initialized }
-      confirmations.push(initializeOrders(topic.id, again, group.epoch))
+      confirmations.push(initializeCommands(topic.id, again, group.epoch))
     }
   }
   return {
-    answer: {
-      orders: [...confirmations, ...orders].flat(),
+    response: {
+      commands: [...confirmations, ...commands].flat(),
       confirmationCount: confirmations.flat().length,
     },
     records: changes.length === 0 ? [] : [topicsRecord(host, group, changes)],

@@ -1,7 +1,7 @@
 /** Session timeouts and removal of share group members. */
 import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { tellChange } from './events.ts'
+import { changeEmitter } from './events.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 
 const sessionName = (memberId: string): string => `session ${memberId}`
@@ -28,9 +28,9 @@ export function removal(
   const member = group.members.get(memberId)
   if (member === undefined) return noDecision
   const hash = metadataHash(group.subscribedWith(memberId, []), host.topics())
-  const change = tellChange(host, group, { reason, member: { ...member, memberId } })
+  const change = changeEmitter(host, group, { reason, member: { ...member, memberId } })
   return {
-    answer: undefined,
+    response: undefined,
     records: [...group.memberTombstones(memberId), group.nextEpoch(hash)],
     deadlines: [{ name: sessionName(memberId), afterMs: null }],
     effects: () => {

@@ -5,7 +5,7 @@ import type { Decision, ModernHost } from '../modern/group-type.ts'
 import type { TopicFacts } from '../modern/topics.ts'
 import { shareStateError } from '../share-state/operations.ts'
 import { finishDeleting, markDeleting } from './deletion.ts'
-import { initializeOrders, markInitialized, withAllPartitions } from './initialization.ts'
+import { initializeCommands, markInitialized, withAllPartitions } from './initialization.ts'
 import type { TopicState } from './records.ts'
 import {
   type AlterShareOffsetsRequest,
@@ -18,7 +18,14 @@ import {
   type ShareOutcome,
 } from './requests.ts'
 import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
-import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
+import {
+  sendCommands,
+  failedTopics,
+  serialized,
+  type StateCommand,
+  step,
+  topicsRecord,
+} from './state-turns.ts'
 
 const { NONE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 
@@ -36,7 +43,7 @@ export async function describeOffsets(
   host: ModernHost,
   { groupId, topics: named }: DescribeShareOffsetsRequest,
 ): Promise<DescribeShareOffsetsResponse> {
-  const states = await step(host, groupId, group => ({ answer: group.topics }))
+  const states = await step(host, groupId, group => ({ response: group.topics }))
   if (typeof states === 'number' && states !== errorCodes.GROUP_ID_NOT_FOUND)
     return describeError(states)
   const initialized = [...(typeof states === 'number' ? [] : states)]
@@ -50,19 +57,19 @@ export async function describeOffsets(
       ...topic,
       topicId: host.topics().byName(topic.topicName)?.id ?? zeroUuid,
     })) ?? initialized
-  const asked = new Set(
+  const requested = new Set(
     topics.flatMap(({ topicId, partitions }) =>
       partitions.map(each => partitionKey(topicId, each)),
     ),
   )
-  const orders = initialized.flatMap(({ topicId, partitions }) =>
+  const commands = initialized.flatMap(({ topicId, partitions }) =>
     partitions
-      .filter(partition => asked.has(partitionKey(topicId, partition)))
-      .map((partition): Order => ({ kind: 'summarize', topicId, partition })),
+      .filter(partition => requested.has(partitionKey(topicId, partition)))
+      .map((partition): StateCommand => ({ kind: 'summarize', topicId, partition })),
   )
-  const results = await carryOut(host, groupId, orders)
+  const results = await sendCommands(host, groupId, commands)
   const byKey = new Map(
-    orders.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
+    commands.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
   )
   const described = (topicId: TopicId, partitionIndex: number) => {
     const {
@@ -103,7 +110,7 @@ function emptyGroup(host: ModernHost, groupId: string): ShareGroup | ShareOutcom
 const unknownTopic = (topicName: string): ShareOutcome =>
   outcomeOf(UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topicName} does not exist.`)
 
-function positionRefusal(
+function positionError(
   topic: TopicFacts,
   partition: number,
   startOffset: number,
@@ -126,7 +133,7 @@ export function alterOffsets(
   request: AlterShareOffsetsRequest,
 ): Promise<AlterShareOffsetsResponse> {
   const { groupId } = request
-  return inTurn<AlterShareOffsetsResponse>(host, groupId, changeError, async () => {
+  return serialized<AlterShareOffsetsResponse>(host, groupId, changeError, async () => {
     const undeleted = await finishDeleting(host, groupId)
     const topics = request.topics.map(topic => ({
       ...topic,
@@ -137,18 +144,18 @@ export function alterOffsets(
       if (facts === undefined || undeleted.has(facts.id)) continue
       const entry = starts.get(facts.id) ?? { facts, offsets: new Map<number, Start>() }
       for (const { partitionIndex, startOffset, checkpoint = null } of partitions) {
-        if (positionRefusal(facts, partitionIndex, startOffset) === null)
+        if (positionError(facts, partitionIndex, startOffset) === null)
           entry.offsets.set(partitionIndex, { startOffset, checkpoint })
       }
       if (entry.offsets.size > 0) starts.set(facts.id, entry)
     }
-    const orders = await host.run(
+    const commands = await host.run(
       groupId,
       code => outcomeOf(code),
       () => planReset(host, groupId, starts),
     )
-    if ('errorCode' in orders) return changeError(orders.errorCode, orders.errorMessage)
-    const failed = failedTopics(orders, await carryOut(host, groupId, orders))
+    if ('errorCode' in commands) return changeError(commands.errorCode, commands.errorMessage)
+    const failed = failedTopics(commands, await sendCommands(host, groupId, commands))
     const done = [...starts.keys()].filter(topicId => !failed.has(topicId))
     const errorCode = await step(host, groupId, group => markInitialized(host, group, done))
     if (errorCode !== NONE) return changeError(errorCode)
@@ -159,7 +166,7 @@ export function alterOffsets(
         partitionIndex,
         ...(facts === undefined
           ? unknownTopic(topicName)
-          : (positionRefusal(facts, partitionIndex, startOffset) ??
+          : (positionError(facts, partitionIndex, startOffset) ??
             outcomeOf(undeleted.get(facts.id) ?? failed.get(facts.id) ?? NONE))),
       })),
     }))
@@ -167,7 +174,7 @@ export function alterOffsets(
   })
 }
 
-type Start = Pick<Order, 'startOffset' | 'checkpoint'>
+type Start = Pick<StateCommand, 'startOffset' | 'checkpoint'>
 
 /** The new start offsets by topic and partition. */
 type Starts = Map<TopicId, { readonly facts: TopicFacts; readonly offsets: Map<number, Start> }>
@@ -177,27 +184,28 @@ function planReset(
   host: ModernHost,
   groupId: string,
   starts: Starts,
-): Decision<readonly Order[] | ShareOutcome> {
-  const group = host.faceOf(groupId) === null ? new ShareGroup(groupId) : emptyGroup(host, groupId)
-  if ('errorCode' in group) return { answer: group }
+): Decision<readonly StateCommand[] | ShareOutcome> {
+  const group =
+    host.summaryOf(groupId) === null ? new ShareGroup(groupId) : emptyGroup(host, groupId)
+  if ('errorCode' in group) return { response: group }
   const stateEpoch = group.epoch + 1
   const changes: [TopicId, TopicState][] = []
-  const orders = [...starts].flatMap(([topicId, { facts, offsets }]) => {
+  const commands = [...starts].flatMap(([topicId, { facts, offsets }]) => {
     const state = withAllPartitions(group, facts)
     changes.push([topicId, state])
-    const resets = Array.from(offsets, ([partition, start]): Order => ({
+    const resets = Array.from(offsets, ([partition, start]): StateCommand => ({
       kind: 'reset',
       topicId,
       partition,
       stateEpoch,
       ...start,
     }))
-    const others = initializeOrders(topicId, state, stateEpoch).filter(
+    const others = initializeCommands(topicId, state, stateEpoch).filter(
       ({ partition }) => !offsets.has(partition),
     )
     return [...resets, ...others]
   })
-  return { answer: orders, records: [group.nextEpoch(), topicsRecord(host, group, changes)] }
+  return { response: commands, records: [group.nextEpoch(), topicsRecord(host, group, changes)] }
 }
 
 export function deleteOffsets(
@@ -205,18 +213,18 @@ export function deleteOffsets(
   request: DeleteShareOffsetsRequest,
 ): Promise<DeleteShareOffsetsResponse> {
   const { groupId } = request
-  return inTurn<DeleteShareOffsetsResponse>(host, groupId, changeError, async () => {
+  return serialized<DeleteShareOffsetsResponse>(host, groupId, changeError, async () => {
     const topics = request.topics.map(({ topicName }) => ({
       topicName,
       topicId: host.topics().byName(topicName)?.id ?? zeroUuid,
     }))
     const decide = (): Decision<ReadonlySet<TopicId> | ShareOutcome> => {
       const group = emptyGroup(host, groupId)
-      if ('errorCode' in group) return { answer: group }
+      if ('errorCode' in group) return { response: group }
       const topicIds = new Set(
         topics.map(({ topicId }) => topicId).filter(topicId => group.topics.has(topicId)),
       )
-      return { answer: topicIds, records: markDeleting(host, group, topicIds) }
+      return { response: topicIds, records: markDeleting(host, group, topicIds) }
     }
     const marked = await host.run(groupId, code => outcomeOf(code), decide)
     if ('errorCode' in marked) return changeError(marked.errorCode, marked.errorMessage)

@@ -16,7 +16,7 @@ const firstEpoch = 1
 const noTopics: TopicStates = new Map()
 
 /** In-memory group state that is not persisted. Losing it only causes repeated work. */
-export interface Notes {
+export interface TransientState {
   /**
    * The topics version at which the metadata hash and share state were last verified; −1 to force a
    * check.
@@ -50,7 +50,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   readonly members = new Map<string, ShareMember>()
   readonly targets = new Map<string, Partitions>()
   readonly currents = new Map<string, CurrentAssignment>()
-  readonly notes: Notes = {
+  readonly transient: TransientState = {
     settledVersion: -1,
     confirmedMs: -Infinity,
     nextTargetMs: -Infinity,
@@ -137,8 +137,8 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
         this.#count(this.members.get(record.memberId), -1)
         this.#count(record.value, 1)
         put(this.members, record.memberId, record.value)
-        if (this.isEmpty) this.notes.confirmedMs = -Infinity
-        this.notes.settledVersion = -1
+        if (this.isEmpty) this.transient.confirmedMs = -Infinity
+        this.transient.settledVersion = -1
         break
       case 'shareEpoch':
         this.#epoch = record.value
@@ -154,7 +154,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
         break
       case 'shareTopics':
         this.#topics = record.value
-        this.notes.settledVersion = -1
+        this.transient.settledVersion = -1
         break
       default:
         record satisfies never
@@ -199,12 +199,12 @@ function put<Value>(map: Map<string, Value>, key: string, value: Value | null): 
 
 /** Returns undefined if the group does not exist or is of another type. */
 export function shareGroupOf(host: ModernHost, groupId: string): ShareGroup | undefined {
-  const face = host.faceOf(groupId)
-  return face instanceof ShareGroup ? face : undefined
+  const summary = host.summaryOf(groupId)
+  return summary instanceof ShareGroup ? summary : undefined
 }
 
 /** The error message for a failed `shareGroupOf` lookup. */
 export const notFoundMessage = (host: ModernHost, groupId: string): string =>
-  host.faceOf(groupId) === null
+  host.summaryOf(groupId) === null
     ? `Group ${groupId} not found.`
     : `Group ${groupId} is not a share group.`

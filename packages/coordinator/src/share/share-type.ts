@@ -1,6 +1,6 @@
 import type { GroupType } from '../modern/group-type.ts'
 import { deleteAllState, forgetDeletedTopics } from './deletion.ts'
-import { tellMoved } from './events.ts'
+import { emitMoved } from './events.ts'
 import { sessionOf } from './membership.ts'
 import { decodeShareRecord, encodeShareRecord, shareKeyTypes, type ShareRecord } from './records.ts'
 import { ShareGroup } from './share-group.ts'
@@ -15,12 +15,12 @@ export const shareType: GroupType<ShareRecord, ShareGroup> = {
   decode: decodeShareRecord,
   newGroup: groupId => new ShareGroup(groupId),
   onLoaded: (host, group) => ({
-    answer: undefined,
+    response: undefined,
     deadlines: Array.from(group.members.keys(), memberId =>
       sessionOf(host, group.groupId, memberId),
     ),
     effects: () => {
-      tellMoved(host, group)
+      emitMoved(host, group)
       // Use a separate decision, so that the sessions are started even if the log rejects this
       // write.
       void step(host, group.groupId, loaded => forgetDeletedTopics(host, loaded))

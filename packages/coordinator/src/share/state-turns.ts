@@ -17,23 +17,23 @@ import { type ShareGroup, shareGroupOf } from './share-group.ts'
 /**
  * Each group's latest change. It is kept outside the group, which a change may create or outlive.
  */
-const lastTurns = new WeakMap<ModernHost, Map<string, Promise<unknown>>>()
+const lastChanges = new WeakMap<ModernHost, Map<string, Promise<unknown>>>()
 
 /**
  * Runs the change after the group's earlier ones. It is rejected if it waited longer than the
  * commit timeout.
  */
-export function inTurn<Result>(
+export function serialized<Result>(
   host: ModernHost,
   groupId: string,
-  refused: (errorCode: number) => Result,
+  errorResponse: (errorCode: number) => Result,
   change: () => Promise<Result>,
 ): Promise<Result> {
-  const turns = lastTurns.get(host) ?? new Map<string, Promise<unknown>>()
-  lastTurns.set(host, turns)
+  const turns = lastChanges.get(host) ?? new Map<string, Promise<unknown>>()
+  lastChanges.set(host, turns)
   const lateAtMs = host.monotonicMs() + host.config.offsetsCommitTimeoutMs
   const run = () =>
-    host.monotonicMs() < lateAtMs ? change() : refused(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    host.monotonicMs() < lateAtMs ? change() : errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
   const turn: Promise<Result> = Promise.resolve(turns.get(groupId))
     .then(run)
     .finally(() => {
@@ -47,17 +47,17 @@ export function inTurn<Result>(
  * Runs one step in the group's mailbox. Resolves with its result once committed, or with an error
  * code.
  */
-export function step<Answer>(
+export function step<Response>(
   host: ModernHost,
   groupId: string,
-  decide: (group: ShareGroup) => Decision<Answer | number>,
-): Promise<Answer | number> {
-  return host.run<Answer | number>(
+  decide: (group: ShareGroup) => Decision<Response | number>,
+): Promise<Response | number> {
+  return host.run<Response | number>(
     groupId,
     errorCode => errorCode,
     () => {
       const group = shareGroupOf(host, groupId)
-      return group === undefined ? { answer: errorCodes.GROUP_ID_NOT_FOUND } : decide(group)
+      return group === undefined ? { response: errorCodes.GROUP_ID_NOT_FOUND } : decide(group)
     },
   )
 }
@@ -79,7 +79,7 @@ export function topicsRecord(
   return { kind: 'shareTopics', groupId: group.groupId, value: topics }
 }
 
-export interface Order {
+export interface StateCommand {
   readonly kind: Exclude<ShareStateOperation['kind'], 'read' | 'write'>
   readonly topicId: TopicId
   readonly partition: number
@@ -92,28 +92,28 @@ export interface Order {
  * A group may have any number of partitions, so commands are sent in chunks of about a
  * millisecond's work.
  */
-const ordersAtOnce = 2000
+const commandsPerChunk = 2000
 
 /**
  * Sends the commands to the share coordinators. Resolves with one result each, using the error
  * codes that admin clients expect.
  */
-export async function carryOut(
+export async function sendCommands(
   host: ModernHost,
   groupId: string,
-  orders: readonly Order[],
+  commands: readonly StateCommand[],
 ): Promise<ShareStateResult[]> {
   const { leaderEpoch, config } = host
   const defaults = { groupId, leaderEpoch, stateEpoch: -1, startOffset: -1, batches: [] }
   const results: ShareStateResult[] = []
   let unavailable: ShareStateResult | undefined
-  for (let at = 0; at < orders.length; at += ordersAtOnce) {
-    const some = orders.slice(at, at + ordersAtOnce)
+  for (let at = 0; at < commands.length; at += commandsPerChunk) {
+    const some = commands.slice(at, at + commandsPerChunk)
     // After one timeout, skip the remaining chunks so that the timeouts do not add up.
-    const answers = some.map(
-      async order => unavailable ?? config.submitShareState({ ...defaults, ...order }),
+    const responses = some.map(
+      async command => unavailable ?? config.submitShareState({ ...defaults, ...command }),
     )
-    for (const result of await Promise.all(answers)) {
+    for (const result of await Promise.all(responses)) {
       if (result.errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE) unavailable = result
       const isDeposed = result.errorCode === errorCodes.FENCED_LEADER_EPOCH
       results.push(isDeposed ? { ...result, errorCode: errorCodes.NOT_COORDINATOR } : result)
@@ -124,11 +124,11 @@ export async function carryOut(
 
 /** Returns the first error of each topic that has one. */
 export function failedTopics(
-  orders: readonly Order[],
+  commands: readonly StateCommand[],
   results: readonly ShareStateResult[],
 ): Map<TopicId, number> {
   const failed = new Map<TopicId, number>()
-  for (const [at, { topicId }] of orders.entries()) {
+  for (const [at, { topicId }] of commands.entries()) {
     const errorCode = results[at]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
     if (errorCode !== errorCodes.NONE && !failed.has(topicId)) failed.set(topicId, errorCode)
   }

@@ -13,7 +13,7 @@ import type { StoredTransactions } from './stored-transactions.ts'
 import { isPrepared, isResting, mayFollow, type Transaction } from './transaction.ts'
 
 /** An event names at most this many partitions. */
-const toldPartitionsMax = 20
+const eventPartitionsMax = 20
 
 interface Host extends Shard<TransactionRecord, ActiveId> {
   readonly options: TransactionCoordinatorOptions
@@ -32,7 +32,7 @@ export class ActiveId {
   readonly #waiting: WaitingRequest[] = []
   readonly #timeoutTimer = new Timer(() => this.#onTimeout())
   readonly #wakeTimer = new Timer(() => this.#wake())
-  readonly #waitTimer = new Timer(() => this.refuseWaiting(errorCodes.CONCURRENT_TRANSACTIONS))
+  readonly #waitTimer = new Timer(() => this.rejectWaiting(errorCodes.CONCURRENT_TRANSACTIONS))
   /** Non-null exactly while the committed state is PrepareCommit or PrepareAbort. */
   #completion: Completion | null = null
   #isTimedOut = false
@@ -71,17 +71,17 @@ export class ActiveId {
     // The last coordinator's wall clock may have been ahead, which must not prolong the transaction
     // (KAFKA-8803).
     this.#enter(found, Math.max(0, this.#shard.wallMs() - found.startedMs))
-    this.#goOn()
+    this.#scheduleNext()
   }
 
-  refuseWaiting(errorCode: number): void {
+  rejectWaiting(errorCode: number): void {
     this.#shard.timers.cancel(this.#waitTimer)
-    for (const request of this.#waiting.splice(0)) request.refuse(errorCode)
+    for (const request of this.#waiting.splice(0)) request.reject(errorCode)
   }
 
   close(): void {
     this.#completion?.stop()
-    this.refuseWaiting(errorCodes.NOT_COORDINATOR)
+    this.rejectWaiting(errorCodes.NOT_COORDINATOR)
   }
 
   readonly #logEvent: LogEvent = (level, phrase, fields) => {
@@ -102,16 +102,16 @@ export class ActiveId {
         this.#isWoken = false
         this.#step(null)
       },
-      refuse: errorCode => {
+      reject: errorCode => {
         this.#isWoken = false
-        this.refuseWaiting(errorCode)
+        this.rejectWaiting(errorCode)
       },
     })
   }
 
-  #goOn(): void {
+  #scheduleNext(): void {
     const completion = this.#completion
-    if (this.#waiting.length > 0 || (completion?.refusalCount ?? 0) > 0) this.#wake()
+    if (this.#waiting.length > 0 || (completion?.rejectionCount ?? 0) > 0) this.#wake()
     else if (completion?.due.size === 0) this.#shard.timers.arm(this.#wakeTimer, completionLingerMs)
   }
 
@@ -134,22 +134,22 @@ export class ActiveId {
     // The end of one transaction and the start of the next are written atomically in one batch.
     const values = start === stored || start === round.next ? [round.next] : [start, round.next]
     if (round.mustWrite || start !== stored) {
-      this.#write(values, round.responses, () => this.#answer(round))
+      this.#write(values, round.responses, () => this.#respond(round))
       return
     }
-    this.#answer(round)
+    this.#respond(round)
     if (round.needsProducerId) this.#fetchProducerId()
   }
 
-  #answer({ remarks, responses }: Round): void {
+  #respond({ remarks, responses }: Round): void {
     for (const remark of remarks) {
-      if ('abortedFor' in remark) this.#tellAbort(remark.abortedFor)
+      if ('abortedFor' in remark) this.#emitAbort(remark.abortedFor)
       else this.#logEvent(...remark)
     }
     for (const { request, response } of responses) request.reply(response)
   }
 
-  #tellAbort(reason: 'timeout' | 'fenced'): void {
+  #emitAbort(reason: 'timeout' | 'fenced'): void {
     const { producerId = -1, producerEpoch } = this.stored ?? {}
     this.#shard.options.tell({
       kind: 'transaction.aborted',
@@ -166,18 +166,18 @@ export class ActiveId {
     }
     // A rejected marker usually means that there is a newer coordinator. In that case this record
     // is never committed.
-    const { refusalCount } = completion
-    if (refusalCount > 0)
-      this.#write([this.stored], [], () => completion.settleRefusals(refusalCount))
+    const { rejectionCount } = completion
+    if (rejectionCount > 0)
+      this.#write([this.stored], [], () => completion.settleRejections(rejectionCount))
   }
 
   #fetchProducerId(): void {
     this.#shard.holdDuring(this.#id, this.#shard.options.producerIds.next(), {
       run: (_self, next) => {
         if (next.kind === 'assigned') this.#step(next.producerId)
-        else this.refuseWaiting(next.errorCode)
+        else this.rejectWaiting(next.errorCode)
       },
-      refuse: errorCode => this.refuseWaiting(errorCode),
+      reject: errorCode => this.rejectWaiting(errorCode),
     })
   }
 
@@ -194,26 +194,26 @@ export class ActiveId {
       last = value
     }
     let wasStalled = false
-    const refuseAll = (errorCode: number) => {
-      for (const { request } of responses.splice(0)) request.refuse(errorCode)
-      this.refuseWaiting(errorCode)
+    const rejectAll = (errorCode: number) => {
+      for (const { request } of responses.splice(0)) request.reject(errorCode)
+      this.rejectWaiting(errorCode)
     }
     const records = values.map(value => ({ transactionalId: this.#id, value }))
     this.#shard.write(this.#id, records, {
       stalled: errorCode => {
         wasStalled = true
-        refuseAll(errorCode)
+        rejectAll(errorCode)
       },
       settled: errorCode => {
         if (errorCode !== errorCodes.NONE) {
-          refuseAll(coordinatorError(errorCode))
+          rejectAll(coordinatorError(errorCode))
           if (this.#completion !== null) this.#shard.timers.arm(this.#wakeTimer, retryPauseMs)
           return
         }
         if (wasStalled) this.#logEvent('debug', 'stalled transaction write committed')
         this.#follow(before)
         committed()
-        this.#goOn()
+        this.#scheduleNext()
       },
     })
   }
@@ -244,18 +244,18 @@ export class ActiveId {
         markers: options.markers,
         timers,
         logEvent: this.#logEvent,
-        onSlow: due => this.#tellSlow(transaction, due),
-        onChange: () => this.#goOn(),
+        onSlow: due => this.#emitSlow(transaction, due),
+        onChange: () => this.#scheduleNext(),
       })
     }
   }
 
-  #tellSlow(
+  #emitSlow(
     { producerId, producerEpoch }: Transaction,
     due: readonly TransactionPartition[],
   ): void {
     const { clock, tell } = this.#shard.options
-    const named = Map.groupBy(due.slice(0, toldPartitionsMax), ({ topic }) => topic)
+    const named = Map.groupBy(due.slice(0, eventPartitionsMax), ({ topic }) => topic)
     const topics = [...named].map(([name, partitions]) => ({
       name,
       partitions: partitions.map(({ partition }) => [partition, partition] as const),
@@ -285,9 +285,9 @@ export class ActiveId {
       decide: (current, context) =>
         this.#isTimedOut && current !== null
           ? decideTimeout(current, context)
-          : { kind: 'answer', response: undefined },
+          : { kind: 'respond', response: undefined },
       reply: () => {},
-      refuse: () => {},
+      reject: () => {},
     })
   }
 }

@@ -19,7 +19,7 @@ interface CompletionOptions {
   readonly onChange: () => void
 }
 
-interface Refusal {
+interface MarkerRejection {
   readonly partition: TransactionPartition
   readonly sentEpoch: LeaderEpoch
   readonly result: MarkerResult
@@ -33,7 +33,7 @@ export class Completion {
   readonly #options: CompletionOptions
   readonly #marker: Omit<TransactionMarker, 'coordinatorEpoch'>
   readonly #due: Set<TransactionPartition>
-  readonly #refusals: Refusal[] = []
+  readonly #rejections: MarkerRejection[] = []
   readonly #cancels: (() => void)[] = []
   readonly #slowTimer = new Timer(() => this.#onSlow())
 
@@ -61,8 +61,8 @@ export class Completion {
     return this.#due
   }
 
-  get refusalCount(): number {
-    return this.#refusals.length
+  get rejectionCount(): number {
+    return this.#rejections.length
   }
 
   /**
@@ -70,8 +70,8 @@ export class Completion {
    * which rules out a newer coordinator. The cause is a marker written by an operator, or lost
    * `__transaction_state` records.
    */
-  settleRefusals(count: number): void {
-    for (const { partition, sentEpoch, result } of this.#refusals.splice(0, count)) {
+  settleRejections(count: number): void {
+    for (const { partition, sentEpoch, result } of this.#rejections.splice(0, count)) {
       const { errorCode, producer } = result
       const knownEpoch = producer?.coordinatorEpoch ?? -1
       const isSentAgain =
@@ -101,10 +101,10 @@ export class Completion {
       { ...this.#marker, coordinatorEpoch },
       partitions,
       (partition, result) => {
-        const isRefused = result.errorCode !== errorCodes.NONE
-        if (isRefused) this.#refusals.push({ partition, sentEpoch: coordinatorEpoch, result })
+        const isRejected = result.errorCode !== errorCodes.NONE
+        if (isRejected) this.#rejections.push({ partition, sentEpoch: coordinatorEpoch, result })
         else this.#due.delete(partition)
-        if (isRefused || this.#due.size === 0) onChange()
+        if (isRejected || this.#due.size === 0) onChange()
       },
     )
     this.#cancels.push(cancel)

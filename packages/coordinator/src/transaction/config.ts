@@ -55,7 +55,7 @@ export const retryPauseMs = 500
 export const partitionsBytesMax = 128 << 10
 
 /** Limits pending requests per partition. At about 1 kB each, they use 10 MB. */
-export const unansweredRequestsMax = 10_000
+export const pendingRequestsMax = 10_000
 
 /**
  * Limits the memory for all transactional IDs in the cluster: about two million 30-character IDs.

@@ -36,7 +36,7 @@ export type Remark =
 
 export type Decision<R> =
   /** Respond without writing a record. */
-  | { readonly kind: 'answer'; readonly response: R }
+  | { readonly kind: 'respond'; readonly response: R }
   /** Respond once `next` is committed. Null means that the ID is not stored. */
   | {
       readonly kind: 'write'
@@ -125,7 +125,7 @@ export function decideInit(
     return confirmed(current, identityError(errorCodes.PRODUCER_FENCED))
   }
   if (current.state === 'Ongoing') {
-    const next = aborted(current, context, { mayGoOn: !isNewProducer })
+    const next = aborted(current, context, { mayContinue: !isNewProducer })
     if (next === null) return needsProducerId
     return { kind: 'abortFirst', next, remark: { abortedFor: 'fenced' } }
   }
@@ -157,7 +157,7 @@ export function decideAdd(
   const forAll = (errorCode: number) => request.partitions.map(() => errorCode)
   if (request.partitions.length === 0 || hasAllPartitions(current, request)) {
     if (mayBeDeposed) return confirmed(current, forAll(errorCodes.NONE))
-    return { kind: 'answer', response: forAll(errorCodes.NONE) }
+    return { kind: 'respond', response: forAll(errorCodes.NONE) }
   }
   const errorCode = identityCode(current, request)
   if (current === null || errorCode !== errorCodes.NONE)
@@ -236,7 +236,7 @@ function endAgain(
  */
 export function decideTimeout(current: Transaction, context: DecisionContext): Decision<void> {
   const next = aborted(current, context, {
-    mayGoOn: context.config.transactionVersion >= 2,
+    mayContinue: context.config.transactionVersion >= 2,
   })
   if (next === null) return needsProducerId
   return { kind: 'write', next, response: undefined, remark: { abortedFor: 'timeout' } }
@@ -282,12 +282,12 @@ function withRaisedEpoch(
 function aborted(
   current: Transaction,
   context: DecisionContext,
-  { mayGoOn }: { readonly mayGoOn: boolean },
+  { mayContinue }: { readonly mayContinue: boolean },
 ): Transaction | null {
   const { transactionVersion } = context.config
   const decided = prepared(current, { isCommit: false, transactionVersion }, context.wallMs)
   const next = withRaisedEpoch(decided, context)
-  return next === null || mayGoOn ? next : { ...next, lastProducerEpoch: -1 }
+  return next === null || mayContinue ? next : { ...next, lastProducerEpoch: -1 }
 }
 
 const identityAfter = ({

@@ -11,7 +11,7 @@ export interface WaitingRequest<R = unknown> {
   readonly connection?: { readonly closed: boolean } | undefined
   decide(current: Transaction | null, context: DecisionContext): Decision<R>
   reply(response: R): void
-  refuse(errorCode: number): void
+  reject(errorCode: number): void
 }
 
 export interface Round {
@@ -43,14 +43,14 @@ export function decideRound(
       // The client may be in its next transaction by now, which a late EndTxn would end
       // (KAFKA-17754).
       waiting.shift()
-      request.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      request.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
       continue
     }
     const current = round.next
     if (current !== null && isPrepared(current)) break
     const decision = request.decide(current, context)
     if (decision.kind === 'needsProducerId') return { ...round, needsProducerId: true }
-    if (decision.kind !== 'answer') {
+    if (decision.kind !== 'respond') {
       const { next } = decision
       const sharesRecord =
         next === current || (current?.state === 'Ongoing' && next?.state === 'Ongoing')

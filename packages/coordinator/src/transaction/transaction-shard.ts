@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { Shard } from '../shard/shard.ts'
 import type { ShardPlace } from '../shard/shards.ts'
 import { ActiveId } from './active-id.ts'
-import { expiringIdsMax, idsBytesMax, unansweredRequestsMax, writeTimeoutMs } from './config.ts'
+import { expiringIdsMax, idsBytesMax, pendingRequestsMax, writeTimeoutMs } from './config.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import { transactionCodec, type TransactionRecord } from './records.ts'
 import type { TransactionRequest } from './requests.ts'
@@ -19,7 +19,7 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
   readonly #expiryTimer = new Timer(() => this.#expire(this.stored.byId.entries()))
-  #unanswered = 0
+  #pendingCount = 0
   #wasFull = false
 
   constructor(options: TransactionCoordinatorOptions, place: ShardPlace) {
@@ -45,21 +45,21 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
   serve<R>(
     { transactionalId, connection }: TransactionRequest,
     decide: WaitingRequest<R>['decide'],
-    refused: (errorCode: number) => R,
+    errorResponse: (errorCode: number) => R,
   ): Promise<R> {
-    if (this.#unanswered >= unansweredRequestsMax)
-      return Promise.resolve(refused(errorCodes.COORDINATOR_NOT_AVAILABLE))
-    this.#unanswered++
+    if (this.#pendingCount >= pendingRequestsMax)
+      return Promise.resolve(errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE))
+    this.#pendingCount++
     const { promise, resolve } = Promise.withResolvers<R>()
     const reply = (response: R) => {
-      this.#unanswered--
+      this.#pendingCount--
       resolve(response)
     }
-    const refuse = (errorCode: number) => reply(refused(errorCode))
-    const request: WaitingRequest<R> = { connection, decide, reply, refuse }
+    const reject = (errorCode: number) => reply(errorResponse(errorCode))
+    const request: WaitingRequest<R> = { connection, decide, reply, reject }
     const active = this.subjectOf(transactionalId)
     if (active !== undefined) active.submit(request)
-    else this.enqueue(transactionalId, { run: made => made.submit(request), refuse })
+    else this.enqueue(transactionalId, { run: made => made.submit(request), reject })
     return promise
   }
 
@@ -101,13 +101,13 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
   protected override onLoaded(): void {
     for (const [transactionalId, found] of this.stored.byId) {
       if (!isResting(found))
-        this.enqueue(transactionalId, { run: active => active.resume(found), refuse: null })
+        this.enqueue(transactionalId, { run: active => active.resume(found), reject: null })
     }
     this.#armExpiry()
   }
 
   protected override onStalled(active: ActiveId, errorCode: number): void {
-    active.refuseWaiting(errorCode)
+    active.rejectWaiting(errorCode)
   }
 
   protected override onClosed(active: ActiveId): void {

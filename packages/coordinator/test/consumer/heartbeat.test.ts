@@ -20,7 +20,7 @@ async function revoking(options) {
 test('the first member gets all partitions in the response to its join, in one batch', async () => {
   const world = await start()
   const a = await world.joined('a')
-  expect([a.epoch, a.owns, world.face]).toEqual([2, ofOrders(0, 1, 2, 3), 'consumer Stable 1'])
+  expect([a.epoch, a.owns, world.summary]).toEqual([2, ofOrders(0, 1, 2, 3), 'consumer Stable 1'])
   expect(await a.beat()).toMatchObject({ assignment: null, heartbeatIntervalMs: 5000 })
   expect((await a.beat({ ...joinFields, topicPartitions: a.held })).assignment).not.toBeNull()
   expect(world.log.batches).toHaveLength(1)
@@ -67,14 +67,14 @@ test('a partition moves only after its owner has acknowledged the revocation', a
   await world.beat(a.request({ topicPartitions: all }))
   await world.beat(a.request({ topicPartitions: null }))
   await b.beat()
-  expect([b.epoch, b.owns, world.face]).toEqual([3, [], 'consumer Reconciling 2'])
+  expect([b.epoch, b.owns, world.summary]).toEqual([3, [], 'consumer Reconciling 2'])
   // KAFKA-20431
   const { members } = await world.describe()
   expect(world.names(members[0].assignment.topicPartitions)).toEqual(ofOrders(0, 1, 2, 3))
   expect(world.names(members[0].targetAssignment.topicPartitions)).toEqual(a.owns)
   await a.beat()
   await b.beat()
-  expect([a.epoch, [...a.owns, ...b.owns].sort(), world.face]).toEqual([
+  expect([a.epoch, [...a.owns, ...b.owns].sort(), world.summary]).toEqual([
     3,
     ofOrders(0, 1, 2, 3),
     'consumer Stable 2',
@@ -93,7 +93,7 @@ test('a member immediately gets back a partition that it was revoking (KAFKA-194
   const { world, a, b } = await revoking()
   await b.beat({ memberEpoch: -1 })
   await a.beat()
-  expect([a.owns.length, world.face]).toEqual([4, 'consumer Stable 1'])
+  expect([a.owns.length, world.summary]).toEqual([4, 'consumer Stable 1'])
   for (const partition of [0, 1, 2, 3])
     expect(await a.commit(partition, { generationId: 2 })).toBe(NONE)
 })
@@ -103,7 +103,7 @@ test('a dropped topic is revoked in the same heartbeat, before the next target (
   world.topics.set('other', 1)
   const a = await world.joined('a', { subscribedTopicNames: ['orders', 'other'] })
   await a.beat({ subscribedTopicNames: ['other'] })
-  expect([a.epoch, a.owns, world.face]).toEqual([2, ['other-0'], 'consumer Assigning 1'])
+  expect([a.epoch, a.owns, world.summary]).toEqual([2, ['other-0'], 'consumer Assigning 1'])
 })
 
 test('epochs of the future and the past are fenced, and the member may join again (KAFKA-19233)', async () => {
@@ -116,7 +116,7 @@ test('epochs of the future and the past are fenced, and the member may join agai
     Object.assign(member, { epoch: 0, held: [] })
     expect((await member.beat()).errorCode).toBe(NONE)
   }
-  expect([a.owns.length, b.owns.length, world.face]).toEqual([2, 2, 'consumer Stable 2'])
+  expect([a.owns.length, b.owns.length, world.summary]).toEqual([2, 2, 'consumer Stable 2'])
 })
 
 test('a member whose responses are lost repeatedly is not fenced (KAFKA-19222)', async () => {
@@ -178,7 +178,7 @@ test.each([false, true])(
       { memberId: 'a', reason: 'revocation' },
       { memberId: 'b', reason: 'session' },
     ])
-    expect(world.face).toBe('consumer Empty 0')
+    expect(world.summary).toBe('consumer Empty 0')
   },
 )
 
@@ -186,7 +186,7 @@ test('a member that has revoked in time stays', async () => {
   const { world, a, b } = await revoking()
   await world.settle(a, b)
   await world.clock.run(31_000)
-  expect(world.face).toBe('consumer Stable 2')
+  expect(world.summary).toBe('consumer Stable 2')
 })
 
 test('topics that grow, appear, go and come again are followed, and nobody loses the rest (KAFKA-18688)', async () => {
@@ -286,7 +286,7 @@ test('50 members that join at once go through few epochs, and each reads the com
   await round()
   await world.clock.run(1000)
   for (let count = 0; count < 3; count++) await round()
-  expect([world.face, world.logged('target computed').length]).toEqual(['consumer Stable 50', 2])
+  expect([world.summary, world.logged('target computed').length]).toEqual(['consumer Stable 50', 2])
   const fetch = (memberId, memberEpoch) =>
     world.wait(
       Promise.resolve(

@@ -22,7 +22,7 @@ test('5,000 members that join together get prompt responses, with few targets, b
   world.log.faults.delayMs = () => 5
   const members = membersOf(world, 5000)
   expect(await round(world, members)).toBeLessThan(100)
-  while (world.face !== 'consumer Stable 5000') {
+  while (world.summary !== 'consumer Stable 5000') {
     await world.clock.run(1000)
     await round(world, members)
   }
@@ -95,11 +95,11 @@ test('a target that the log has only half of is computed again', async () => {
   world.log.advance(first.endOffset)
   world.log.faults.delayMs = () => 0
   await world.failOver({ keepTo: first.endOffset })
-  expect(world.face).toBe('consumer Assigning 1500')
+  expect(world.summary).toBe('consumer Assigning 1500')
   await round(world, members.slice(0, 1))
   await world.clock.run(100)
   for (let count = 0; count < 3; count++) await round(world, members)
-  expect(world.face).toBe('consumer Stable 1500')
+  expect(world.summary).toBe('consumer Stable 1500')
 })
 
 test('a target that is computed in slices counts although members have come and gone meanwhile', async () => {

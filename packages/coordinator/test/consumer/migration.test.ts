@@ -31,7 +31,7 @@ test.each([false, true])(
     expect(await world.commit(5, x.identity)).toBe(NONE)
     const batches = world.log.batches.length
     const a = await world.joined('a')
-    expect([a.owns, world.face, world.log.batches.length]).toEqual([
+    expect([a.owns, world.summary, world.log.batches.length]).toEqual([
       [],
       'consumer Reconciling 3',
       batches + 1,
@@ -43,12 +43,12 @@ test.each([false, true])(
     expect([x, y, a].flatMap(member => member.owns).sort()).toEqual(ofOrders(0, 1, 2, 3, 4, 5))
     expect((await world.describe()).members.map(({ memberType }) => memberType)).toEqual([0, 0, 1])
     await a.beat({ memberEpoch: -1 })
-    expect([world.face, await x.heartbeat()]).toEqual([
+    expect([world.summary, await x.heartbeat()]).toEqual([
       'classic PreparingRebalance 2',
       REBALANCE_IN_PROGRESS,
     ])
     await world.wait(Promise.all([x.sendRejoin(), y.sendRejoin()]))
-    expect([x.owns.length, y.owns.length, world.face]).toEqual([3, 3, 'classic Stable 2'])
+    expect([x.owns.length, y.owns.length, world.summary]).toEqual([3, 3, 'classic Stable 2'])
     expect(
       world.told.filter(({ kind }) => kind === 'group.converted').map(({ facts }) => facts.to),
     ).toEqual(['consumer', 'classic'])
@@ -67,7 +67,7 @@ test('a coordinator that dies right after a downgrade leaves a group that rebala
 test('a member that was fenced during a downgrade is asked to rejoin', async () => {
   const { world, a, old } = await mixed({ sessionTimeoutMs: 10_000 })
   await world.clock.run(10_100)
-  expect([world.face, (await a.beat()).errorCode]).toEqual([
+  expect([world.summary, (await a.beat()).errorCode]).toEqual([
     'classic PreparingRebalance 1',
     UNKNOWN_MEMBER_ID,
   ])
@@ -75,7 +75,7 @@ test('a member that was fenced during a downgrade is asked to rejoin', async () 
   // The classic member has not joined again, so its partitions are still its own.
   expect(a.owns.filter(name => old.owns.includes(name))).toEqual([])
   await world.settle(a, old)
-  expect(world.face).toBe('consumer Stable 2')
+  expect(world.summary).toBe('consumer Stable 2')
 })
 
 test('an upgrade during a rebalance makes parked members rejoin, and leaves no stale member', async () => {
@@ -85,7 +85,7 @@ test('an upgrade during a rebalance makes parked members rejoin, and leaves no s
   const a = await world.joined('a')
   expect((await parked).errorCode).toBe(REBALANCE_IN_PROGRESS)
   await world.settle(x, a)
-  expect(world.face).toBe('consumer Stable 2')
+  expect(world.summary).toBe('consumer Stable 2')
 })
 
 test('an upgrade does not reassign partitions that a cooperative member is still revoking', async () => {
@@ -120,7 +120,7 @@ test.each([
     errorCode,
     errorMessage: expect.stringContaining(why),
   })
-  expect([world.face, await x.heartbeat()]).toEqual(['classic Stable 1', NONE])
+  expect([world.summary, await x.heartbeat()]).toEqual(['classic Stable 1', NONE])
 })
 
 test('an empty group changes its type under any policy, and keeps its offsets', async () => {
@@ -133,7 +133,7 @@ test('an empty group changes its type under any policy, and keeps its offsets', 
   await a.beat({ memberEpoch: -1 })
   await classicGroup(world, {})
   await world.failOver()
-  expect(world.face).toBe('classic Stable 1')
+  expect(world.summary).toBe('classic Stable 1')
   expect([...world.coordinator.committed()][0].offsets.get('orders').get(0).offset).toBe(5)
 })
 
@@ -142,7 +142,7 @@ test('without downgrades, classic members stay in the consumer group and follow 
   await a.beat({ memberEpoch: -1 })
   world.topics.set('orders', 5)
   await world.settle(old)
-  expect([old.owns.length, world.face]).toEqual([5, 'consumer Stable 1'])
+  expect([old.owns.length, world.summary]).toEqual([5, 'consumer Stable 1'])
 })
 
 test('a classic member waiting for a slow owner does not rejoin until the partition is free (KAFKA-20272)', async () => {
@@ -168,7 +168,11 @@ test('static members change their protocol in both directions without a rebalanc
   const back = new ClassicConsumer(world, { groupInstanceId: 'x' })
   await back.rejoin()
   await world.failOver()
-  expect([back.owns, await y.heartbeat(), world.face]).toEqual([x.owns, NONE, 'classic Stable 2'])
+  expect([back.owns, await y.heartbeat(), world.summary]).toEqual([
+    x.owns,
+    NONE,
+    'classic Stable 2',
+  ])
 })
 
 test('a classic successor with other topics makes the downgraded group rebalance (KAFKA-19546)', async () => {
@@ -220,7 +224,7 @@ test('the requests of classic members are checked as in a classic group', async 
     (await world.beat({ memberId: old.memberId, memberEpoch: old.generationId })).errorCode,
   ).toBe(UNKNOWN_MEMBER_ID)
   const { members } = await world.leave([{ memberId: 'nobody' }, { memberId: 'a' }, identity])
-  expect([members.map(({ errorCode }) => errorCode), world.face]).toEqual([
+  expect([members.map(({ errorCode }) => errorCode), world.summary]).toEqual([
     [UNKNOWN_MEMBER_ID, NONE, NONE],
     'consumer Empty 0',
   ])

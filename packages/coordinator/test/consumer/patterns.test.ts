@@ -41,7 +41,7 @@ test('a pattern without matches keeps the epoch until a matching topic is create
   expect([await later(world, a), a.epoch]).toEqual([[], 1])
   await world.failOver()
   expect([await later(world, a), a.epoch]).toEqual([[], 1])
-  expect(world.face).toBe('consumer Stable 1')
+  expect(world.summary).toBe('consumer Stable 1')
   world.topics.set('bills', 1)
   expect([await later(world, a), a.epoch]).toEqual([['bills-0'], 2])
 })

@@ -184,7 +184,7 @@ test('whatever members, topics and coordinators do, no partition is held twice, 
       const partitions = ['orders', 'bills'].map(
         name => world.topics.view.byName(name).partitionCount,
       )
-      expect([world.face, trial.owned().length]).toEqual([
+      expect([world.summary, trial.owned().length]).toEqual([
         'consumer Stable 6',
         partitions[0] + partitions[1],
       ])

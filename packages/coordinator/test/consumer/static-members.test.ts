@@ -20,7 +20,7 @@ test('a static member that was away has its partitions again without a rebalance
     errorCodes.GROUP_MAX_SIZE_REACHED,
   )
   const back = await world.joined('a2', { instanceId: 'one' })
-  expect([back.owns, back.epoch, b.owns.length, world.face]).toEqual([
+  expect([back.owns, back.epoch, b.owns.length, world.summary]).toEqual([
     owns,
     epoch,
     2,
@@ -46,7 +46,7 @@ test('the end of the old session does not remove the successor (KAFKA-20747), an
   const back = await world.joined('a2', { instanceId: 'one' })
   await world.clock.run(10_000)
   await back.beat()
-  expect([back.owns.length, world.face]).toEqual([4, 'consumer Stable 1'])
+  expect([back.owns.length, world.summary]).toEqual([4, 'consumer Stable 1'])
 })
 
 test('a static member that comes back with another assignor has it applied (KAFKA-20434)', async () => {

@@ -63,7 +63,7 @@ export class ConsumerWorld extends World {
     return this.wait(describeConsumerGroup(this.coordinator, 'g'))
   }
 
-  get face() {
+  get summary() {
     const { type, state, size } = must(this.coordinator.faceOf('g'), 'the group exists')
     return `${type} ${state} ${size}`
   }

@@ -51,7 +51,7 @@ function told(
     'errorCode' in response && response.errorCode === 0
       ? named(response)
       : codes.map(code => errorInfo(code).name).join()
-  if (decision.kind === 'answer') return `${text} without a write`
+  if (decision.kind === 'respond') return `${text} without a write`
   const { next } = decision
   return next === current ? text : `${next?.state} ${next && named(next)}: ${text}`
 }

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { idsBytesMax, unansweredRequestsMax } from '../../src/transaction/config.ts'
+import { idsBytesMax, pendingRequestsMax } from '../../src/transaction/config.ts'
 import { adding, ongoing, TransactionWorld } from './transaction-world.ts'
 
 const { NONE, INVALID_REQUEST, COORDINATOR_NOT_AVAILABLE } = errorCodes
@@ -38,7 +38,7 @@ test('the largest transaction of the longest id begins in one batch, takes no mo
 test('a partition holds a limited number of pending requests', async () => {
   const { world, producer } = await ongoing()
   world.log.faults.delayMs = () => 10
-  for (let count = 0; count < unansweredRequestsMax; count++)
+  for (let count = 0; count < pendingRequestsMax; count++)
     void world.coordinator.addPartitions(adding(producer, [2]))
   expect(await world.add(producer, [2])).toEqual([COORDINATOR_NOT_AVAILABLE])
   await world.clock.run(10)
