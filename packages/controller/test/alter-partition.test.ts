@@ -90,7 +90,7 @@ test('a fenced or stopping replica does not get into the ISR (KIP-841, B08)', as
   expect(await cluster.alterIsr('orders', [1, 2])).toBe('INELIGIBLE_REPLICA')
 })
 
-test('a replica whose process has started again since the leader saw it does not get in (KIP-903, B09)', async () => {
+test('a replica that restarted since the leader saw it cannot join the ISR (KIP-903, B09)', async () => {
   const cluster = await orders()
   const seen = cluster.epoch(3)
   cluster.kill(3)

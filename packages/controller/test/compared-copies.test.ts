@@ -65,7 +65,10 @@ test('if a replica lost records, the election waits for every replica and the lo
   expect(cluster.describe('orders')).toBe('3/3 last 1')
 })
 
-/** Broker 1 was the last in sync, and has 100 offsets of epoch 2. Broker 2 has led in epoch 3, from `startOffset` on. */
+/**
+ * Broker 1 was the last in sync, and has 100 offsets of epoch 2. Broker 2 has led in epoch 3, from
+ * `startOffset` on.
+ */
 test.each([
   ['is passed over if it has other records than that one', { startOffset: 90 }, '1/1'],
   ['leads if it goes on from that one', { startOffset: 100 }, '2/2 last 1'],
@@ -85,7 +88,7 @@ test.each([
     { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: true },
     '-1/1 last 1',
   ],
-])('a copy with a later epoch than the last in sync %s', async (_, given, outcome) => {
+])('a replica with a later epoch than the last ISR member %s', async (_, given, outcome) => {
   const { startOffset, highWatermark = 0, formerEndOffset = 0, hasLostSyncedRecords } = given
   const epochStarts = [
     { epoch: 2, startOffset: 50 },

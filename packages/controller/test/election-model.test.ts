@@ -2,7 +2,10 @@ import { expect, test } from 'vitest'
 import { electLeader } from '../src/partition-state-machine.ts'
 import { check, modelBounds } from './election-model/oracle.ts'
 
-/** docs/internals/recovery-election.md quotes these counts. Pinning them keeps the model from shrinking. */
+/**
+ * docs/internals/recovery-election.md quotes these counts. Pinning them keeps the model from
+ * shrinking.
+ */
 const counts = [
   { historyCount: 3_704_192, groupCount: 390_281, exemptCount: 2284 },
   { historyCount: 431_084, groupCount: 88_228, exemptCount: 341 },

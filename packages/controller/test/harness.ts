@@ -343,7 +343,9 @@ export class TestCluster {
     return nameOf(must(partitions[0], 'one answer').errorCode)
   }
 
-  /** Puts the replicas, with those that join and leave, before `describe`: `1,2,3 +3 -2 leader/isr`. */
+  /**
+   * Puts the replicas, with those that join and leave, before `describe`: `1,2,3 +3 -2 leader/isr`.
+   */
   describeReplicas(name: string, number = 0): string {
     const { replicas, addingReplicas, removingReplicas } = this.partition(name, number)
     const adding = addingReplicas.map(id => ` +${id}`).join('')

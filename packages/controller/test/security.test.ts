@@ -57,7 +57,10 @@ const token = (tokenId, more = {}) => ({
   ...more,
 })
 
-/** Makes one map of the controller's view seem to have that many entries. Real ones would take seconds. */
+/**
+ * Makes one map of the controller's view seem to have that many entries. Real ones would take
+ * seconds.
+ */
 function pretendSize(cluster, name, size) {
   const map = Object.defineProperty(PersistentMap.from(cluster.image[name]), 'size', {
     value: size,

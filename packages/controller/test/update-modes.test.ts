@@ -3,7 +3,9 @@ import { brokerConfigDef, brokerConfigs } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { TestCluster } from './harness.ts'
 
-/** The output of Kafka's `DynamicBrokerConfig.dynamicConfigUpdateModes()`. Other keys are read-only. */
+/**
+ * The output of Kafka's `DynamicBrokerConfig.dynamicConfigUpdateModes()`. Other keys are read-only.
+ */
 const file = new URL('../../metadata/testdata/kafka-4.3.1-broker-update-modes.txt', import.meta.url)
 const kafkaModes = new Map(
   readFileSync(file, 'utf8')

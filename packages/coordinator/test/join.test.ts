@@ -262,7 +262,7 @@ test('a new member that is parked for five minutes must start over', async () =>
   expect(await world.wait(joined, 2000)).toMatchObject({ errorCode: errorCodes.UNKNOWN_MEMBER_ID })
 })
 
-test('no member learns of a generation that the log refused', async () => {
+test('no member sees a generation that the log rejected', async () => {
   const { memberId } = await world.join()
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
   const refused = await world.join({ memberId })

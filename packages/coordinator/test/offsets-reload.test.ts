@@ -70,7 +70,10 @@ function answers({ coordinator }: World) {
   })
 }
 
-/** Compacts up to a random point below the first open transaction. Tombstones and spent markers may stay or go. */
+/**
+ * Compacts up to a random point below the first open transaction. Tombstones and spent markers may
+ * stay or go.
+ */
 function compacted(log: Log, random: Prng): Uint8Array[] {
   const firstOpen = log.findIndex(({ fate }) => fate === 'open')
   const count = Math.max(0, (firstOpen < 0 ? log.length : firstOpen) - random.between(0, 4))

@@ -212,7 +212,9 @@ function checkOffsets(world: World, history: History, when: string): void {
   }
 }
 
-/** Checks the order of the log: no commit of a generation comes after the beginning of the next one. */
+/**
+ * Checks the order of the log: no commit of a generation comes after the beginning of the next one.
+ */
 function checkLog(world: World, history: History): StoredGroups {
   const stored = new StoredGroups()
   let generation = 0

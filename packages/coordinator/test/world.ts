@@ -133,7 +133,9 @@ export class SimLog {
     return new Promise(resolve => this.waiting.push({ baseOffset, endOffset, settle: resolve }))
   }
 
-  /** Like a real partition, ends the producer's open transaction before a batch of a newer epoch. */
+  /**
+   * Like a real partition, ends the producer's open transaction before a batch of a newer epoch.
+   */
   #abortOlderEpoch(batch: Uint8Array): void {
     const { isTransactional, isControl, producerId, producerEpoch } = readBatchHeader(batch, 0)
     if (!isTransactional || isControl) return
@@ -273,7 +275,8 @@ export class World {
     return this.coordinator.describeGroup('g').groupState
   }
 
-  // A method that begins with `send` lets no time pass. The others run the clock until the response is there.
+  // A method that begins with `send` lets no time pass. The others run the clock until the response
+  // is there.
 
   sendJoin(change: Partial<JoinGroupRequest> = {}) {
     return this.coordinator.joinGroup(joining(change))
@@ -327,7 +330,10 @@ export async function joinWithId(world: World, change: Partial<JoinGroupRequest>
   return { memberId, joined: world.sendJoin({ ...change, memberId }) }
 }
 
-/** Forms a stable group of dynamic members, each assigned its index as a text. `memberId` is the first of them. */
+/**
+ * Forms a stable group of dynamic members, each assigned its index as a text. `memberId` is the
+ * first of them.
+ */
 export async function stableGroup(
   world: World,
   count: number,

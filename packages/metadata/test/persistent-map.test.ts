@@ -2,7 +2,9 @@ import { assert, Prng } from '@trimaran/common'
 import { type MapKey, PersistentMap } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 
-/** These keys have the same 32-bit hash, so that the tests meet collisions without millions of keys. */
+/**
+ * These keys have the same 32-bit hash, so that the tests meet collisions without millions of keys.
+ */
 const colliding: readonly string[] = ['dsmmekes', 'vamkpxtr', 'kwsbvsab', 'yylutwxa']
 
 const sorted = <K extends MapKey>(entries: Iterable<[K, number]>): [K, number][] =>

@@ -24,7 +24,10 @@ import {
   unfenced,
 } from './cluster-records.ts'
 
-/** A transition leads from a row to a column. Both are in the order of kafka.controller.ReplicaState's numbers. */
+/**
+ * A transition leads from a row to a column. Both are in the order of
+ * kafka.controller.ReplicaState's numbers.
+ */
 const replicaStates = [
   'new',
   'online',

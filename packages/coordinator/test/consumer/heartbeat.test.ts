@@ -412,7 +412,8 @@ test('of members that own equally many, the one whose heartbeat is due first giv
   expect([b.owns.length, d.owns.length]).toEqual([1, 1])
 })
 
-// librdkafka reports nothing while it looks up the topic of its first assignment, and then takes all of that.
+// librdkafka reports nothing while it looks up the topic of its first assignment, and then takes
+// all of that.
 test('a member is asked to revoke a partition that it has not reported yet before another gets it', async () => {
   const world = await start()
   const a = await world.joined('a')

@@ -12,7 +12,10 @@ const subscriptions = [
   { subscribedTopicNames: ['orders'], subscribedTopicRegex: '.*' },
 ]
 
-/** Four clients of the new protocol, two of them static, and two classic ones. No deadline passes, so none is lost. */
+/**
+ * Four clients of the new protocol, two of them static, and two classic ones. No deadline passes,
+ * so none is lost.
+ */
 class Trial {
   ids = 0
   unsure = new Set()

@@ -82,7 +82,10 @@ test('deleted offsets are gone, and the next member begins by the reset policy',
   expect(await share.startOffsets()).toEqual([-1, -1, -1])
 })
 
-/** The deletion of the group has reached two of three partitions, and the coordinator has moved since. */
+/**
+ * The deletion of the group has reached two of three partitions, and the coordinator has moved
+ * since.
+ */
 async function halfDeleted() {
   const share = await ShareWorld.start()
   await share.alter({ 0: 5, 1: 6, 2: 7 })

@@ -16,7 +16,10 @@ const action = fc.oneof(
 )
 const script = fc.array(fc.tuple(action, fc.nat(12)), { minLength: 10, maxLength: 40 })
 
-/** Starts an action and does not wait for it, so that the next may come between any two of its steps. */
+/**
+ * Starts an action and does not wait for it, so that the next may come between any two of its
+ * steps.
+ */
 function begin(share: ShareWorld, [kind, name, names]): Promise<unknown> | void {
   const { world, groups } = share
   const partitionCount = world.topics.view.byName(name)?.partitionCount ?? 0

@@ -196,7 +196,8 @@ test('a busy log is pruned while 2,000 share partitions write, and loses none of
 test('a full coordinator rejects new share partitions and serves the others (bound: share partitions)', async () => {
   const { state, topicId, code } = await started()
   const key = partition => ({ groupId: 'g', topicId, partition })
-  // Keys are placed in the only partition of the log, and the limit is divided as if there were many.
+  // Keys are placed in the only partition of the log, and the limit is divided as if there were
+  // many.
   const initialize = partition => {
     const counts = [1, sharePartitionsMax / 3]
     state.partitionCount = () => counts.shift()

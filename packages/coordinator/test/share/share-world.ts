@@ -3,7 +3,9 @@ import { ShareGroups, shareStateError, type ShareStateOperation } from '../../sr
 import { World } from '../world.ts'
 import { StateWorld } from './state-world.ts'
 
-/** Two group coordinators in turn, a share coordinator, and the topic `jobs` with three partitions. */
+/**
+ * Two group coordinators in turn, a share coordinator, and the topic `jobs` with three partitions.
+ */
 export class ShareWorld {
   readonly settings = {
     sessionTimeoutMs: 45_000,
@@ -20,7 +22,10 @@ export class ShareWorld {
   })
   readonly jobs = this.world.topics.set('jobs', 3)
   readonly state = new StateWorld(this.world)
-  /** Runs before an operation reaches the share coordinator. It fails with the code that this returns. */
+  /**
+   * Runs before an operation reaches the share coordinator. It fails with the code that this
+   * returns.
+   */
   intercept = (_operation: ShareStateOperation): unknown => errorCodes.NONE
   /** The epoch and assignment that each member last received. */
   readonly members = new Map<string, { memberEpoch: number; partitions: string[] }>()

@@ -18,7 +18,10 @@ const invalid = 'INVALID_TXN_STATE'
 const unmapped = 'INVALID_PRODUCER_ID_MAPPING'
 const rotated = { producerEpoch: 0, previousProducerId: 6, lastProducerEpoch: 32_766 }
 
-/** The identity is 7/5, and the one before it was 7/4. Partition 0 is listed in every state, as other software may do. */
+/**
+ * The identity is 7/5, and the one before it was 7/4. Partition 0 is listed in every state, as
+ * other software may do.
+ */
 const stored = (state: TransactionState, change: Partial<Transaction> = {}): Transaction => ({
   state,
   ...identity(7, 5),

@@ -56,7 +56,7 @@ test.each([
   ['INVALID_PRODUCER_ID_MAPPING', { transactionalId: 'new' }],
   ['NONE', {}],
 ] as const)(
-  'a deposed coordinator does not answer EndTxn with %s (KAFKA-21181)',
+  'a deposed coordinator does not respond to EndTxn with %s (KAFKA-21181)',
   async (name, change) => {
     const { world, producer } = await ongoing()
     await world.end(producer, { transactionVersion: 0 })
@@ -83,7 +83,7 @@ test('a new producer id can be used before the last transaction is complete (KAF
   expect(await world.add(await world.end(producer))).toEqual([NONE])
 })
 
-test('the repeat of an InitProducerId that took a new producer id is known after a fail-over (KAFKA-20357)', async () => {
+test('a retried InitProducerId that rotated the producer id is recognized after a failover (KAFKA-20357)', async () => {
   const { world, producer } = await ongoing({ firstEpoch: 32_765 })
   const last = await world.end(producer)
   expect(await world.init(last)).toEqual(granted(101, 0))
@@ -100,7 +100,7 @@ test('rejected writes use up no epoch (KAFKA-9666, T8)', async () => {
   expect(await world.init()).toEqual(granted(100, 2))
 })
 
-test('a producer that starts again and again while the log refuses gets the next epoch (KAFKA-9666, T8)', async () => {
+test('a producer that restarts repeatedly while the log rejects writes gets the next epoch (KAFKA-9666, T8)', async () => {
   const world = await new TransactionWorld().elect(0)
   expect(await world.init()).toEqual(granted(100, 0))
   world.log.faults.refuse = () => NOT_ENOUGH_REPLICAS
@@ -110,7 +110,7 @@ test('a producer that starts again and again while the log refuses gets the next
   expect(await world.init()).toEqual(granted(100, 1))
 })
 
-test('an id goes on after each kind of write has been refused once (KAFKA-5351)', async () => {
+test('an id recovers after each kind of write has been rejected once (KAFKA-5351)', async () => {
   const { world, producer } = await ongoing()
   let writes = 0
   world.log.faults.refuse = () => (writes++ % 2 === 0 ? NOT_ENOUGH_REPLICAS : NONE)

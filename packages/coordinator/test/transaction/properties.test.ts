@@ -8,7 +8,10 @@ import { adding, ending, identity, initializing, TransactionWorld } from './tran
 const { NONE } = errorCodes
 const named = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId}/${producerEpoch}`
 
-/** Two producers of version 2 compete for one id and send old requests again, while writes fail and leaders change. */
+/**
+ * Two producers of version 2 compete for one id and send old requests again, while writes fail and
+ * leaders change.
+ */
 class Contest {
   readonly world = new TransactionWorld({ firstEpoch: 32_760, timeoutCheckIntervalMs: 50 })
   readonly answers: Promise<unknown>[] = []
