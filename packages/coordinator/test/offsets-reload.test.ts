@@ -157,7 +157,7 @@ test(`live offsets equal those of a reload, compacted or not (T7, ${seeds} seeds
       seen.compactedAway += log.length - cleaned.length
     }
     seen.ownAborts += world.log.ownAborts
-    seen.overtaken += world.events.filter(({ phrase }) => phrase.endsWith('overtaken')).length
+    seen.overtaken += world.events.filter(({ phrase }) => phrase.endsWith('superseded')).length
   }
   for (const [what, count] of Object.entries(seen))
     expect(count, `cases of ${what}`).toBeGreaterThan(seeds)

@@ -193,7 +193,7 @@ test.each<[string, readonly MetadataRecord[], string]>([
     ],
     'unfenced',
   ],
-  ['a broker epoch that goes back', [registration(1, 1)], 'grows'],
+  ['a broker epoch that goes back', [registration(1, 1)], 'increases'],
   ['a change in another broker epoch', [unfenced(1, 7)], 'own epoch'],
   ['a change of an unknown broker', [unfenced(8, 7)], 'registered'],
   [

@@ -107,8 +107,8 @@ test('properties with which Kafka would not start are adjusted, with a warning',
     assignors: ['range'],
   })
   expect(groupSettingsWarnings(properties)).toEqual([
-    expect.stringContaining('com.example.Mine is left out'),
-    expect.stringContaining('taken as 1000'),
+    expect.stringContaining('com.example.Mine is ignored'),
+    expect.stringContaining('1000 is used instead'),
   ])
   expect(groupSettingsWarnings(none)).toEqual([])
 })
