@@ -1,0 +1,52 @@
+import type { BrokerId, ClusterError, Offset, OffsetWaiters, QuorumEpoch } from '@trimaran/common'
+import type { ControllerRequests, Image } from '@trimaran/metadata'
+import type { BrokerSessions } from './broker-sessions.ts'
+import type { ReplicaReports } from './reported-copies.ts'
+import type { Stamper } from './stamps/stamper.ts'
+
+export type Kind = keyof ControllerRequests
+export type RequestOf<K extends Kind> = ControllerRequests[K]['request']
+export type ResponseOf<K extends Kind> = ControllerRequests[K]['response']
+
+export interface ParkedResponse {
+  readonly response: ResponseOf<Kind>
+  readonly resolve: (response: ResponseOf<Kind>) => void
+  readonly reject: (error: ClusterError) => void
+}
+
+/** State that exists only while this node is the active controller. */
+export interface Term {
+  readonly epoch: QuorumEpoch
+  /**
+   * The metadata with everything that this controller has appended, committed or not. It shares its
+   * unchanged parts with the committed image.
+   */
+  view: Image
+  /** True for the controller that bootstraps the cluster. */
+  readonly isBootstrapping: boolean
+  readonly sessions: BrokerSessions
+  readonly copies: ReplicaReports
+  readonly stamper: Stamper
+  /**
+   * False while a new controller waits for the first heartbeats, until `takeOverAtMs` at the
+   * latest.
+   */
+  hasTakenOver: boolean
+  readonly takeOverAtMs: number
+  cancelTakeOverTimer: (() => void) | null
+  /** Brokers whose sessions have expired and that are being fenced. */
+  readonly expired: Set<BrokerId>
+  readonly waiters: OffsetWaiters<ParkedResponse>
+  /**
+   * The entries below this offset are committed, so responses that rely only on them need not wait.
+   */
+  committedEnd: Offset
+  /**
+   * The end of the last entry that this controller has appended. `view` includes all entries below
+   * it.
+   */
+  pendingEnd: Offset
+  nextRebalanceMs: number
+  /** The first heartbeat after this time removes the delegation tokens that have expired. */
+  nextSweepMs: number
+}
