@@ -47,7 +47,10 @@ function newLog(directory: LogDirectory, config: Partial<LogConfig> = {}): Parti
   return directory.create({ topicId, topicName, partition: 0, config: log })
 }
 
-/** Appends the next batch of a producer. Its checksum may be wrong, because appends do not look at it. */
+/**
+ * Appends the next batch of a producer. Its checksum may be wrong, because appends do not verify
+ * it.
+ */
 function appender(batch: Uint8Array, log: () => PartitionLog): () => void {
   const { recordCount, producerId } = readBatchHeader(batch, 0)
   let sequence = 0
@@ -64,7 +67,10 @@ function appender(batch: Uint8Array, log: () => PartitionLog): () => void {
   }
 }
 
-/** The naive loop does what an append has to do anyway: it keeps a copy, in blocks as large as those of a tail. */
+/**
+ * The baseline does the minimum work of an append: it copies the batch into blocks the size of the
+ * tail cache's.
+ */
 function appendUnwritten(lab: Lab, batch: Uint8Array): Contest {
   const directory = openDirectory({ ...lab, disk: unwritten(lab.disk) })
   const log = newLog(directory, { segmentBytes: 2 ** 31 - 1 })
@@ -112,7 +118,7 @@ function append(lab: Lab, batch: Uint8Array): Contest {
   }
 }
 
-/** The copy has a buffer of its own, like everything that the log keeps or gives out. */
+/** The copy has its own buffer, like everything that the log retains or returns. */
 function copyOf(bytes: Uint8Array): Uint8Array {
   const copy = Buffer.allocUnsafeSlow(bytes.length)
   copy.set(bytes)
@@ -141,7 +147,10 @@ function readTail(lab: Lab, batch: Uint8Array, maxBytes: number): Contest {
   }
 }
 
-/** A lagging consumer reads 64 MiB from one end to the other out of the page cache, half a megabyte at a time. */
+/**
+ * A lagging consumer reads 64 MiB from one end to the other out of the page cache, half a megabyte
+ * at a time.
+ */
 function readCold(lab: Lab, batch: Uint8Array): Contest {
   const directory = openDirectory(lab)
   const log = newLog(directory)
@@ -178,7 +187,7 @@ function readCold(lab: Lab, batch: Uint8Array): Contest {
 
 const segmentCount = 200
 
-/** Opens a log after a clean stop. The naive way opens each segment's file and asks for its size. */
+/** Opens a log after a clean shutdown. The baseline opens each segment file and reads its size. */
 async function open(lab: Lab): Promise<Contest> {
   const batch = batchOf(1024, 1)
   const config = { segmentBytes: batch.length * 4 }

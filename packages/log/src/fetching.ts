@@ -11,14 +11,19 @@ import type { Reading } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 
 export interface FetchLimits extends ReadLimits {
-  /** A replica gets every batch. A consumer is spared emptied ones, and may need the aborted transactions. */
+  /**
+   * A replica gets every batch. For consumers, empty batches are skipped, and read_committed also
+   * needs the aborted transactions.
+   */
   readonly reader: 'replica' | 'readUncommitted' | 'readCommitted'
 }
 
 export interface Fetched {
-  /** Whole batches. They may be a view: do not change them. */
+  /** Complete batches. This may be a shared view, so do not modify it. */
   readonly records: Uint8Array
-  /** What a reader of committed records must know about these batches; null for other readers. */
+  /**
+   * The aborted transactions that overlap these batches. Null unless the reader is read_committed.
+   */
   readonly abortedTransactions: { producerId: ProducerId; firstOffset: Offset }[] | null
 }
 
@@ -27,7 +32,7 @@ export const nothingFetched = ({ reader }: Pick<FetchLimits, 'reader'>): Fetched
   abortedTransactions: reader === 'readCommitted' ? [] : null,
 })
 
-/** Returns true if `readFetch` needs no file. */
+/** Returns true if `readFetch` needs no disk read. */
 export function isInMemory(
   state: LogState,
   offset: Offset,
@@ -45,8 +50,8 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   const { segments } = state
   let records = state.tail?.read(offset, limits) ?? (yield* segments.read(offset, limits))
   if (limits.reader === 'replica') return { records, abortedTransactions: null }
-  // Some clients, such as kafkajs, go on after the last record that they got, so batches without records would stop them
-  // for ever. Emptied batches are therefore skipped, unless nothing follows them.
+  // Some clients, such as kafkajs, resume after the last record they received, so batches without
+  // records would stall them forever. Skip such batches unless nothing follows them.
   let next = endOfEmptied(records)
   for (; next !== null && next < limits.endOffset; next = endOfEmptied(records)) {
     const more = state.tail?.read(next, limits) ?? (yield* segments.read(next, limits))
@@ -54,13 +59,14 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
     records = more
   }
   if (limits.reader === 'readUncommitted') return { records, abortedTransactions: null }
-  // Many clients read with read_committed by default, so batches without a transaction cost no look at an index.
+  // Many clients default to read_committed, so avoid the index lookup for non-transactional
+  // batches.
   const last = lastTransactionalOffset(records)
   const abortedTransactions = last < 0 ? [] : yield* abortedBetween(segments, offset, last + 1)
   return { records, abortedTransactions }
 }
 
-/** Returns the base offset of the last batch that belongs to a transaction; −1 if none does. */
+/** Returns the base offset of the last transactional batch, or −1 if there is none. */
 function lastTransactionalOffset(batches: Uint8Array): Offset {
   let lastAt = -1
   for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
@@ -69,7 +75,10 @@ function lastTransactionalOffset(batches: Uint8Array): Offset {
   return lastAt < 0 ? -1 : batchBaseOffset(batches, lastAt)
 }
 
-/** The end offset of batches that compaction has emptied; null if one of them has records, or if there is none. */
+/**
+ * Returns the end offset of batches that compaction has emptied. Returns null if any has records or
+ * there are no batches.
+ */
 export function endOfEmptied(batches: Uint8Array): Offset | null {
   let endOffset: Offset | null = null
   for (let at = 0; at < batches.length;) {
@@ -81,14 +90,17 @@ export function endOfEmptied(batches: Uint8Array): Offset | null {
   return endOffset
 }
 
-/** Returns the offset at which a read goes on after these batches, which were read from `offset`. */
+/** Returns the next fetch offset after these batches, which were read from `offset`. */
 export function offsetAfter(batches: Uint8Array, offset: Offset): Offset {
   let last = -1
   for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) last = at
   return last < 0 ? offset : readBatchHeader(batches, last).lastOffset + 1
 }
 
-/** Returns the first of the batches, as far as they fit into an answer that has less room than they were read for. */
+/**
+ * Returns the leading batches that fit in `maxBytes`, for a response with less space than the
+ * batches were read for.
+ */
 export function batchesWithin(
   batches: Uint8Array,
   { maxBytes, minOneBatch }: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>,

@@ -10,15 +10,16 @@ import type { Segments } from './segment/segments.ts'
 
 export interface Durability {
   readonly recoveryPoint: Offset
-  /** This is true if the log's directory and the identity in it may not be durable yet. */
+  /** True if the log's directory and its `partition.metadata` may not be durable yet. */
   readonly isNew: boolean
 }
 
 const noFlushes: readonly { end: Offset }[] = []
 
 /**
- * Makes one log durable by group commit: a flush covers everything appended before it began, and requests during a
- * flush share the next one. Indexes and snapshots are not synced, because they are verified when they are used.
+ * Flushes one log with group commit: a flush covers everything appended before it started, and
+ * requests made during a flush share the next one. Indexes and snapshots are not synced, because
+ * they are verified on use.
  */
 export class Flusher {
   readonly #context: LogContext
@@ -30,11 +31,14 @@ export class Flusher {
   #isDirectoryDirty: boolean
   #isAbandoned = false
   #unflushedSinceMs: number | null = null
-  /** How far each flush under way counts: to its target, or to the lowest end that a truncation has left since. */
+  /**
+   * The offset that each in-flight flush will make durable: its target, lowered by any truncation
+   * since it started.
+   */
   #ends: readonly { end: Offset }[] = noFlushes
-  /** The sync of names that is under way. Every flush waits for it, not only the one that began it. */
+  /** The in-flight directory fsync. Every flush waits for it, not only the one that started it. */
   #namesUnderWay: Promise<void> | null = null
-  /** This is null until the first flush. */
+  /** Null until the first flush. */
   #flushes: SharedSync | null = null
 
   constructor(segments: Segments, epochs: LeaderEpochs, logEndOffset: Offset, durable: Durability) {
@@ -84,10 +88,12 @@ export class Flusher {
     return this.#flushes.request()
   }
 
-  /** Makes the log durable up to `target`. A roll thus flushes the sealed segments without the active one. */
+  /**
+   * Makes the log durable up to `target`. This lets a roll flush the sealed segments without the
+   * active one.
+   */
   async flushTo(target: Offset): Promise<void> {
     if (this.#context.failed !== null) throw this.#context.failed
-    // Without a record there is nothing to lose.
     if (!this.#segments.isOnDisk && this.#segments.unwritten === null) return
     const flush = { end: target }
     this.#ends = [...this.#ends, flush]
@@ -120,7 +126,9 @@ export class Flusher {
     this.#context.events.flushed(clock.monotonicMs() - startedMs)
   }
 
-  /** This is asked anew after each wait, because retention or truncation may have taken the segment meanwhile. */
+  /**
+   * Re-evaluated after each await, because retention or truncation may have removed the segment.
+   */
   #needsSync(segment: Segment, target: Offset): boolean {
     const number = this.#segments.all.indexOf(segment)
     if (number < 0 || this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) {
@@ -138,7 +146,10 @@ export class Flusher {
     return true
   }
 
-  /** Queues the syncs that make the names of the log's files durable before any later change of the log is written. */
+  /**
+   * Queues the fsyncs that make the log's directory entries durable before any later change to the
+   * log is written.
+   */
   syncNames(): void {
     const { disk } = this.#context
     const { directory } = this.#segments
@@ -166,7 +177,10 @@ export class Flusher {
     }
   }
 
-  /** This works off the event loop, which the first flushes of thousands of new logs would stop for seconds. */
+  /**
+   * Runs off the event loop, because the first flushes of thousands of new logs would block it for
+   * seconds.
+   */
   async #syncNamesAsync(): Promise<void> {
     const isNew = this.#isNew
     this.#isNew = false
@@ -180,7 +194,7 @@ export class Flusher {
   async #syncOwnNames(isNew: boolean): Promise<void> {
     if (this.#isAbandoned) return
     const { directory } = this.#segments
-    // Both files are opened before the first wait, because the directory may be renamed meanwhile.
+    // Open both files before the first await, because the directory may be renamed in the meantime.
     const names = this.#context.disk.syncDirectoryAsync(directory)
     await Promise.all([names, isNew && this.#syncIdentity(directory)])
   }

@@ -17,14 +17,15 @@ interface Expected {
   readonly path: string
   readonly nextOffset: Offset
   readonly latestEpoch: LeaderEpoch
-  /** The first batch may begin below `nextOffset`, if it reaches it. */
+  /** Allow the first batch to start below `nextOffset`, provided that it contains that offset. */
   readonly startsAnywhereBefore: boolean
 }
 
 /**
- * Checks what the leader sent before the follower writes it: whole batches, checksums, ascending offsets
- * that begin at or after the log's end, epochs that never go back. Offsets may be missing, because compaction took
- * them, perhaps long before the topic got its present cleanup policy.
+ * Validates fetched data before the follower appends it: batches must be complete, with valid
+ * checksums, ascending offsets at or after the log end offset, and non-decreasing leader epochs.
+ * Offset gaps are allowed under any cleanup policy, because the topic may have been compacted in
+ * the past.
  * @throws ClusterError CORRUPT
  */
 export function readFollowerBatches(records: Uint8Array, expected: Expected): FollowerBatch[] {
@@ -48,7 +49,7 @@ export function readFollowerBatches(records: Uint8Array, expected: Expected): Fo
   return batches
 }
 
-/** Returns the header of the next batch, or what is wrong with it. */
+/** Returns the header of the next batch, or a description of the problem. */
 function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHeader | string {
   const { nextOffset, latestEpoch } = expected
   const header = plausibleHeader(records, at, {
@@ -56,7 +57,7 @@ function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHe
     roomBytes: records.length - at,
   })
   if (typeof header === 'string') return header
-  if (header.lastOffset < nextOffset) return 'batch below the log end'
+  if (header.lastOffset < nextOffset) return 'batch is below the log end offset'
   if (header.partitionLeaderEpoch >= 0 && header.partitionLeaderEpoch < latestEpoch) {
     return `leader epoch ${header.partitionLeaderEpoch} after ${latestEpoch}`
   }

@@ -1,4 +1,4 @@
-/** These parsers serve tools that look at the files of a data directory without opening its logs. */
+/** Parsers for tools that inspect the files of a data directory without opening its logs. */
 export { plausibleHeader, positionOfBatchAfter } from './segment/batch-scan.ts'
 export { parseEpochs, parseOffsets } from './directory/checkpoints.ts'
 export {

@@ -5,15 +5,19 @@ export interface EpochStart {
   readonly startOffset: Offset
 }
 
-/** A log keeps this many epochs and drops the oldest. At one leader change a minute they cover a month. */
+/**
+ * A log keeps this many epochs and drops the oldest. At one leader change per minute, that covers a
+ * month.
+ */
 const epochCountMax = 50_000
 
-/** All logs without epochs share this array, so nothing may write to it. */
+/** Shared by all logs without epochs. Must not be modified. */
 const noStarts: EpochStart[] = []
 
 /**
- * Which leader epoch began at which offset. Invariant: both strictly ascending. What the file holds is a cache of what
- * the batches say, written when the log is flushed, rolled or closed; what came later is found again by recovery.
+ * Maps each leader epoch to its start offset. Invariant: both are strictly ascending. The
+ * checkpoint file is a cache of the epochs in the batches, written when the log is flushed, rolled
+ * or closed. Recovery rebuilds any later entries.
  */
 export class LeaderEpochs {
   #starts: EpochStart[]
@@ -36,7 +40,10 @@ export class LeaderEpochs {
     return this.#starts.at(-1)?.epoch ?? noEpoch
   }
 
-  /** Does nothing for a known epoch. An epoch that began where the new one begins had no records, and is dropped. */
+  /**
+   * Does nothing for a known epoch. An earlier epoch with the same start offset had no records and
+   * is dropped.
+   */
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     const latest = this.#starts.at(-1)
     if (latest !== undefined && epoch <= latest.epoch) {
@@ -49,7 +56,7 @@ export class LeaderEpochs {
     ) {
       this.#starts.pop()
     }
-    // An array that has never grown takes less memory.
+    // An array literal takes less memory than one grown with `push`.
     if (this.#starts.length === 0) this.#starts = [{ epoch, startOffset }]
     else this.#starts.push({ epoch, startOffset })
     if (this.#starts.length > epochCountMax) this.#starts.shift()
@@ -57,9 +64,9 @@ export class LeaderEpochs {
   }
 
   /**
-   * Returns, as in KIP-101 and KIP-279, the largest known epoch not above `epoch`, and where it ends. An epoch older
-   * than all known ones ends where the first known one begins, since its records are gone; one from the future is −1
-   * and −1.
+   * Returns the largest known epoch not above `epoch` and its end offset (KIP-101, KIP-279). An
+   * epoch older than all known ones ends where the first known one starts, since its records are
+   * gone. For an epoch newer than the latest, both values are −1.
    */
   endOffset(epoch: LeaderEpoch, logEndOffset: Offset): { epoch: LeaderEpoch; endOffset: Offset } {
     const latest = this.#starts.at(-1)
@@ -74,7 +81,7 @@ export class LeaderEpochs {
     }
   }
 
-  /** Returns the epoch of the record at `offset`; −1 if that is not known. */
+  /** Returns the epoch of the record at `offset`, or −1 if it is unknown. */
   epochAt(offset: Offset): LeaderEpoch {
     for (let at = this.#starts.length - 1; at >= 0; at--) {
       const start = this.#starts[at] as EpochStart
@@ -94,13 +101,16 @@ export class LeaderEpochs {
     return low
   }
 
-  /** Forgets epochs that begin at or after the new end of the log. */
+  /** Removes the epochs that start at or after the new log end offset. */
   truncateFromEnd(endOffset: Offset): void {
     const kept = this.#starts.filter(start => start.startOffset < endOffset)
     this.#replace(kept)
   }
 
-  /** The epoch that holds the new start is kept, and now begins there. */
+  /**
+   * Removes the epochs before the new log start offset. The epoch that contains that offset now
+   * starts there.
+   */
   truncateFromStart(startOffset: Offset): void {
     let first = -1
     while (

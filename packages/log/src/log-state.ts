@@ -13,15 +13,18 @@ import type { TailCache } from './tail-cache.ts'
 import type { Cut } from './truncation.ts'
 import { WrittenEnd } from './written-end.ts'
 
-/** What opening a log after an unclean stop found and did. */
+/** The result of recovering a log after an unclean shutdown. */
 export interface RecoveryReport {
   readonly scannedBytes: number
-  /** Bytes of the torn tail that were cut off. */
+  /** Size of the torn tail that was truncated. */
   readonly truncatedBytes: number
-  /** What was wrong with them; null if nothing was. */
+  /** Why the tail was truncated, or null if it was not. */
   readonly problem: string | null
   readonly logEndOffset: Offset
-  /** The log ends below its checkpointed high watermark, so this replica has lost replicated records. */
+  /**
+   * The log ends below its checkpointed high watermark, so this replica has lost replicated
+   * records.
+   */
   readonly lostBelowHighWatermark: boolean
 }
 
@@ -36,29 +39,37 @@ interface LogContent {
 }
 
 /**
- * The data of a PartitionLog that has segments. Truncation, rolling, retention and compaction work on it.
+ * The state of a PartitionLog that has segments. Truncation, rolling, retention and compaction
+ * operate on it.
  *
- * Invariant: the start and the recovery point are at or below `logEndOffset`, which only truncation.ts lowers.
+ * Invariant: the log start offset and the recovery point are at or below `logEndOffset`, which only
+ * truncation.ts lowers.
  */
 export interface LogState extends LogContent {
   readonly context: LogContext
   readonly log: LogOwner
   readonly flusher: Flusher
   readonly written: WrittenEnd
-  /** This is null until something is appended as a leader. */
+  /** Null until the first append as leader. */
   tail: TailCache | null
   sizeBytes: number
-  /** Number of the latest compaction pass. Truncation and retention increase it too, which ends a pass under way. */
+  /**
+   * Sequence number of the latest compaction pass. Truncation and retention also increment it,
+   * which aborts a running pass.
+   */
   compactionPass: number
-  /** The steps of that pass. The next pass ends them first, because both would write files of the same names. */
+  /**
+   * The generator of that pass. The next pass closes it first, because both would write the same
+   * file names.
+   */
   compactionSteps: Generator<unknown, void> | null
-  /** A truncation whose reads are under way, or are done. */
+  /** A truncation being planned (a promise), or its finished plan. */
   nextCut: Promise<void> | Cut | null
 }
 
 /**
- * The state of every log that never had a record. Most partitions are idle, so they share this one object and have no
- * directory, no file and no segment. A log leaves it through `newLogState`.
+ * The shared state of all logs that never had a record. Most partitions are idle, so they have no
+ * directory, file or segment. `newLogState` gives a log its own state.
  */
 export const noFiles = Object.freeze({
   segments: null,
@@ -73,7 +84,10 @@ export const noFiles = Object.freeze({
   sizeBytes: 0,
 })
 
-/** Prepares a log for its first record. The append creates its file, at once or a little later (pending-files.ts). */
+/**
+ * Prepares a log for its first record. The append creates the file, possibly after a short delay
+ * (pending-files.ts).
+ */
 export function newLogState(context: LogContext, log: LogOwner): LogState {
   const segments = new Segments(context, log)
   segments.createPending()
@@ -84,7 +98,7 @@ export function newLogState(context: LogContext, log: LogOwner): LogState {
 
 export function logStateOf(content: LogContent, durability: Durability): LogState {
   const { segments, epochs, logEndOffset } = content
-  // Every field is named, so that new and recovered logs have one shape in V8.
+  // List every field, so that new and recovered logs have the same hidden class in V8.
   return {
     context: segments.context,
     log: segments.log,
@@ -122,8 +136,9 @@ export function guarded<T>(state: LogState, work: () => T): T {
 }
 
 /**
- * Does work off the event loop for the sake of what it leaves in memory, so that it can be done again without a read.
- * Returns null if it needs none now. The promise rejects as `guarded` throws, unless the log was closed meanwhile.
+ * Runs `begin` with asynchronous reads to warm the in-memory caches, so that the same work can then
+ * run without blocking. Returns null if no read is needed. Errors are handled as in `guarded`, and
+ * ignored if the log was closed in the meantime.
  */
 export function prepare(state: LogState, begin: () => Reading<unknown>): Promise<void> | null {
   if (state.log.isClosed || state.context.failed !== null) return null
@@ -140,7 +155,10 @@ export function prepare(state: LogState, begin: () => Reading<unknown>): Promise
   )
 }
 
-/** Writes what lets the next opening skip the scan of the active segment. The log must be durable. */
+/**
+ * Writes the indexes and snapshot that let the next startup skip scanning the active segment. The
+ * log must already be flushed.
+ */
 export function writeCaches({
   context,
   segments,
@@ -152,10 +170,11 @@ export function writeCaches({
   if (active.isEmpty) return
   const summary = segments.settle(active)
   const { disk } = context
-  // A snapshot at another offset than a segment's start served the last opening and is not needed again.
+  // A snapshot that is not at a segment boundary is from the previous shutdown and is no longer
+  // needed.
   const bases = new Set(segments.all.map(segment => segment.baseOffset))
   removeSnapshots(disk, directory, offset => !bases.has(offset) && offset !== logEndOffset)
-  // The flush in `close` has written the file of epochs.
+  // The flush in `close` has written the leader epoch checkpoint.
   const epochsCrc = crc32c(formatEpochs(epochs.starts))
   writeSnapshot(disk, { directory, offset: logEndOffset }, producers, { summary, epochsCrc })
 }

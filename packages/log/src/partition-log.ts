@@ -53,7 +53,7 @@ export type AppendResult =
       readonly kind: 'appended' | 'duplicate'
       readonly baseOffset: Offset
       readonly lastOffset: Offset
-      /** The time is −1 unless `message.timestamp.type` is LogAppendTime. */
+      /** −1 unless `message.timestamp.type` is LogAppendTime. */
       readonly logAppendTimeMs: number
     }
   | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
@@ -64,11 +64,13 @@ interface MarkedBatch {
 }
 
 /**
- * One replica of a partition: an append-only sequence of batches in segments, with a single owner. It knows neither
- * which replica leads nor how far replication is. Every change is synchronous. A node that serves must not wait for the
- * disk, so it reads with the methods that end in `Later`, and calls `prepare…` before a change that has to read. The
- * other readers are for tools and tests. A broker has one for every replica, idle or not, so this object has few
- * fields. The data is in log-state.ts.
+ * The log of one partition replica: an append-only sequence of batches in segments, with a single
+ * owner. It has no knowledge of leadership or replication progress.
+ *
+ * All mutations are synchronous. A running broker must not block on the disk, so it reads with the
+ * `…Async` methods and calls `prepare…` before a mutation that needs to read. The blocking read
+ * methods are for tools and tests. A broker has one instance per replica, idle or not, so this
+ * class has few fields and the state is in log-state.ts.
  */
 export class PartitionLog {
   readonly topicId: TopicId
@@ -79,7 +81,7 @@ export class PartitionLog {
   #isClosed = false
   #state: LogState | typeof noFiles = noFiles
 
-  /** With `open` the log has files already; without, it is a new one. */
+  /** `open` loads an existing log from its files. It is null for a new log. */
   constructor(context: LogContext, log: NewLog, open: ((log: LogOwner) => LogState) | null) {
     this.topicId = log.topicId
     this.topicName = log.topicName
@@ -89,15 +91,15 @@ export class PartitionLog {
     if (open !== null) this.#state = open(this)
   }
 
-  /** Checks that the log may change, and gives it a state of its own if this is its first change. */
+  /** Checks that the log is writable, and allocates its state on the first write. */
   #writable(): LogState {
     if (this.#context.failed !== null) throw this.#context.failed
-    assert(!this.#isClosed, 'a closed log takes no append')
+    assert(!this.#isClosed, 'cannot append to a closed log')
     if (this.#state.segments === null) this.#state = newLogState(this.#context, this)
     return this.#state
   }
 
-  /** What opening had to repair; null after a clean stop. */
+  /** The result of recovery, or null after a clean shutdown. */
   get recovery(): RecoveryReport | null {
     return this.#state.recovery
   }
@@ -106,25 +108,30 @@ export class PartitionLog {
     return this.#state.segments?.directory ?? this.#context.names.pathOf(this)
   }
 
-  /** This is false until the log's directory is made, with the first record or a little later. */
+  /**
+   * False until the log's directory is created, which happens with the first record or shortly
+   * after.
+   */
   get isOnDisk(): boolean {
     return this.#state.segments?.isOnDisk ?? false
   }
 
   /**
-   * Everything below this offset is in the log's files and survives the process. Later records are in memory only, for
-   * a moment: they can be read, but must not be acknowledged.
+   * Everything below this offset has been written to the log's files and survives a process crash.
+   * Later records are briefly in memory only: they can be read, but must not be acknowledged.
    */
   get writtenEndOffset(): Offset {
     return this.#state.written.end
   }
 
-  /** Resolves when everything appended so far is in the files; null if it already is. */
+  /**
+   * Resolves when everything appended so far has been written to the files. Null if it already has.
+   */
   get unwritten(): Promise<void> | null {
     return this.#state.written.unwritten
   }
 
-  /** This is true once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
+  /** True once the log is closed, deleted or quarantined. Nothing more is appended or flushed. */
   get isClosed(): boolean {
     return this.#isClosed
   }
@@ -142,7 +149,7 @@ export class PartitionLog {
     return this.#state.flusher?.recoveryPoint ?? 0
   }
 
-  /** The epoch is −1 if the log knows no epoch. */
+  /** −1 if the log has no leader epoch. */
   get latestEpoch(): LeaderEpoch {
     return this.#state.epochs.latestEpoch
   }
@@ -164,7 +171,7 @@ export class PartitionLog {
     return this.#state.producers.count
   }
 
-  /** Returns what the log remembers of each producer, the longest silent one first. */
+  /** Returns the state of each producer, least recently active first. */
   producers(): Iterable<Readonly<ProducerEntry>> {
     return this.#state.producers.entries()
   }
@@ -178,7 +185,10 @@ export class PartitionLog {
     return this.#state.producers.openTransactions()
   }
 
-  /** Whether the log begins inside its oldest segment. Only a checkpoint can then tell where. */
+  /**
+   * Whether the log start offset is inside the oldest segment, in which case only a checkpoint
+   * preserves it.
+   */
   get startsInsideSegment(): boolean {
     const { segments } = this.#state
     return segments !== null && this.logStartOffset > segments.first.baseOffset
@@ -190,9 +200,11 @@ export class PartitionLog {
   }
 
   /**
-   * Appends one batch that `validateProduceBatch` has accepted, or a control batch of a coordinator. Its bytes are
-   * stamped in place and must not change afterwards, because the disk may write them later.
-   * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log takes no more appends.
+   * Appends one batch that passed `validateProduceBatch`, or a coordinator's control batch. The
+   * offset and epoch are written into `batch` in place. It must not be modified afterwards, because
+   * the disk write may be deferred.
+   * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log rejects
+   * further appends.
    */
   appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendTerms): AppendResult {
     const state = this.#writable()
@@ -202,7 +214,7 @@ export class PartitionLog {
       leaderEpoch >= this.latestEpoch,
       `append in epoch ${leaderEpoch} after ${this.latestEpoch}`,
     )
-    // A marker is taken whatever its size, because nothing else ends its transaction.
+    // Markers are exempt from the size limit, because nothing else can end their transaction.
     if (batch.length > this.config.segmentBytes && !unstamped.isControl) {
       const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`
       return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
@@ -244,8 +256,9 @@ export class PartitionLog {
   }
 
   /**
-   * Aborts a transaction that an older epoch of the batch's producer has left open. Its coordinator has completed it, so
-   * its marker will not come again, and the new transaction must not inherit its records.
+   * Aborts a transaction left open by an older epoch of the batch's producer. The coordinator has
+   * completed it and will not resend the marker, and the new transaction must not inherit its
+   * records.
    */
   #abortOlder(
     { producerId, producerEpoch: newEpoch }: BatchHeader,
@@ -259,20 +272,21 @@ export class PartitionLog {
     const batch = encodeMarkerBatch(abort, this.#context.clock.wallMs())
     assert(
       this.appendAsLeader(batch, leaderEpoch).kind === 'appended',
-      'a log takes its own marker',
+      'the log must accept its own abort marker',
     )
     this.#context.logEvent('warn', 'open transaction of an older epoch aborted', {
       directory: this.directory,
       producerId,
       producerEpoch,
       firstOffset,
-      hint: 'this replica lacks its marker: it was elected uncleanly, or it no longer leads',
+      hint: 'this replica is missing the transaction marker: it was elected uncleanly, or is no longer the leader',
     })
   }
 
   /**
-   * Appends whole batches as the leader has them. A log that was emptied to start inside a batch takes all of that one.
-   * @throws ClusterError CORRUPT if a checksum, an offset or an epoch is wrong; nothing was appended
+   * Appends batches exactly as fetched from the leader. If the log was reset to start inside a
+   * batch, that entire batch is appended.
+   * @throws ClusterError CORRUPT if a checksum, offset or epoch is invalid. Nothing was appended.
    */
   appendAsFollower(records: Uint8Array): { firstOffset: Offset; endOffset: Offset } {
     const state = this.#writable()
@@ -287,7 +301,8 @@ export class PartitionLog {
     if (first === undefined)
       return { firstOffset: state.logEndOffset, endOffset: state.logEndOffset }
     if (first.header.baseOffset < state.logEndOffset) {
-      // The emptied log starts inside a batch, but its segment must be named after the base offset of that batch.
+      // The emptied log starts inside a batch, but its segment must be named after the base offset
+      // of that batch.
       const { logStartOffset } = state
       this.truncateFullyAndStartAt(first.header.baseOffset)
       state.logStartOffset = logStartOffset
@@ -300,7 +315,10 @@ export class PartitionLog {
     return { firstOffset: first.header.baseOffset, endOffset: state.logEndOffset }
   }
 
-  /** Every record gets into a log here. State changes after a successful write, and then nothing can fail. */
+  /**
+   * The only path by which records enter the log. In-memory state changes only after a successful
+   * write, and those changes cannot fail.
+   */
   #write(state: LogState, bytes: Uint8Array, batches: readonly MarkedBatch[]): void {
     const { header: last } = batches.at(-1) as MarkedBatch
     let maxTimestampMs = -1
@@ -315,7 +333,7 @@ export class PartitionLog {
     }
     if (needsRoll(state.segments.active, this.config, incoming, this.#context.room)) this.roll()
     const segment = state.segments.active
-    // Loading may rebuild the indexes, and that may fail, so it comes before the write.
+    // Loading may rebuild the indexes, which can fail, so do it before the write.
     const indexes = state.segments.indexesOf(segment)
     try {
       segment.file.append([bytes], bytes.length)
@@ -325,7 +343,7 @@ export class PartitionLog {
     segment.writtenAtWallMs = nowWallMs
     for (const { header, marker } of batches) {
       segment.note(header, this.config.indexIntervalBytes)
-      // As in recovery, offsets that are missing before a batch belong to the epoch of that batch.
+      // As in recovery, an offset gap before a batch belongs to that batch's epoch.
       if (header.partitionLeaderEpoch >= 0) {
         state.epochs.assign(header.partitionLeaderEpoch, state.logEndOffset)
       }
@@ -338,10 +356,10 @@ export class PartitionLog {
   }
 
   /**
-   * Returns whole batches below `endOffset` (high watermark, last stable offset or log end), beginning with the one
-   * that holds `offset`, which lies within the log. They may stop at a segment's end. The result may be a view: do not
-   * change it.
-   * @throws ClusterError CORRUPT if the bytes at `offset` are not what was stored, DISK_FAILED
+   * Returns complete batches below `endOffset` (the high watermark, last stable offset or log end
+   * offset), starting with the one that contains `offset`, which must be within the log. The result
+   * may stop at a segment boundary. It may be a shared view, so do not modify it.
+   * @throws ClusterError CORRUPT if the data at `offset` is corrupt, or DISK_FAILED
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array {
     const state = this.#state
@@ -351,7 +369,7 @@ export class PartitionLog {
     return state.tail?.read(offset, limits) ?? readNow(state.segments.read(offset, limits))
   }
 
-  /** Works like `read`, for a fetch. It waits for the disk unless `isInMemory` says otherwise. */
+  /** Like `read`, for a fetch request. Blocks on the disk unless `isInMemory` is true. */
   fetch(offset: Offset, limits: FetchLimits): Fetched {
     const state = this.#state
     if (state.segments === null || offset >= Math.min(limits.endOffset, state.logEndOffset))
@@ -360,7 +378,10 @@ export class PartitionLog {
     return readNow(readFetch(state, offset, limits))
   }
 
-  /** Works like `fetch`. The result holds only while `version` is the same as before the call. */
+  /**
+   * Like `fetch`, without blocking. The result is valid only if `version` has not changed since the
+   * call.
+   */
   async fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched> {
     const state = this.#state
     if (state.segments === null) return nothingFetched(limits)
@@ -371,7 +392,7 @@ export class PartitionLog {
     })
   }
 
-  /** This number grows with every truncation, and whenever compaction replaces a segment. */
+  /** Incremented by every truncation, and whenever compaction replaces a segment. */
   get version(): number {
     return this.#state.segments?.version ?? 0
   }
@@ -388,7 +409,10 @@ export class PartitionLog {
     return this.#state.segments?.isCold(offset) ?? false
   }
 
-  /** Returns the largest known epoch up to `epoch`, and where it ends. LeaderEpochs has the edge cases. */
+  /**
+   * Returns the largest known epoch up to `epoch` and its end offset. See LeaderEpochs for the edge
+   * cases.
+   */
   endOffsetForEpoch(epoch: LeaderEpoch): { epoch: LeaderEpoch; endOffset: Offset } {
     return this.#state.epochs.endOffset(epoch, this.logEndOffset)
   }
@@ -398,40 +422,53 @@ export class PartitionLog {
   }
 
   /**
-   * Drops everything at or after `offset`, and all of a batch that holds `offset`. The caller must have found by leader
-   * epochs that the logs diverge there. Without `kept`, the records are destroyed.
+   * Removes everything at or after `offset`, including all of a batch that contains it. The caller
+   * must have established from leader epochs that the logs diverge there. The records are deleted
+   * unless `kept` quarantines them.
    */
   truncateTo(offset: Offset, kept: KeptTail | null = null): void {
     if (this.#state.segments === null) return
     if (offset >= this.logEndOffset) {
-      // An epoch that begins at `offset` has no records here, and the leader may never have had it.
+      // An epoch that starts at `offset` has no records here, and may not exist on the leader.
       this.#state.epochs.truncateFromEnd(offset)
       return
     }
-    assert(offset >= this.logStartOffset, `truncation to ${offset} below the log's start`)
+    assert(offset >= this.logStartOffset, `cannot truncate to ${offset}, which is below the log start offset`)
     const state = this.#writable()
     guarded(state, () => cutAt(state, offset, kept?.commit()))
   }
 
-  /** Reads what `truncateTo` needs. Returns null if that can be called now; otherwise ask again after the promise. */
+  /**
+   * Prefetches what `truncateTo` needs. Returns null if `truncateTo` can be called now. Otherwise
+   * await the promise and call this again.
+   */
   prepareTruncation(offset: Offset): Promise<void> | null {
     const state = this.#state
     return state.segments === null ? null : prepareCut(state, offset)
   }
 
-  /** Begins to set aside what a prepared cut will drop. Returns null if that is no record. */
+  /**
+   * Starts quarantining the records that a prepared truncation will remove. Returns null if it
+   * removes none.
+   */
   keepTail(terms: CutTerms): KeptTail | null {
     const state = this.#state
     return state.segments === null ? null : guarded(state, () => keepTail(state, terms))
   }
 
-  /** Drops everything, because the leader's log does not continue this one. */
+  /**
+   * Removes all records and restarts the log at `offset`, for when the leader's log does not
+   * continue this one.
+   */
   truncateFullyAndStartAt(offset: Offset, kept: KeptTail | null = null): void {
     const state = this.#writable()
     guarded(state, () => startOver(state, offset, kept?.commit()))
   }
 
-  /** Returns the first record at or after the timestamp; null if there is none. One batch is decoded. */
+  /**
+   * Returns the first record at or after the timestamp, or null if there is none. Decodes one
+   * batch.
+   */
   offsetForTimestamp(timestampMs: number): RecordPosition | null {
     return readNow(this.#find(timestampMs))
   }
@@ -463,10 +500,13 @@ export class PartitionLog {
     return segments === null ? [] : readNow(abortedBetween(segments, from, to))
   }
 
-  /** Follows DeleteRecords or the leader's log start. The caller keeps `to` at or below the high watermark. */
+  /**
+   * Advances the log start offset, for DeleteRecords or to follow the leader. `to` must not exceed
+   * the high watermark.
+   */
   incrementLogStartOffset(to: Offset): void {
     const state = this.#state
-    assert(to <= state.logEndOffset, 'a log starts before its end')
+    assert(to <= state.logEndOffset, 'the log start offset must not exceed the log end offset')
     if (state.segments === null || to <= state.logStartOffset) return
     state.logStartOffset = to
     if ((state.producers.firstOpenOffset() ?? to) < to) {
@@ -478,8 +518,9 @@ export class PartitionLog {
   }
 
   /**
-   * Removes whole segments that are expired by time, by size or by the log's start, all below the high watermark; an
-   * expired active segment is rolled first. Returns the number of segments removed.
+   * Deletes the segments below the high watermark that breach time or size retention or are below
+   * the log start offset. An expired active segment is rolled first. Returns the number of segments
+   * deleted.
    */
   enforceRetention(highWatermark: Offset, nowWallMs: number): number {
     const state = this.#state
@@ -497,20 +538,20 @@ export class PartitionLog {
     })
   }
 
-  /** Forgets the producers that have been silent for `producer.id.expiration.ms`. */
+  /** Expires the producers that have been idle for `producer.id.expiration.ms`. */
   expireProducers(nowWallMs: number): void {
     if (this.#state.segments === null) return
     this.#state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
   }
 
-  /** Works like `prepareTruncation`, for `enforceRetention`. */
+  /** Like `prepareTruncation`, for `enforceRetention`. */
   prepareRetention(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
     const state = this.#state
     if (state.segments === null) return null
     return prepare(state, () => removableCount(state, highWatermark, nowWallMs))
   }
 
-  /** Works like `prepareTruncation`, for `startCompaction`. */
+  /** Like `prepareTruncation`, for `startCompaction`. */
   prepareCompaction(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
     const state = this.#state
     if (state.segments === null || !this.config.cleanupCompact) return null
@@ -521,11 +562,14 @@ export class PartitionLog {
   }
 
   /**
-   * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Returns
-   * null if the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and
-   * transaction markers stay, whatever their age: a replica that has not copied them yet would keep the deleted
-   * records, or an open transaction, for ever. `config` replaces the log's own for this pass. With
-   * `evenIfClean` a log without new records gets a pass, too, which removes the tombstones whose time is over.
+   * Starts a compaction pass (`cleanup.policy=compact`). Run it by calling `step` until that
+   * returns false. Returns null if the topic is not compacted or too little of the log is dirty.
+   *
+   * - If `deletionsMayGo` is false, tombstones and transaction markers are retained regardless of
+   *   age, because a replica that has not fetched them would keep the deleted records or an open
+   *   transaction forever.
+   * - `config` overrides the log's config for this pass.
+   * - `evenIfClean` also compacts a log without new records, to remove expired tombstones.
    */
   startCompaction(
     highWatermark: Offset,
@@ -548,7 +592,10 @@ export class PartitionLog {
     if (isRollDue(segments.active, this.config, nowWallMs)) this.roll()
   }
 
-  /** Seals the active segment and begins a new one at the log's end. Does nothing if the active one is empty. */
+  /**
+   * Seals the active segment and starts a new one at the log end offset. Does nothing if the active
+   * segment is empty.
+   */
   roll(): void {
     const state = this.#state
     if (state.segments === null || state.segments.active.isEmpty) return
@@ -560,24 +607,30 @@ export class PartitionLog {
       next.decidedBelow = state.producers.firstOpenOffset() ?? state.logEndOffset
       state.flusher.namesChanged()
     })
-    // The sealed segment is made durable in the background. The context keeps a failure, which stops the next append.
+    // Flush the sealed segment in the background. A failure is recorded in the context and fails
+    // the next append.
     state.flusher.flushTo(state.logEndOffset).catch(() => undefined)
   }
 
-  /** Returns true when `flush.messages` or `flush.ms` ask for a flush. */
+  /** Returns true when `flush.messages` or `flush.ms` requires a flush. */
   flushDue(nowMonotonicMs: number): boolean {
     return this.#state.flusher?.isDue(this.config, nowMonotonicMs) ?? false
   }
 
-  /** Resolves when everything appended before the call is durable. Calls during a flush share the next one. */
+  /**
+   * Resolves when everything appended before the call is durable. Calls during a flush share the
+   * next one.
+   */
   flush(): Promise<void> {
     if (this.#state.segments !== null) return this.#state.flusher.flush()
     const { failed } = this.#context
-    // Without a record there is nothing to lose.
+    // The log has no records to flush.
     return failed === null ? Promise.resolve() : Promise.reject(failed)
   }
 
-  /** Makes everything durable and writes the caches, so that the next opening reads next to nothing. */
+  /**
+   * Flushes the log and writes its indexes and snapshot, so that the next startup needs no scan.
+   */
   async close(): Promise<void> {
     const state = this.#state
     if (this.#context.failed === null && !this.#isClosed) {
@@ -587,7 +640,7 @@ export class PartitionLog {
     this.abandon()
   }
 
-  /** Ends the use of the log and leaves its files as they are. */
+  /** Closes the log without flushing or modifying its files. */
   abandon(): void {
     this.#isClosed = true
     const state = this.#state

@@ -5,8 +5,9 @@ import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
 
 /**
- * Returns how many of the oldest segments may be removed, for their age, the log's size or the log's start. None of
- * them reaches past the high watermark. If it is all of them, the active one is to be rolled first.
+ * Returns how many of the oldest segments can be deleted because of time retention, size retention
+ * or the log start offset. None of them extends past the high watermark. If all can be deleted, the
+ * caller must roll the active segment first.
  */
 export function* removableCount(
   state: LogState,

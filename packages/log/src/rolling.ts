@@ -23,8 +23,8 @@ export function needsRoll(
 }
 
 /**
- * Returns whether the active segment is to be rolled for its age alone. It must be that old by the clock, too, or a
- * replica that copies records of last year would roll at every check.
+ * Returns whether the active segment should be rolled because of its age. It must also be that old
+ * by the wall clock, or a replica catching up on old records would roll at every check.
  */
 export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
   if (segment.isEmpty) return false
@@ -35,8 +35,8 @@ export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number
 }
 
 /**
- * The age counts by the timestamps of the records, so that a replica that copies old data rolls as its leader did.
- * Without timestamps it counts by the clock.
+ * Age is measured by record timestamps, so that a replica catching up on old data rolls as its
+ * leader did. Without timestamps, the wall clock is used.
  */
 function isTooOld(
   segment: Segment,
@@ -51,11 +51,16 @@ function isTooOld(
   return ageMs > longestMs(config) - jitterMs(segment, config)
 }
 
-/** Compaction skips the active segment, so a compacted log seals it within `max.compaction.lag.ms`. */
+/**
+ * Compaction skips the active segment, so a compacted log seals it within `max.compaction.lag.ms`.
+ */
 const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }: LogConfig): number =>
   cleanupCompact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs
 
-/** Derives the jitter from the FNV-1a hash of the file's path, so it differs between segments but not runs. */
+/**
+ * Derives the jitter from the FNV-1a hash of the file's path, so it differs between segments but
+ * not runs.
+ */
 function jitterMs(segment: Segment, config: LogConfig): number {
   const rangeMs = Math.min(config.segmentJitterMs, longestMs(config))
   if (rangeMs <= 0) return 0

@@ -1,22 +1,29 @@
 import { emptyBytes, lend, release, markOwned, share, type Offset } from '@trimaran/common'
 import type { ReadLimits } from './segment/segment.ts'
 
-/** Bytes of recent batches that a log keeps: twice what a producer has under way on one partition. */
+/** Default tail cache size per log: twice what a producer has in flight for one partition. */
 const usualBytesMax = 1024 * 1024
 /**
- * Bytes that a log keeps while readers are further behind. With several producers and batches of a megabyte followers
- * are that far back, and reading the file, with its checksums, would cost their leader much time.
+ * Maximum tail cache size for a log with lagging readers. With several producers and 1 MB batches,
+ * followers lag this far, and reading and verifying the file would cost the leader significant CPU
+ * time.
  */
 const widenedBytesMax = 16 * 1024 * 1024
-/** A log that gets no new records for this long keeps no more than usual again. */
+/** The cache shrinks to its default size after this long without appends. */
 const quietMs = 10_000
-/** Batches that one log may keep, so that tiny ones make no long list: 1,024 × ~70 B of bookkeeping = 70 KiB. */
+/**
+ * Maximum cached batches per log, which bounds the overhead of tiny batches: 1,024 × ~70 B = 70
+ * KiB.
+ */
 const tailBatchesMax = 1024
 /** Blocks double from the first size to the largest, so that an idle partition holds little. */
 const firstBlockBytes = 1024
 const blockBytesMax = 256 * 1024
 
-/** Batches one after the other, as in the file. What is written stays as it is, so readers get views. */
+/**
+ * Consecutive batches, laid out as in the file. Written bytes never change, so readers can be given
+ * views.
+ */
 interface Block {
   bytes: Uint8Array
   used: number
@@ -30,7 +37,10 @@ interface TailBatch {
   readonly sizeBytes: number
 }
 
-/** Stands for a dropped batch, whose block must not be held until the list is cut, which is seldom. */
+/**
+ * Placeholder for an evicted batch, so that its block can be freed before the list is next
+ * compacted.
+ */
 const goneBatch: TailBatch = {
   baseOffset: -1,
   endOffset: -1,
@@ -40,16 +50,16 @@ const goneBatch: TailBatch = {
 }
 
 /**
- * The batches just appended, so that followers and consumers at the end of the log read no file. They are copied once,
- * next to each other: readers then take any number of them as one view, and the buffers they came in, which hold
- * whole requests, are freed at once.
+ * Caches the most recently appended batches, so that caught-up followers and consumers need no disk
+ * read. Batches are copied once into contiguous blocks. Readers can then get several as one view,
+ * and the request buffers can be freed immediately.
  *
- * Invariant: contiguous, and the last one ends at the log's end.
+ * Invariant: the batches are contiguous, and the last one ends at the log end offset.
  */
 export class TailCache {
   readonly #budget: TailBudget
   #batches: TailBatch[] = []
-  /** Index in `#batches` of the first that is kept; those before it are gone and wait for a splice. */
+  /** Index of the first live entry in `#batches`. Earlier entries are evicted and await removal. */
   #first = 0
   #sizeBytes = 0
   #bytesMax = usualBytesMax
@@ -59,7 +69,7 @@ export class TailCache {
     this.#budget = budget
   }
 
-  /** Bytes of the blocks, unused room included. */
+  /** Total size of the blocks, including unused capacity. */
   get sizeBytes(): number {
     return this.#sizeBytes
   }
@@ -75,7 +85,7 @@ export class TailCache {
     this.#budget.grew(this)
   }
 
-  /** The last batch stays, however large it is. */
+  /** The last batch is always kept, regardless of its size. */
   #trim(): void {
     while (
       this.#batches.length - this.#first > 1 &&
@@ -84,7 +94,10 @@ export class TailCache {
       this.#dropOldest()
   }
 
-  /** A reader wanted an offset just before the tail. From now on the tail reaches that far back. */
+  /**
+   * Raises the size limit after a read just missed the cache, so that a reader with the same lag
+   * hits it next time.
+   */
   #widen(first: TailBatch, offset: Offset): void {
     const last = this.#batches.at(-1) as TailBatch
     const bytesPerOffset = this.#sizeBytes / (last.endOffset - first.baseOffset)
@@ -105,7 +118,7 @@ export class TailCache {
     })
   }
 
-  /** Returns true if the tail holds `offset`. A tail that just misses it keeps more from now on. */
+  /** Returns true if the cache contains `offset`. A near miss enlarges the cache. */
   reaches(offset: Offset): boolean {
     const first = this.#batches[this.#first]
     if (first === undefined) return false
@@ -113,7 +126,10 @@ export class TailCache {
     return offset >= first.baseOffset
   }
 
-  /** Returns null if the tail does not reach back to `offset`. The result is a view unless it spans blocks. */
+  /**
+   * Returns null if the tail does not reach back to `offset`. The result is a view unless it spans
+   * blocks.
+   */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null {
     if (!this.reaches(offset)) return null
     const batches = this.#batches
@@ -146,7 +162,10 @@ export class TailCache {
     return end
   }
 
-  /** Copies from several blocks: a fetch that asks for a least number of bytes must get everything there is. */
+  /**
+   * Concatenates several blocks, because a fetch with a minimum size must receive all available
+   * data.
+   */
   #join(first: number, end: number): Uint8Array {
     const parts: Uint8Array[] = []
     let sizeBytes = 0
@@ -174,7 +193,7 @@ export class TailCache {
     this.#budget.cleared(this)
   }
 
-  /** Adds the bytes to the last block or to a new one, and returns that. */
+  /** Appends the bytes to the last block or a new one, and returns that block. */
   #blockFor(bytes: Uint8Array): Block {
     const sizeBytes = bytes.length
     const last = this.#batches.at(-1)?.block
@@ -190,7 +209,7 @@ export class TailCache {
     return block
   }
 
-  /** The first block of a log is small. A block that follows a full one gets its full size at once. */
+  /** A log's first block is small. Later blocks are allocated at full size. */
   #room(last: Block | undefined, sizeBytes: number): Uint8Array {
     const usualBytes = last === undefined ? firstBlockBytes : blockBytesMax
     return share(Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes)))
@@ -213,18 +232,22 @@ export class TailCache {
       this.#sizeBytes -= block.bytes.length
       release(block.bytes)
     }
-    // The list is cut seldom, because shifting a long one for every batch would cost more than the batch.
+    // Compact the list only occasionally, because shifting a long array for every batch would be
+    // too expensive.
     if (this.#first * 2 < this.#batches.length) return
     this.#batches = this.#batches.slice(this.#first)
     this.#first = 0
   }
 }
 
-/** Bounds the tails of all logs of a directory together. The one that has been idle longest is cleared first. */
+/**
+ * Limits the total size of the tail caches in a data directory. The least recently appended one is
+ * cleared first.
+ */
 export class TailBudget {
   readonly #bytesMax: number
   readonly later: (delayMs: number, work: () => void) => void
-  /** A tail widens no further, so that one log does not clear all others, and then itself. */
+  /** Size limit for a single cache, so that one log cannot evict all the others and then itself. */
   readonly logBytesMax: number
   readonly #sizes = new Map<TailCache, number>()
   #totalBytes = 0
@@ -246,7 +269,7 @@ export class TailBudget {
     }
   }
 
-  /** The tail holds less. It keeps its place in the order of use. */
+  /** Records that a cache has shrunk, without changing its eviction order. */
   changed(tail: TailCache): void {
     this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0)
     this.#sizes.set(tail, tail.sizeBytes)

@@ -7,20 +7,23 @@ import { type Reading, readNow } from './segment/reading.ts'
 import type { Segment, SegmentCut } from './segment/segment.ts'
 import type { SegmentsAside } from './segment/segments.ts'
 
-/** Everything that a truncation has to read. It holds as long as the log stays as it is. */
+/** The data that a truncation needs, read in advance. It is valid until the log changes. */
 export interface Cut {
   readonly offset: Offset
   readonly version: number
   readonly logEndOffset: Offset
-  /** Where the log ends afterwards. */
+  /** The log end offset after the truncation. */
   readonly endOffset: Offset
   readonly segment: Segment
   readonly ofSegment: SegmentCut
-  /** The producers at `endOffset`; null if the batches that go have not changed them. */
+  /** The producer state at `endOffset`, or null if the removed batches did not change it. */
   readonly producers: ProducerStates | null
 }
 
-/** Prepares to drop the batches that reach `offset`, which lies within the log. It changes nothing. */
+/**
+ * Plans the removal of the batches from `offset` onward, without side effects. `offset` must be
+ * within the log.
+ */
 function* planCut(state: LogState, offset: Offset): Reading<Cut> {
   const { segments, logEndOffset } = state
   const { version } = segments
@@ -30,12 +33,13 @@ function* planCut(state: LogState, offset: Offset): Reading<Cut> {
   const ofSegment = yield* segment.planCut(position)
   const isUntouched = state.producers.changedAt <= endOffset
   const producers = isUntouched ? null : yield* segments.producersAt(endOffset)
-  // The snapshot that vouches for the indexes goes with the next segment, so they must be in memory before.
+  // The snapshot with the index checksums is removed with the next segment, so load the indexes
+  // first.
   yield* segments.readIndexes(segment)
   return { offset, version, logEndOffset, endOffset, segment, ofSegment, producers }
 }
 
-/** Returns the cut that was prepared, if it is the one at `offset` and the log has not changed since. */
+/** Returns the prepared plan, if it is for `offset` and the log has not changed since. */
 function preparedCut(
   { nextCut: cut, segments, logEndOffset }: LogState,
   offset: Offset,
@@ -61,11 +65,14 @@ export function prepareCut(state: LogState, offset: Offset): Promise<void> | nul
   return done ?? null
 }
 
-/** Returns the cut at `offset`, which lies within the log. It waits for the disk unless it was prepared. */
+/**
+ * Returns the plan for truncating at `offset`, which must be within the log. Blocks on the disk
+ * unless it was prepared.
+ */
 export const cutFor = (state: LogState, offset: Offset): Cut =>
   preparedCut(state, offset) ?? readNow(planCut(state, offset))
 
-/** Drops the batches that reach `offset`, which lies within the log. */
+/** Removes the batches from `offset` onward. `offset` must be within the log. */
 export function cutAt(state: LogState, offset: Offset, aside?: SegmentsAside): void {
   const { segments } = state
   const cut = cutFor(state, offset)
@@ -79,7 +86,7 @@ export function cutAt(state: LogState, offset: Offset, aside?: SegmentsAside): v
   })
 }
 
-/** Drops all batches. The log then begins and ends at `offset`. */
+/** Removes all batches. The log then starts and ends at `offset`. */
 export function startOver(state: LogState, offset: Offset, aside?: SegmentsAside): void {
   const { context, segments } = state
   whileMarked(segments, () => {
@@ -98,7 +105,7 @@ export function startOver(state: LogState, offset: Offset, aside?: SegmentsAside
   context.logEvent('info', 'log emptied', { directory: segments.directory, startOffset: offset })
 }
 
-/** Corrects everything that was derived from the batches that are gone. */
+/** Updates all state that was derived from the truncated batches. */
 function cutCaches(state: LogState, endOffset: Offset): void {
   const { context, segments } = state
   state.logEndOffset = endOffset
@@ -109,9 +116,10 @@ function cutCaches(state: LogState, endOffset: Offset): void {
   state.firstDirtyOffset = Math.min(state.firstDirtyOffset, endOffset)
   state.epochs.truncateFromEnd(endOffset)
   state.tail?.clear()
-  // The removal is durable, or a power loss could bring back a snapshot of the history that was cut off.
+  // The removal must be durable, or a power loss could bring back a snapshot of truncated records.
   removeSnapshots(context.disk, segments.directory, offset => offset > endOffset)
-  // Recovery trusts the file of epochs and the checkpoints, so both are corrected before the next append.
+  // Recovery trusts the leader epoch file and the checkpoints, so both are corrected before the
+  // next append.
   state.flusher.writeEpochs()
   context.events.recoveryPointFell(state.log)
   context.disk.inOrder(segments.directory)

@@ -7,8 +7,8 @@ interface Group {
 }
 
 /**
- * Where the part of a log ends that has reached its files. Later records are in memory only: they can be read, but must
- * not be acknowledged.
+ * Tracks the offset up to which a log has been written to its files. Later records are in memory
+ * only: they can be read, but must not be acknowledged.
  */
 export class WrittenEnd {
   #end: Offset
@@ -27,7 +27,10 @@ export class WrittenEnd {
     return this.#last?.written ?? null
   }
 
-  /** `written` resolves when the new part is in the file. Writes finish in the order in which they began. */
+  /**
+   * `written` resolves when the new records are in the file. Writes complete in the order they
+   * started.
+   */
   grewTo(end: Offset, written: Promise<void> | null): void {
     const last = this.#last
     if (written === null && last === null) this.#end = end
@@ -49,13 +52,15 @@ export class WrittenEnd {
     )
   }
 
-  /** The truncation comes after the writes under way, so of these only what lies below `end` counts. */
+  /** The truncation is applied after the in-flight writes, so they count only up to `end`. */
   cutTo(end: Offset): void {
     this.#end = Math.min(this.#end, end)
     for (const group of this.#underWay) group.end = Math.min(group.end, end)
   }
 
-  /** Until `written` resolves, a killed process may find any part of the old log, or nothing. */
+  /**
+   * Until `written` resolves, a restart after a kill may find any part of the old log, or nothing.
+   */
   beganAt(offset: Offset, written: Promise<void>): void {
     this.cutTo(0)
     this.grewTo(offset, written)

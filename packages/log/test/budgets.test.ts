@@ -9,7 +9,7 @@ function fill(tail: TailCache, from: number, to: number): void {
   for (let offset = from; offset < to; offset++) tail.append(offset, offset + 1, batch)
 }
 
-test('the tail that has been idle longest makes room for the others (bound: log tail cache)', () => {
+test('the least recently used tail cache is evicted first (bound: log tail cache)', () => {
   const budget = new TailBudget(4 * MiB, () => {})
   const tails = Array.from({ length: 6 }, () => new TailCache(budget))
   for (const tail of tails) fill(tail, 0, 10)
@@ -20,7 +20,7 @@ test.each([
   [64, 16],
   [8, 2],
 ])(
-  'with %i MiB for all tails, one that is read from further back keeps %i MiB (bound: log tail cache)',
+  'with a budget of %i MiB, a tail cache with a lagging reader keeps %i MiB (bound: log tail cache)',
   (allMiB, ownMiB) => {
     const tail = new TailCache(new TailBudget(allMiB * MiB, () => {}))
     fill(tail, 0, 100)
@@ -30,7 +30,7 @@ test.each([
   },
 )
 
-test('the indexes that were used longest ago are unloaded (bound: indexes in memory)', () => {
+test('the least recently used indexes are unloaded (bound: indexes in memory)', () => {
   const unloaded: object[] = []
   const indexes = new LoadedIndexes(300, owner => unloaded.push(owner))
   const segments = [{ at: 0 }, { at: 1 }, { at: 2 }, { at: 3 }]

@@ -4,8 +4,9 @@ import { ProducerStates } from '../src/producers/producer-state.ts'
 import { type Bench, tenBatches, topicId, topicName } from './support.ts'
 
 /**
- * Release 0.1.0 compacted without closing batches, so a segment may end before the next one begins. Here the first
- * segment of two has lost its last four batches, to compaction or to a loss of power.
+ * Release 0.1.0 compacted without closing batches, so a segment may end before the next one begins.
+ * Here the first segment of two has lost its last four batches, to compaction or to a loss of
+ * power.
  */
 function shortened(): Bench {
   const bench = tenBatches()
@@ -43,7 +44,7 @@ const intact: [string, (bench: Bench) => void][] = [
     },
   ],
 ]
-test.each(intact)('a segment shortened by compaction is whole: %s', (_, arrange) => {
+test.each(intact)('a segment shortened by compaction is intact: %s', (_, arrange) => {
   const bench = shortened()
   arrange(bench)
   bench.checkpointHighWatermark(10)
@@ -55,7 +56,7 @@ test.each(intact)('a segment shortened by compaction is whole: %s', (_, arrange)
   expect(bench.readAll()).toHaveLength(600)
 })
 
-test('such a segment is still whole when a crash interrupts its compaction after the upgrade', () => {
+test('such a segment is still intact when a crash interrupts its compaction after the upgrade', () => {
   const bench = shortened()
   snapshotSays(bench, { baseOffset: 0, sizeBytes: 100 })
   bench.checkpointHighWatermark(10)
@@ -66,7 +67,7 @@ test('such a segment is still whole when a crash interrupts its compaction after
   expect(bench.readAll()).toHaveLength(600)
 })
 
-test('a segment that lost its end is damaged, compacted topic or not', () => {
+test('a segment that lost its tail is corrupt, whether or not the topic is compacted', () => {
   const bench = shortened()
   bench.config = { ...bench.config, cleanupCompact: true }
   bench.checkpointHighWatermark(10)

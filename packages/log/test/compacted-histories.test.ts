@@ -40,7 +40,10 @@ const knownOf = ({ key, value, headers, timestampMs }: DecodedRecord): Known => 
   timestampMs,
 })
 
-/** Reads from the log's start, response by response. Returns the records, and the offset where the reader ends. */
+/**
+ * Reads from the log's start, response by response. Returns the records, and the offset where the
+ * reader ends.
+ */
 function readThrough(log: PartitionLog): {
   readonly records: Map<Offset, Known>
   readonly nextOffset: Offset
@@ -77,7 +80,7 @@ class History {
 
   constructor(seed: number) {
     this.prng = new Prng(seed)
-    // Two of three histories have room for so few keys that passes end inside segments and batches.
+    // Two of three histories use a key table so small that passes end inside segments and batches.
     const compactionKeyBytesMax = [40, 100, undefined][seed % 3]
     this.bench = new Bench({ config, seed, compactionKeyBytesMax })
   }
@@ -137,7 +140,7 @@ class History {
     return this.prng.pick([...this.#producers.keys()])
   }
 
-  /** Another replica leads, which lacks some of the records that were not committed. */
+  /** Simulates a new leader that lacks some of the uncommitted records. */
   cut(): void {
     const { log } = this.bench
     const from = Math.max(this.#committed, log.logStartOffset)
@@ -200,7 +203,7 @@ class History {
     if (this.#isTrimmed) this.#producers.clear()
   }
 
-  /** Another broker copies the log, response by response, and leads from then on. */
+  /** Another broker replicates the log, fetch by fetch, and becomes the leader. */
   move(): void {
     const { log } = this.bench
     const other = new Bench({ config: this.bench.config, seed: this.prng.between(1, 1e6) })

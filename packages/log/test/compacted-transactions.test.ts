@@ -48,7 +48,7 @@ function copyOf(bench: Bench): Bench {
 const markersOf = (bench: Bench): number[] =>
   headersIn(bench.readAll()).flatMap(header => (header.isControl ? [header.baseOffset] : []))
 
-test('the last marker of a producer stays until it expires, so that a copy of the log knows what is fenced', () => {
+test('the last marker of a producer is retained until it expires, so that a new replica fences old epochs', () => {
   const bench = new Bench({ config })
   for (const epoch of [0, 1]) {
     put(bench, 'a', epoch)
@@ -66,7 +66,7 @@ test('the last marker of a producer stays until it expires, so that a copy of th
   expect(markersOf(bench)).toEqual([])
 })
 
-test('an emptied batch keeps its marker, so that its transaction is not open in a copy of the log', () => {
+test('an emptied batch keeps its marker, so that its transaction is not open on a new replica', () => {
   const bench = new Bench({ config })
   put(bench, 'a', 0)
   abort(bench, 0)
@@ -109,7 +109,7 @@ test('an aborted transaction leaves the index with its batches, and hides no lat
   expect(bench.log.abortedTransactions(0, 4)).toEqual([])
 })
 
-test('a record of an open transaction replaces none, even below a log start that a power loss may take back', () => {
+test('a record of an open transaction supersedes none, even below a log start offset that a power loss may revert', () => {
   const bench = new Bench({ config })
   put(bench, 'a')
   put(bench, 'a', 0)

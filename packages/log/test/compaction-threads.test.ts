@@ -34,7 +34,7 @@ function otherThreads() {
   return { names, run }
 }
 
-test('a pass whose jobs run in other threads writes the bytes of one that does them itself', async () => {
+test('a pass writes the same bytes with and without worker threads', async () => {
   const random = new Prng(1)
   const recordOf = () => ({
     key: random.chance(1, 20) ? null : Buffer.from(`key ${random.between(0, 300)}`),
@@ -57,7 +57,7 @@ test('a pass whose jobs run in other threads writes the bytes of one that does t
   expect(new Set(threads.names)).toEqual(new Set(['digest-keys', 'rewrite-batches']))
 })
 
-test('a log that is cut while a thread has its batches ends the pass, and keeps nothing of its copy', async () => {
+test('truncating a log while a worker has its batches aborts the pass and discards its output', async () => {
   const threads = new HeldThreads()
   const bench = benchWith([batchOf(['a', 'b']), batchOf(['a']), batchOf(['b'])], { threads })
   const hasCopy = () => bench.disk.list(bench.logDirectory).some(name => name.endsWith('.cleaned'))
@@ -77,7 +77,7 @@ test('a log that is cut while a thread has its batches ends the pass, and keeps 
   expect(hasCopy()).toBe(false)
 })
 
-test('the keys of a step that unpacks to many records come in parts', async () => {
+test('the keys of a step that decompresses to many records are returned in parts', async () => {
   const many = batchOf(Array(33_000).fill('a'), 'zstd')
   const { data } = digestKeys.run({ data: { secret }, bytes: [many, many, many] })
   expect([data.batchCount, data.words.length]).toEqual([2, 66_000 * keyWords])
@@ -86,7 +86,7 @@ test('the keys of a step that unpacks to many records come in parts', async () =
   expect(headersIn(bench.readAll())).toMatchObject([{ baseOffset: 66_000, recordCount: 2 }])
 })
 
-test('a batch that cannot be unpacked fails only the pass that reaches it', async () => {
+test('a batch that cannot be decompressed fails only the pass that reaches it', async () => {
   const broken = batchOf(['c'], 'gzip').fill(7, BATCH_OVERHEAD)
   renewCrc(broken, 0, broken.length)
   const batches = [batchOf(['a']), batchOf(['a']), batchOf(['b']), broken]

@@ -132,7 +132,7 @@ test('a pass counts the bytes that it reads, for the keys and for the copy, and 
   expect(pass.movedBytes).toBeLessThan(4 * beforeBytes)
 })
 
-test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart (bound: keys per compaction pass)', async () => {
+test('a full key table ends a pass inside a batch, and the next pass resumes there, even after a restart (bound: keys per compaction pass)', async () => {
   const bench = new Bench({ config, compactionKeyBytesMax: 60 })
   appendAndRoll(
     bench,
@@ -201,7 +201,7 @@ test('keys that all repeat take several passes, and only the newest of each stay
   expect(brief(bench)).toBe(keys.map((key, at) => `${400 + at}:${key}=2`).join(' '))
 })
 
-test('the time of a tombstone begins with the pass that has noted it, not with one that ends before it', () => {
+test('the delete horizon of a tombstone is set by the pass that scans it, not by one that ends before it', () => {
   const bench = new Bench({ config, compactionKeyBytesMax: 40 })
   append(bench, [put('a', '1')])
   appendAndRoll(bench, [put('b', null), put('c', '1'), put('a', null)])
@@ -209,7 +209,7 @@ test('the time of a tombstone begins with the pass that has noted it, not with o
   expect(brief(bench)).toBe('1:b=null 2:c=1 3:a=null')
 })
 
-test('a segment from which nothing goes is not written again', () => {
+test('a segment that loses no records is not rewritten', () => {
   const bench = new Bench({ config })
   const copied = () => bench.events.filter(({ phrase }) => phrase === 'segment compacted')
   append(bench, [put('a', 'x'.repeat(200))], {
@@ -227,7 +227,7 @@ test('a segment from which nothing goes is not written again', () => {
   expect(copied()).toMatchObject([{ fields: { baseOffset: 1 } }])
 })
 
-test('a batch of which all is kept stays byte for byte', () => {
+test('a batch that loses no records is unchanged byte for byte', () => {
   const bench = new Bench({ config })
   appendAndRoll(bench, [put('a', '1'), put('b', '1')])
   const before = bench.readAll()
@@ -263,7 +263,7 @@ test('a tombstone outlives the first pass by delete.retention.ms', () => {
   expect(bench.log.logStartOffset).toBe(0)
 })
 
-test('a tombstone stays while a replica may lack it, and goes after that', () => {
+test('a tombstone is retained while a replica may lack it, and removed afterwards', () => {
   const bench = new Bench({ config: { ...config, deleteRetentionMs: 0 } })
   append(bench, [put('a', '1')])
   append(bench, [put('a', null)])
@@ -281,7 +281,7 @@ test('a tombstone stays while a replica may lack it, and goes after that', () =>
   ])
 })
 
-test('data of aborted transactions goes at once, markers when their data is gone and readers had time', () => {
+test('aborted records are removed immediately, and markers once their data is gone and the delete horizon has passed', () => {
   const bench = new Bench({ config })
   append(bench, [put('a', '1')])
   append(bench, [put('a', 'aborted')], { producerId: 1, baseSequence: 0, isTransactional: true })
@@ -306,7 +306,7 @@ test('data of aborted transactions goes at once, markers when their data is gone
   expect(markers()).toEqual([])
 })
 
-test('the last batches of a producer stay, if need be without records, so that a retry is known after a rebuild', () => {
+test('the last batches of a producer are retained, even if empty, so that retries are deduplicated after a rebuild', () => {
   const bench = new Bench({ config })
   for (let sequence = 0; sequence < 6; sequence++) {
     append(bench, [put('a', '1')], { producerId: 9, baseSequence: sequence })
@@ -323,7 +323,7 @@ test('the last batches of a producer stay, if need be without records, so that a
   expect(bench.log.logEndOffset).toBe(7)
 })
 
-test('an idle producer is remembered from when it wrote last, though compaction took its record', async () => {
+test('an idle producer expires based on its last write, even if compaction removed that record', async () => {
   const expiring = { ...config, producerIdExpirationMs: 60_000 }
   const bench = new Bench({ config: expiring })
   append(bench, [put('a', '1')], { producerId: 9, baseSequence: 0 })
@@ -336,7 +336,7 @@ test('an idle producer is remembered from when it wrote last, though compaction 
   expect(bench.log.maxTimestamp()?.offset).toBe(1)
 })
 
-test('a segment ends where the next one begins, whatever compaction takes from it', () => {
+test('a segment ends where the next one starts, whatever compaction removes', () => {
   const bench = new Bench({ config })
   append(bench, [put('a', '1')])
   // Records without a key are from before the topic was compacted, and compaction removes them.
@@ -349,7 +349,7 @@ test('a segment ends where the next one begins, whatever compaction takes from i
   expect(brief(bench)).toBe('0:a=1')
 })
 
-test('a leader epoch ends where it ended, whatever compaction takes from it, also on a follower that copies the log', () => {
+test('compaction preserves the end offset of a leader epoch, including on a follower', () => {
   const bench = new Bench({ config })
   for (const epoch of [0, 1, 3]) {
     for (const value of ['1', '2']) {
@@ -548,7 +548,7 @@ test.each(['no lz4', 'offsets of other batches'] as const)(
   },
 )
 
-test('damage is not copied with a checksum that makes it look whole', async () => {
+test('corrupt data is not rewritten with a valid checksum', async () => {
   const bench = new Bench({ config })
   append(bench, [put('a', 'one'), put('b', 'two')])
   appendAndRoll(bench, [put('a', 'three')])
@@ -580,7 +580,7 @@ test('compaction does not change when retention deletes a segment', async () => 
   }
 })
 
-test('a batch that unpacks to more than 64 MiB is compacted like any other', () => {
+test('a batch that decompresses to more than 64 MiB is compacted like any other', () => {
   const bench = new Bench({ config: { ...config, segmentBytes: 1_000_000 } })
   const large = encodeBatch({
     records: [

@@ -15,7 +15,7 @@ function problemOf(bytes: Uint8Array, visit: (batch: ScannedBatch) => boolean): 
 
 const read = (batch: ScannedBatch): boolean => batch.bytes().length > 0
 
-test('a scan of headers passes a marker with a flipped bit, but does not hand out its bytes', () => {
+test('a header scan skips over a marker with a flipped bit, but does not return its bytes', () => {
   const abort = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, isCommit: false }
   const whole = encodeMarkerBatch(abort, 0)
   expect(problemOf(whole, read)).toBeNull()

@@ -56,7 +56,7 @@ test('a segment, byte by byte', async () => {
   )
 })
 
-test('epochs answer where they end as KIP-101 and KIP-279 have it', () => {
+test('epoch end offsets follow KIP-101 and KIP-279', () => {
   const epochs = new LeaderEpochs([], false)
   expect(epochs.endOffset(0, 10)).toEqual({ epoch: -1, endOffset: -1 })
   epochs.assign(2, 5)
@@ -72,7 +72,7 @@ test('epochs answer where they end as KIP-101 and KIP-279 have it', () => {
   expect(end(1)).toEqual({ epoch: 1, endOffset: 5 })
 })
 
-test('an epoch without records gives way to the next one at the same offset', () => {
+test('an epoch without records is replaced by the next one at the same offset', () => {
   const epochs = new LeaderEpochs([], false)
   epochs.assign(1, 0)
   epochs.assign(2, 5)
@@ -86,7 +86,7 @@ test('an epoch without records gives way to the next one at the same offset', ()
   expect(() => epochs.assign(2, 9)).toThrow('leader epoch 2 after 3')
 })
 
-test('epochs are cut with the log at either end', () => {
+test('epochs are truncated with the log at either end', () => {
   const starts = [
     { epoch: 1, startOffset: 0 },
     { epoch: 2, startOffset: 5 },
@@ -118,7 +118,7 @@ test('epochs are cut with the log at either end', () => {
   ])
 })
 
-test('a checkpoint with any damage is ignored as a whole', () => {
+test('a checkpoint with any corruption is ignored entirely', () => {
   expect(parseOffsets(bytesOf('0\n2\na 0 5\nb-c 1 7\n'))).toEqual([
     { topicName: 'a', partition: 0, offset: 5 },
     { topicName: 'b-c', partition: 1, offset: 7 },
@@ -159,7 +159,7 @@ test('a checkpoint with any damage is ignored as a whole', () => {
     expect(parseCleanShutdown(bytesOf(text))).toBe(null)
 })
 
-test('names are Kafka names, and nothing else is taken for one', () => {
+test('file names match Kafka’s, and other names are not parsed as such', () => {
   expect(names.segmentFileName(42, 'timeindex')).toBe('00000000000000000042.timeindex')
   expect(names.parseSegmentFileName('00000000000000000042.log')).toEqual({
     baseOffset: 42,

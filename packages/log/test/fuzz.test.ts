@@ -140,7 +140,8 @@ class Fuzz {
     }
     const mine = known.filter(one => one.producerId === last.producerId)
     const newest = mine.at(-1) as ModelBatch
-    // A retry of one of the last five answers with the first offset; a gap is refused; the next one goes on.
+    // A retry of one of the last five batches returns its original offset, a gap is rejected, and
+    // the next sequence is accepted.
     for (const one of mine.slice(-5)) {
       const retry = this.bench.log.appendAsLeader(one.bytes.slice(), this.epoch)
       expect(retry).toMatchObject({
@@ -262,7 +263,8 @@ class Fuzz {
       this.epoch++
     }
     this.model.endOffset = log.logEndOffset
-    // A log whose unsynced directory is gone starts anew; otherwise the start never goes back.
+    // A log whose unsynced directory is lost starts empty. Otherwise the log start offset never
+    // decreases.
     if (log.logEndOffset >= logStartOffset) expect(log.logStartOffset).toBe(logStartOffset)
     this.dropBelow(log.logStartOffset)
   }
@@ -369,6 +371,6 @@ function recordsOf(one: ModelBatch): { offset: Offset; timestampMs: number }[] {
   }))
 }
 
-test('a log behaves as an array of batches through hundreds of random histories of appends, cuts, crashes and restarts', async () => {
+test('a log behaves as an array of batches through hundreds of random histories of appends, truncations, crashes and restarts', async () => {
   expect(await firstFailure({ seeds: 200, steps: 60 }, seed => new Fuzz(seed))).toBe(null)
 })

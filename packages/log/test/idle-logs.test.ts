@@ -23,7 +23,7 @@ function createMany(bench: Bench, count = logCount, name = 'idle') {
   )
 }
 
-test('a log without a record costs the disk nothing: not when it is made, flushed, retained, closed or deleted', async () => {
+test('an empty log does no disk I/O on creation, flush, retention, close or deletion', async () => {
   const bench = new Bench()
   const counts = countOperations(bench.disk)
   const logs = createMany(bench)
@@ -45,7 +45,7 @@ test('a log without a record costs the disk nothing: not when it is made, flushe
   expect(bench.disk.list('data')).toEqual(['.kafka_cleanshutdown', '.trimaran_logs'])
 })
 
-test('a log comes to the disk with its first record, and is durable with its first flush', async () => {
+test('a log creates its files with its first record, and is durable after its first flush', async () => {
   const bench = new Bench()
   bench.append({}, 4)
   expect(bench.log.isOnDisk).toBe(true)
@@ -54,14 +54,14 @@ test('a log comes to the disk with its first record, and is durable with its fir
   expect(bench.directory.log(topicId, 0)).toMatchObject({ logEndOffset: 1, latestEpoch: 4 })
 })
 
-test('a new start offset of an empty log is durable at once', () => {
+test('a new start offset of an empty log is durable immediately', () => {
   const bench = new Bench()
   bench.log.truncateFullyAndStartAt(70)
   bench.kill('lose-all')
   expect(bench.directory.log(topicId, 0)).toMatchObject({ logStartOffset: 70, logEndOffset: 70 })
 })
 
-test('the directory of an earlier topic makes way when the first record comes', () => {
+test('the directory of an earlier topic is quarantined when the first record arrives', () => {
   const bench = new Bench()
   bench.append()
   const before = bench.disk.clone()
@@ -119,14 +119,17 @@ test('no flush raises the recovery point before the names of the files are durab
   expect(bench.directory.log(topicId, 0)).toMatchObject({ logEndOffset: 1 })
 })
 
-/** A log with one record that is not on the disk yet, because so many others got theirs in the same turn. */
+/**
+ * A log whose only record is not on disk yet, because its file creation was deferred behind many
+ * others.
+ */
 function lateLog(bench: Bench) {
   const logs = createMany(bench, newLogsPerTurn + 1)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   return logs.at(-1) as (typeof logs)[number]
 }
 
-test('new logs get their files in order, a few per turn, and `unwritten` resolves then', async () => {
+test('new logs create their files in order, a few per event loop iteration, and then `unwritten` resolves', async () => {
   const bench = new Bench()
   const logs = createMany(bench, 3 * newLogsPerTurn)
   for (const log of logs) log.appendAsLeader(batch(), 0)
@@ -153,7 +156,7 @@ test('a log that waits for its file leaves nothing on the disk when the process 
   expect(bench.listed()).toHaveLength(newLogsPerTurn)
 })
 
-test('a read, a roll or a truncation creates the file of a waiting log at once', () => {
+test('a read, a roll or a truncation creates the file of a waiting log immediately', () => {
   const uses: Record<string, (log: ReturnType<typeof lateLog>) => void> = {
     read: log => {
       // An append as a follower clears the tail, so that the read needs the file.
@@ -190,7 +193,7 @@ test('a flush of a waiting log waits for its turn and then makes it durable', as
   expect(bench.directory.log(log.topicId, log.partition)?.logEndOffset).toBe(1)
 })
 
-test('a waiting log that is deleted is not made, and its promises resolve', async () => {
+test('a waiting log that is deleted is never created, and its promises resolve', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
   const [flushed, written] = [log.flush(), log.unwritten]
@@ -200,7 +203,7 @@ test('a waiting log that is deleted is not made, and its promises resolve', asyn
   expect(bench.listed()).toHaveLength(newLogsPerTurn)
 })
 
-test('a waiting log that is emptied begins where it is told, and its promises resolve', async () => {
+test('a waiting log that is fully truncated starts at the given offset, and its promises resolve', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
   const written = log.unwritten
@@ -224,7 +227,7 @@ test('a waiting log that cannot be created rejects `unwritten` and fails the dir
   expect(() => log.appendAsLeader(batch(), 0)).toThrow('makeDirectory')
 })
 
-test('a log without a record answers as one that is ready for records and has none', async () => {
+test('a log without files behaves like an empty log with files', async () => {
   const epochs = [-1, 0, 3, 4, 5]
   const [idle, ready] = [new Bench(), new Bench()].map(bench => bench.log)
   const logs = [must(idle, 'a log'), must(ready, 'a log')]
@@ -256,16 +259,16 @@ test('a log without a record answers as one that is ready for records and has no
   expect(mine).toEqual(other)
   for (const log of logs) {
     expect(() => log.read(1, { maxBytes: 1, endOffset: 1, minOneBatch: true })).toThrow('within')
-    expect(() => log.incrementLogStartOffset(1)).toThrow('before its end')
+    expect(() => log.incrementLogStartOffset(1)).toThrow('must not exceed the log end offset')
     log.truncateTo(1)
     log.truncateTo(0)
     expect(log).toMatchObject({ latestEpoch: -1, logEndOffset: 0 })
     await log.close()
-    expect(() => log.appendAsLeader(batch(), 5)).toThrow('a closed log takes no append')
+    expect(() => log.appendAsLeader(batch(), 5)).toThrow('cannot append to a closed log')
   }
 })
 
-test('a directory that failed refuses the first record of a log, and its flush', async () => {
+test('a failed directory rejects the first record of a log, and its flush', async () => {
   const bench = new Bench()
   const [, idle] = createMany(bench, 2)
   bench.disk.fault = operation => (operation === 'append' ? 'DISK_FAILED' : null)

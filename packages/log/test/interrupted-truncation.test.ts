@@ -2,7 +2,10 @@ import { expect, test } from 'vitest'
 import { truncatingFileName } from '../src/directory/file-names.ts'
 import { type Bench, crashAt, headersIn, tenBatches } from './support.ts'
 
-/** Visits a durable log of ten batches after each place at which its process can be killed during a truncation. */
+/**
+ * Visits a durable log of ten batches after each place at which its process can be killed during a
+ * truncation.
+ */
 async function afterEachKill(toOffset: number, visit: (bench: Bench) => Promise<void> | void) {
   for (let stopAt = 0, wasKilled = true; wasKilled; stopAt++) {
     const bench = tenBatches()
@@ -10,7 +13,7 @@ async function afterEachKill(toOffset: number, visit: (bench: Bench) => Promise<
     const truncate = () => bench.log.truncateTo(toOffset)
     wasKilled = await crashAt(bench.disk, { stopAt, mode: 'process' }, truncate)
     bench.open()
-    // A follower asks its leader again, and finishes what is left of the truncation.
+    // A follower fetches from its leader again, and completes the truncation.
     truncate()
     expect(bench.disk.list(bench.logDirectory)).not.toContain(truncatingFileName)
     await visit(bench)
@@ -18,7 +21,7 @@ async function afterEachKill(toOffset: number, visit: (bench: Bench) => Promise<
 }
 
 test.each([3, 5, 7])(
-  'P7: batches from %i on that a killed process has cut off do not come back in a later loss of power',
+  'P7: batches from %i on that a killed process truncated do not reappear after a later power loss',
   toOffset =>
     afterEachKill(toOffset, bench => {
       bench.append({}, 1)
@@ -30,7 +33,7 @@ test.each([3, 5, 7])(
     }),
 )
 
-test('the recovery point from before an interrupted truncation does not vouch for what is appended after it', () =>
+test('the recovery point from before an interrupted truncation does not cover later appends', () =>
   afterEachKill(7, bench => {
     bench.append({}, 1)
     bench.disk.damage(bench.path(5), content => content.subarray(0, 230))

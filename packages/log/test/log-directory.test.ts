@@ -15,7 +15,7 @@ beforeEach(() => {
   bench = new Bench()
 })
 
-test('a clean stop leaves a marker with the broker epoch, which the next start takes away', async () => {
+test('a clean shutdown leaves a marker with the broker epoch, which the next startup removes', async () => {
   expect(bench.directory).toMatchObject({ wasCleanShutdown: false, previousBrokerEpoch: -1 })
   bench.append()
   await bench.directory.close({ brokerEpoch: 42 })
@@ -62,7 +62,7 @@ test('topics with dots and dashes in their names keep them', async () => {
   expect(names.sort()).toEqual(['__consumer_offsets 12', 'a-1.b_c-7 3'])
 })
 
-test('a deleted log frees its name at once and its bytes after the delay', () => {
+test('a deleted log frees its name immediately and its disk space after the delay', () => {
   bench.append()
   bench.directory.delete(topicId, 0)
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
@@ -103,7 +103,7 @@ test('deleting a log while it is flushed harms nothing', async () => {
   expect(bench.directory.failed).toBe(null)
 })
 
-test('logs that the metadata does not know are set aside and never served', () => {
+test('logs that are not in the metadata are quarantined and never served', () => {
   bench.append()
   create(bench, 'other', 1).appendAsLeader(batch(), 0)
   bench.directory.setAside(topicId, 0, 'unknownTopic')
@@ -113,7 +113,7 @@ test('logs that the metadata does not know are set aside and never served', () =
   expect(bench.disk.exists(`data/orders-0.${topicId}-stray/00000000000000000000.log`)).toBe(true)
 })
 
-test('a directory without an identity is kept aside if it has records, else removed', () => {
+test('a directory without a topic id is quarantined if it has records, and otherwise removed', () => {
   bench.append()
   create(bench, 'empty', 0).appendAsLeader(batch(), 0)
   bench.disk.damage('data/empty-0/00000000000000000000.log', () => new Uint8Array(0))
@@ -140,7 +140,7 @@ test('what is not a log is left alone', () => {
   expect(bench.listed()).toEqual(['lost+found', 'meta.properties', 'notes-1'])
 })
 
-test('after a failed write no log of the directory takes an append, and the directory says so', () => {
+test('after a failed write all logs of the directory reject appends, and the directory reports the failure', () => {
   bench.append()
   const other = create(bench, 'other', 0)
   bench.disk.fault = operation => (operation === 'append' ? 'DISK_FAILED' : null)
@@ -155,7 +155,7 @@ test('after a failed write no log of the directory takes an append, and the dire
   expect(bench.events.at(-1)).toMatchObject({ level: 'error', phrase: 'log directory failed' })
 })
 
-test('a full disk leaves a torn tail that the next start cuts', () => {
+test('a full disk leaves a torn tail that the next startup truncates', () => {
   bench.append()
   bench.disk.capacityBytes = 300
   expect(() => bench.append({ valueBytes: 500 })).toThrow(errorWith('DISK_FULL'))
@@ -166,7 +166,7 @@ test('a full disk leaves a torn tail that the next start cuts', () => {
   expect(bench.append()).toBe(1)
 })
 
-test('a killed broker has lost nothing as long as its machine runs on', async () => {
+test('a killed broker loses nothing as long as its machine stays up', async () => {
   const previous = (): number => bench.directory.previousBrokerEpoch
   bench.directory.beginLife(42)
   bench.append()
@@ -197,14 +197,14 @@ test('a killed broker has lost nothing as long as its machine runs on', async ()
   bench.directory.beginLife(90)
   bench.disk.damage(bench.path(), content => content.subarray(0, content.length - 1))
   bench.kill('process')
-  // What was cut off may have been acknowledged.
+  // The truncated bytes may have been acknowledged.
   expect(previous()).toBe(-1)
   // The loss still counts if the process that has found it is killed before it is registered.
   bench.kill('process')
   expect(previous()).toBe(-1)
 })
 
-test('a failed sync is never tried again: the directory gets no marker of a clean stop', async () => {
+test('a failed sync is never retried: the directory gets no clean shutdown marker', async () => {
   bench.append()
   let failures = 1
   bench.disk.fault = operation => (operation === 'sync' && failures-- > 0 ? 'DISK_FAILED' : null)
@@ -216,7 +216,7 @@ test('a failed sync is never tried again: the directory gets no marker of a clea
   expect(bench.directory.wasCleanShutdown).toBe(false)
 })
 
-test('records whose fsync has failed are never called durable, since a power loss takes them (B62)', async () => {
+test('records whose fsync failed are never reported as durable, since a power loss would drop them (B62)', async () => {
   bench.append()
   await bench.log.flush()
   bench.append()
@@ -229,7 +229,7 @@ test('records whose fsync has failed are never called durable, since a power los
   expect(outcome).toEqual(errorWith('DISK_FAILED'))
 })
 
-test('a failed write behind a roll stops the next append', async () => {
+test('a failed background flush after a roll fails the next append', async () => {
   bench.append()
   bench.disk.fault = operation => (operation === 'sync' ? 'DISK_FAILED' : null)
   bench.log.roll()

@@ -3,7 +3,10 @@ import { Bench } from './support.ts'
 
 export const brokerEpoch = 7
 
-/** Makes a registered broker's log with segments at 0, 5, 10 and 15, each of five batches of 100 bytes. */
+/**
+ * Makes a registered broker's log with segments at 0, 5, 10 and 15, each of five batches of 100
+ * bytes.
+ */
 export async function fourSegments(bench = new Bench()): Promise<Bench> {
   bench.directory.beginLife(brokerEpoch)
   for (let number = 0; number < 4; number++) {
@@ -15,7 +18,10 @@ export async function fourSegments(bench = new Bench()): Promise<Bench> {
   return bench
 }
 
-/** The ways in which a process ends. None but the first has written a checkpoint since the last append. */
+/**
+ * The ways in which a process ends. None but the first has written a checkpoint since the last
+ * append.
+ */
 export const stops = {
   'a clean stop': async (bench: Bench) => {
     await bench.directory.close({ brokerEpoch })
@@ -35,7 +41,9 @@ export const shorten = (bench: Bench, baseOffset: number, sizeBytes: number): vo
 export const zero = (bench: Bench, baseOffset: number, from: number, to: number): void =>
   bench.disk.damage(bench.path(baseOffset), content => content.fill(0, from, to))
 
-/** What a start has found: the broker epoch that it claims, and the logs that lack something. */
+/**
+ * What startup found: the previous broker epoch that it reports, and the logs with missing data.
+ */
 export const findings = ({ directory }: Bench) => ({
   previousBrokerEpoch: directory.previousBrokerEpoch,
   losses: [...directory.losses()].map(loss => `${loss.logEndOffset} of ${loss.formerEndOffset}`),

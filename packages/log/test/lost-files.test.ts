@@ -125,7 +125,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(findings(bench)).toEqual(short('20 of 21'))
   })
 
-  test('without its inventory a broker claims nothing', async () => {
+  test('without its inventory a broker reports no previous epoch', async () => {
     const bench = await fourSegments()
     await stop(bench)
     bench.disk.removeFile('data/.trimaran_logs')
@@ -139,7 +139,7 @@ function copy(from: SimDisk, to: SimDisk, directory: string, pattern: RegExp): v
     to.writeFileAtomic(`${directory}/${name}`, from.content(`${directory}/${name}`))
 }
 
-test('an inventory from a backup does not vouch for a later clean stop', async () => {
+test('an inventory from a backup is not trusted for a later clean shutdown', async () => {
   const bench = await fourSegments()
   const backup = bench.disk.clone()
   await stops['a clean stop'](bench)
@@ -158,7 +158,7 @@ test('checkpoints of an earlier topic of the same name neither hide records nor 
   expect(bench.readAll()).toHaveLength(2000)
 })
 
-test('a log that is removed at once after its first record is noticed', async () => {
+test('a log that is removed right after its first record is noticed', async () => {
   const bench = new Bench()
   bench.directory.beginLife(brokerEpoch)
   bench.append()
@@ -168,7 +168,7 @@ test('a log that is removed at once after its first record is noticed', async ()
   expect(findings(bench)).toEqual(short('null of 1'))
 })
 
-test('a first record that a kill has kept from being written is not taken for damage', async () => {
+test('a first record that was not written because of a kill is not treated as corruption', async () => {
   const bench = new Bench()
   bench.directory.beginLife(brokerEpoch)
   bench.append()
@@ -178,7 +178,7 @@ test('a first record that a kill has kept from being written is not taken for da
   expect([...bench.directory.losses()]).toMatchObject([{ isOfUnsyncedTail: true }])
 })
 
-describe('a loss that no leader has settled', () => {
+describe('a loss that has not been accepted', () => {
   const verdicts = ({ directory }: Bench) => Array.from(directory.losses(), l => l.isOfUnsyncedTail)
 
   /** The inventory has reached the disk, and the last two batches have not. */
@@ -193,7 +193,7 @@ describe('a loss that no leader has settled', () => {
     return bench
   }
 
-  test.each(Object.entries(stops))('stays one of power after %s', async (_, stop) => {
+  test.each(Object.entries(stops))('is still attributed to the power loss after %s', async (_, stop) => {
     const bench = await afterLossOfPower()
     await stop(bench)
     bench.open()
@@ -238,7 +238,7 @@ test('an emptied segment is noticed in a log that has been compacted beyond it',
   expect(findings(bench)).toEqual(holed('3 from 7'))
 })
 
-test('a segment whose compaction was interrupted is vouched for again, and missed when it is emptied', async () => {
+test('a segment whose compaction was interrupted gets a new summary, and is noticed when emptied', async () => {
   const bench = await fourSegments()
   const disclaimed = encodeProducerSnapshot(new ProducerStates(), {
     summary: null,
@@ -259,7 +259,7 @@ test.each([
     encodeProducerSnapshot(new ProducerStates(), { summary: null, epochsCrc: null }),
   ],
   ['is torn', new Uint8Array(7)],
-])('a cut segment is noticed when a crash has left a snapshot that %s', async (_, snapshot) => {
+])('a truncated segment is noticed when a crash has left a snapshot that %s', async (_, snapshot) => {
   const bench = await fourSegments()
   await stops['a clean stop'](bench)
   bench.disk.writeFileAtomic('data/cleaner-offset-checkpoint', Buffer.from('0\n1\norders 0 15\n'))
@@ -280,13 +280,13 @@ describe('in a directory of an earlier release', () => {
     return bench
   }
 
-  test('nothing is missing by itself', async () => {
+  test('no data is reported missing without cause', async () => {
     const bench = await earlier()
     bench.open()
     expect(findings(bench)).toEqual(whole)
   })
 
-  test('the checkpoints tell of a removed directory', async () => {
+  test('the checkpoints reveal a removed directory', async () => {
     const bench = await earlier()
     await bench.disk.removeDirectory(bench.logDirectory)
     bench.open()
@@ -298,7 +298,7 @@ describe('in a directory of an earlier release', () => {
     expect(findings(bench)).toEqual(short('null of 20'))
   })
 
-  test('an index tells of a removed first segment', async () => {
+  test('an index reveals a removed first segment', async () => {
     const bench = await earlier()
     remove(bench, /^0{20}\.log/)
     bench.open()

@@ -4,7 +4,8 @@ import { SipHash } from '../src/compaction/sip-hash.ts'
 
 const secret = Uint8Array.from({ length: 16 }, (_, at) => at)
 
-// The digests are those of `openssl mac -macopt hexkey:0001…0f -macopt c-rounds:1 -macopt d-rounds:3 SIPHASH`.
+// The digests are those of `openssl mac -macopt hexkey:0001…0f -macopt c-rounds:1 -macopt
+// d-rounds:3 SIPHASH`.
 test.each([
   [0, 'e77ebcb22788a5befd62db6add303001'],
   [7, 'dfc70bd4762b173ecce9e9cacf5d4899'],
@@ -65,7 +66,7 @@ test('a table of repeated keys takes ten times the keys in the same memory, and 
   expect(table.sizeBytes).toBeLessThanOrEqual(bytesMax)
 })
 
-test('an offset that is too far from the first one for a slot finds no room', () => {
+test('an offset too far from the base to fit in a slot is rejected', () => {
   const table = new NewestByKey(1000)
   const fits = [0, 2 ** 31 - 2, 2 ** 31 - 1].map(offset => table.set(...keyOf(0), offset))
   expect(fits).toEqual([true, true, false])

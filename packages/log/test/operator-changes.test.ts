@@ -231,7 +231,7 @@ test('start markers are also discarded if the earlier release has ended in a reb
   expect(findings(bench)).toMatchObject(intact)
 })
 
-test('without an inventory the checkpoints tell the original from a copy', async () => {
+test('without an inventory the checkpoints distinguish the original from a copy', async () => {
   const bench = await fourSegments()
   await stopCleanly(bench)
   write(bench, 'a-0', read(bench))

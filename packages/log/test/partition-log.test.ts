@@ -34,7 +34,7 @@ test('a topic with append time gets the clock of the leader, and a checksum that
   expect(bench.log.offsetForTimestamp(1_700_000_000_000)).toMatchObject({ offset: 0 })
 })
 
-test('a batch larger than a segment is refused, and nothing is appended', () => {
+test('a batch larger than a segment is rejected, and nothing is appended', () => {
   const bench = new Bench({ config: { segmentBytes: 200 } })
   expect(bench.log.appendAsLeader(batch({ valueBytes: 500 }), 0)).toMatchObject(
     rejected('RECORD_LIST_TOO_LARGE'),
@@ -42,7 +42,7 @@ test('a batch larger than a segment is refused, and nothing is appended', () => 
   expect(bench.log.logEndOffset).toBe(0)
 })
 
-test('an append in an epoch that has passed is a broken invariant', () => {
+test('an append in an old epoch fails an assertion', () => {
   const bench = new Bench()
   bench.append({}, 3)
   expect(() => bench.append({}, 2)).toThrow('append in epoch 2 after 3')
@@ -67,7 +67,7 @@ test('a read returns a first batch larger than the limit only when asked to', ()
   expect(bench.read(0, { maxBytes: 100, minOneBatch: true, endOffset: 0 })).toHaveLength(0)
 })
 
-test('reads at the end are answered from memory, and equal what the file holds', () => {
+test('reads at the end are served from memory, and match the file', () => {
   const bench = new Bench()
   for (let number = 0; number < 20; number++) bench.append({ valueBytes: number * 10 })
   const fromMemory = bench.read(5)
@@ -79,7 +79,7 @@ test('reads at the end are answered from memory, and equal what the file holds',
   expect(reads()).toBeGreaterThan(0)
 })
 
-test('a tail that is full lets the oldest batches go to the file', () => {
+test('a full tail cache evicts its oldest batches, which are then read from the file', () => {
   const bench = new Bench()
   bench.appendMany(80, { valueBytes: 20_000 })
   const reads = bench.count('read')
@@ -90,7 +90,7 @@ test('a tail that is full lets the oldest batches go to the file', () => {
   expect(reads()).toBeGreaterThan(0)
 })
 
-test('a tail reaches as far back as it is read, until the log is quiet', () => {
+test('the tail cache grows for lagging readers, until the log is idle', () => {
   const bench = new Bench()
   const fill = (count: number) => bench.appendMany(count, { valueBytes: 100_000 })
   fill(60)
@@ -109,7 +109,7 @@ test('a tail reaches as far back as it is read, until the log is quiet', () => {
   expect(readsBehind(40)).toBeGreaterThan(0)
 })
 
-test('the tail holds nothing of a batch that is gone', async () => {
+test('the tail cache retains nothing of an evicted batch', async () => {
   const bench = new Bench()
   bench.appendMany(30, { valueBytes: 20_000 })
   const block = (() => new WeakRef(bench.read(15).buffer))()
@@ -177,7 +177,7 @@ test('the tail keeps about a thousand batches at most, however small they are', 
   expect(reads()).toBeGreaterThan(0)
 })
 
-test('a sequential reader needs one read of the file for each answer', () => {
+test('a sequential reader needs one file read per response', () => {
   const bench = new Bench({ config: { indexIntervalBytes: 100 } })
   bench.appendMany(200, { valueBytes: 100 })
   bench.kill('process')
@@ -207,7 +207,7 @@ test('a segment is rolled before it would grow too large', () => {
   ])
 })
 
-test('a segment is rolled by the time its records span, the jitter taken off', () => {
+test('a segment is rolled by the time span of its records, minus the jitter', () => {
   for (const segmentJitterMs of [0, 900]) {
     const bench = new Bench({ config: { segmentMs: 1000, segmentJitterMs } })
     bench.append({ timestampMs: 5000 })
@@ -243,7 +243,7 @@ test('a segment is rolled when an offset would not fit its index', () => {
   expect(bench.log.logEndOffset).toBe(2 ** 31 + 1)
 })
 
-test('a follower takes whole batches in order and refuses everything else', () => {
+test('a follower accepts complete batches in order and rejects everything else', () => {
   const bench = new Bench()
   const good = batch({ count: 2, leaderEpoch: 3 })
   expect(bench.log.appendAsFollower(good)).toEqual({ firstOffset: 0, endOffset: 2 })
@@ -253,8 +253,8 @@ test('a follower takes whole batches in order and refuses everything else', () =
     ['checksum mismatch', flipped],
     ['offset out of order', batch({ baseOffset: 1, leaderEpoch: 3 })],
     ['leader epoch 2 after 3', batch({ baseOffset: 2, leaderEpoch: 2 })],
-    ['half a batch', batch({ baseOffset: 2, leaderEpoch: 3 }).subarray(0, 65)],
-    ['half a batch header', new Uint8Array(30)],
+    ['incomplete batch', batch({ baseOffset: 2, leaderEpoch: 3 }).subarray(0, 65)],
+    ['incomplete batch header', new Uint8Array(30)],
     ['offset out of order', Buffer.concat([batch({ baseOffset: 2, leaderEpoch: 3 }), good])],
   ] as const
   for (const [why, records] of refused) {
@@ -266,7 +266,7 @@ test('a follower takes whole batches in order and refuses everything else', () =
   expect(bench.log.appendAsFollower(new Uint8Array(0))).toEqual({ firstOffset: 2, endOffset: 2 })
 })
 
-test('a follower emptied to start inside a batch takes that batch whole', () => {
+test('a follower reset to start inside a batch appends that entire batch', () => {
   const bench = new Bench()
   bench.append({ count: 3 })
   bench.log.truncateFullyAndStartAt(12)
@@ -278,7 +278,7 @@ test('a follower emptied to start inside a batch takes that batch whole', () => 
   expect(bench.log).toMatchObject({ logStartOffset: 12, logEndOffset: 15 })
 })
 
-test('truncation inside a batch drops the whole batch, and appends go on where it began', () => {
+test('truncation inside a batch drops the entire batch, and appends continue at its base offset', () => {
   const bench = new Bench()
   bench.append({ count: 3 }, 1)
   bench.append({ count: 3 }, 2)
@@ -311,7 +311,7 @@ test('truncation never goes below the start of the log', () => {
   expect(bench.append()).toBe(5)
 })
 
-test('flush makes what was there durable, and callers that come meanwhile share the next one', async () => {
+test('a flush makes earlier appends durable, and concurrent callers share the next one', async () => {
   const bench = new Bench()
   bench.append()
   const syncs = bench.count('sync')
@@ -323,7 +323,7 @@ test('flush makes what was there durable, and callers that come meanwhile share 
   expect(bench.log.recoveryPoint).toBe(1)
   await Promise.all(others)
   expect(bench.log.recoveryPoint).toBe(2)
-  // Each flush took one sync, and the identity in the new directory another.
+  // One sync per flush, and one for the new directory's `partition.metadata`.
   expect(syncs()).toBe(3)
   await bench.log.flush()
   bench.kill('lose-all')
@@ -342,7 +342,7 @@ test('the duration of each fsync is reported, and a flush without new records ma
   expect(bench.flushesMs).toEqual([7])
 })
 
-test('a truncation while a flush is under way bounds what the flush has made durable', async () => {
+test('a truncation during a flush limits the recovery point that the flush sets', async () => {
   const bench = new Bench()
   bench.appendMany(4)
   const flushed = bench.log.flush()
@@ -353,7 +353,7 @@ test('a truncation while a flush is under way bounds what the flush has made dur
   expect(bench.log.recoveryPoint).toBe(2)
 })
 
-test('a flush is due after so many messages or so much time', async () => {
+test('a flush is due after flush.messages or flush.ms', async () => {
   const bench = new Bench({ config: { flushMessages: 3, flushMs: 100 } })
   const due = () => bench.log.flushDue(bench.clock.monotonicMs())
   expect(due()).toBe(false)
@@ -404,7 +404,7 @@ test('the largest timestamp is that of a record that is there, not of one below 
   expect(largestFrom(10)).toBe(null)
 })
 
-test('a search by timestamp uses the header of a batch that cannot be unpacked', () => {
+test('a search by timestamp uses the header of a batch that cannot be decompressed', () => {
   const bench = new Bench()
   bench.append({ timestampMs: 100 })
   const broken = encodeBatch({
@@ -419,7 +419,7 @@ test('a search by timestamp uses the header of a batch that cannot be unpacked',
   expect(bench.log.offsetForTimestamp(250)).toMatchObject({ offset: 2 })
 })
 
-test('a read returns the good batches before a damaged one, and the next read fails', async () => {
+test('a read returns the valid batches before a corrupt one, and the next read fails', async () => {
   const bench = new Bench()
   bench.appendMany(4, { valueBytes: 32 })
   await bench.restart()
@@ -429,6 +429,6 @@ test('a read returns the good batches before a damaged one, and the next read fa
     expect(() => bench.read(2, limits)).toThrow('checksum mismatch')
   }
   expect(offsetsIn(bench.read(3))).toEqual([3])
-  const told = bench.events.filter(({ phrase }) => phrase === 'damaged records are not served')
+  const told = bench.events.filter(({ phrase }) => phrase === 'corrupt records cannot be served')
   expect(told).toHaveLength(1)
 })

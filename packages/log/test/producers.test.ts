@@ -14,7 +14,7 @@ const produce = (bench: Bench, options: BatchOptions) =>
 const outOfOrder = rejected('OUT_OF_ORDER_SEQUENCE_NUMBER')
 const oldEpoch = rejected('INVALID_PRODUCER_EPOCH')
 
-test('a retry of one of the last five batches is answered with its first offset, an older one is out of order', () => {
+test('a retry of one of the last five batches returns its original offset, and an older one is out of order', () => {
   const bench = new Bench()
   for (let number = 0; number < 7; number++) produce(bench, { baseSequence: number * 2, count: 2 })
   const end = bench.log.logEndOffset
@@ -53,7 +53,7 @@ test('sequences begin again at zero after the largest one', () => {
   expect(produce(wrapping, { baseSequence: 2, count: 1 })).toMatchObject({ kind: 'appended' })
 })
 
-test('a new epoch begins at zero, and the old one is refused from then on', () => {
+test('a new epoch starts at sequence zero, and the old one is rejected from then on', () => {
   const bench = new Bench()
   produce(bench, { baseSequence: 0, count: 3 })
   expect(produce(bench, { producerEpoch: 1, baseSequence: 3 })).toMatchObject(outOfOrder)
@@ -117,7 +117,7 @@ test('truncation takes the producer state back to what it was', () => {
   expect(produce(bench, { baseSequence: 40 })).toMatchObject({ kind: 'appended', baseOffset: 0 })
 })
 
-test('silent producers are forgotten in time, those with an open transaction are not', () => {
+test('idle producers expire, unless they have an open transaction', () => {
   const bench = new Bench({ config: { producerIdExpirationMs: 1000 } })
   const timestampMs = 1_700_000_000_000
   produce(bench, { baseSequence: 0, timestampMs })
@@ -150,7 +150,7 @@ test.each(['process', 'clean stop', null] as const)(
   },
 )
 
-test('the number of producers is bounded: the longest silent one gives way (bound: idempotent producers)', () => {
+test('the number of producers is bounded: the least recently active one is evicted (bound: idempotent producers)', () => {
   const states = new ProducerStates()
   const apply = (producerId: number, offset: number, isTransactional = false) =>
     states.apply(
@@ -181,7 +181,7 @@ test('a producer in a transaction cannot write outside of it', () => {
   expect(produce(bench, { baseSequence: 1 })).toMatchObject(rejected('INVALID_TXN_STATE'))
 })
 
-test('a marker of an old coordinator or an old producer epoch is refused', () => {
+test('a marker of an old coordinator or an old producer epoch is rejected', () => {
   const bench = new Bench()
   produce(bench, { producerEpoch: 1, baseSequence: 0, isTransactional: true })
   const mark = (producerEpoch: number, coordinatorEpoch: number) =>
@@ -240,7 +240,7 @@ test('a snapshot begins as Kafka writes it', () => {
   )
 })
 
-test('a snapshot gives back what it was made of, and one flipped bit is noticed', () => {
+test('a snapshot round-trips, and one flipped bit is detected', () => {
   const states = new ProducerStates()
   for (let number = 0; number < 12; number++) {
     const producerId = number % 3

@@ -13,7 +13,7 @@ const limits: FetchLimits = {
 }
 const firstMs = 1_700_000_000_000
 
-/** Notes the reads that would have kept the event loop waiting. */
+/** Records the reads that would have blocked the event loop. */
 class WatchedDisk extends SimDisk {
   waits: string[] = []
 
@@ -37,7 +37,9 @@ class WatchedDisk extends SimDisk {
   }
 }
 
-/** A log of one producer in segments of four batches, opened anew, so that only its active segment is known. */
+/**
+ * A reopened log of one producer, with four batches per segment. Only its active segment is loaded.
+ */
 async function filled(options: ConstructorParameters<typeof Bench>[0] = {}) {
   const disk = new WatchedDisk({ random: new Prng(1) })
   const bench = new Bench({ ...options, config: { segmentBytes: 500, ...options.config }, disk })
@@ -110,7 +112,7 @@ test('a prepared truncation reads nothing, and neither does the append after it'
   expect(disk.waits).toEqual([])
 })
 
-test('a truncation that was prepared before an append is prepared anew', async () => {
+test('a truncation that was prepared before an append is prepared again', async () => {
   const { bench, log } = await filled()
   bench.append()
   await prepared(() => log.prepareTruncation(50))
@@ -138,7 +140,7 @@ test('compaction is planned and done off the loop', async () => {
   expect(disk.waits).toEqual([])
 })
 
-test('a step of compaction ends only when the disk has done what it asked for', async () => {
+test('a compaction step resolves only when its writes have completed', async () => {
   const { log, bench } = await filled({ config: { cleanupCompact: true } })
   const { promise: writing, resolve: endWrite } = Promise.withResolvers<void>()
   Object.assign(bench.servingDisk, { settled: () => writing })
@@ -151,7 +153,7 @@ test('a step of compaction ends only when the disk has done what it asked for', 
   await step
 })
 
-test('a pass that is overtaken does not remove the file of the next one', async () => {
+test('a superseded pass does not remove the file of the next one', async () => {
   const { bench, log, disk } = await filled({ config: { cleanupCompact: true } })
   const isCopying = (): boolean => disk.exists(`${bench.path()}.cleaned`)
   const first = must(log.startCompaction(50, firstMs), 'the whole log is dirty')
@@ -177,7 +179,7 @@ test.each<[string, (log: PartitionLog) => void]>([
   expect((await fetching).records).toHaveLength(0)
 })
 
-test('a lookup by time begins anew if retention takes the segment that it reads', async () => {
+test('a lookup by time restarts if retention deletes the segment that it is reading', async () => {
   const { log } = await filled({ config: { retentionMs: 100 } })
   const looking = log.offsetForTimestampAsync(firstMs)
   log.enforceRetention(50, firstMs + 120)
@@ -229,7 +231,7 @@ test('only offsets far from the end count as cold', async () => {
   expect([0, 38, 45, 49].map(offset => log.isCold(offset))).toEqual([true, true, false, false])
 })
 
-test('batches that were read for more room are cut to whole ones', async () => {
+test('batches that were read with a larger limit are trimmed at a batch boundary', async () => {
   const { log } = await filled()
   const { records } = await log.fetchAsync(4, limits)
   const within = (maxBytes: number, minOneBatch = false): number[] =>

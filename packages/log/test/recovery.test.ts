@@ -22,7 +22,7 @@ const tails: [string, (content: Uint8Array) => Uint8Array][] = [
   ['zeros behind', content => Buffer.concat([content.subarray(0, 400), new Uint8Array(5000)])],
 ]
 for (const [what, change] of tails) {
-  test(`a torn tail (${what}) is cut to the last good batch and reported`, () => {
+  test(`a torn tail (${what}) is truncated to the last valid batch and reported`, () => {
     const bench = tenBatches()
     bench.disk.damage(bench.path(5), change)
     bench.kill('process')
@@ -32,14 +32,14 @@ for (const [what, change] of tails) {
     expect(bench.log.recovery?.problem).not.toBe(null)
     expect(bench.events.at(-1)).toMatchObject({ level: 'warn', phrase: 'log recovered' })
     expect(bench.readAll()).toHaveLength(900)
-    // After one recovery the log is whole.
+    // After one recovery the log is intact.
     bench.kill('process')
     expect(bench.log.recovery).toMatchObject({ truncatedBytes: 0, problem: null })
     expect(bench.append()).toBe(9)
   })
 }
 
-test('a torn tail below the high watermark is cut, too, but the report says what it means', () => {
+test('a torn tail below the high watermark is also truncated, and reported as data loss', () => {
   const bench = tenBatches()
   bench.checkpointHighWatermark(10)
   bench.disk.damage(bench.path(5), content => content.subarray(0, 450))
@@ -48,7 +48,7 @@ test('a torn tail below the high watermark is cut, too, but the report says what
   expect(bench.directory.highWatermark(topicName, 0)).toBe(9)
 })
 
-test('damage below the high watermark with good batches after it is not cut away: the log is not served', () => {
+test('corruption below the high watermark followed by valid batches is not truncated: the log is not served', () => {
   const bench = tenBatches()
   bench.checkpointHighWatermark(8)
   bench.disk.flip(bench.path(5), (200 + 70) * 8)
@@ -66,7 +66,7 @@ test('damage below the high watermark with good batches after it is not cut away
   expect(bench.directory.highWatermark(topicName, 0)).toBe(0)
 })
 
-test('damage that a read meets is reported to the listener, and the open log can be set aside', () => {
+test('corruption found by a read is reported to the listener, and the open log can be quarantined', () => {
   const bench = tenBatches()
   bench.kill('process')
   const told: unknown[] = []
@@ -85,7 +85,7 @@ test('damage that a read meets is reported to the listener, and the open log can
   expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 0 })
 })
 
-test('damage above the high watermark is cut with everything after it', () => {
+test('corruption above the high watermark is truncated with everything after it', () => {
   const bench = tenBatches()
   bench.checkpointHighWatermark(7)
   bench.disk.flip(bench.path(5), (200 + 70) * 8)
@@ -94,7 +94,7 @@ test('damage above the high watermark is cut with everything after it', () => {
   expect(bench.log.recovery).toMatchObject({ truncatedBytes: 300, problem: 'checksum mismatch' })
 })
 
-test('damage in a segment takes the segments after it along, if none of it was replicated', () => {
+test('corruption in a segment also removes the later segments, if none of it was replicated', () => {
   const bench = tenBatches()
   bench.disk.flip(bench.path(), (200 + 70) * 8)
   bench.kill('process')
@@ -103,7 +103,7 @@ test('damage in a segment takes the segments after it along, if none of it was r
   expect(bench.append()).toBe(2)
 })
 
-test('what was durable is never cut, torn or not', async () => {
+test('durable data is never truncated, torn or not', async () => {
   const bench = tenBatches()
   await bench.log.flush()
   bench.directory.checkpointRecoveryPoints()
@@ -135,7 +135,7 @@ test('a log whose files changed after a clean stop is recovered', async () => {
   expect(bench.log.recovery).toMatchObject({ logEndOffset: 9 })
 })
 
-test('an epoch that goes back inside the log is damage', () => {
+test('a decreasing epoch inside the log is corruption', () => {
   const bench = new Bench()
   bench.append({ valueBytes: 32 }, 3)
   bench.append({ valueBytes: 32 }, 3)
@@ -143,10 +143,10 @@ test('an epoch that goes back inside the log is damage', () => {
   bench.disk.damage(bench.path(), content => content.with(115, 2))
   bench.kill('process')
   expect(bench.log.logEndOffset).toBe(1)
-  expect(bench.log.recovery?.problem).toBe('leader epoch went back')
+  expect(bench.log.recovery?.problem).toBe('leader epoch decreased')
 })
 
-test('segments that overlap are a damaged log', async () => {
+test('overlapping segments are corruption', async () => {
   const bench = tenBatches()
   const content = bench.disk.content(bench.path(5))
   bench.disk.writeFileAtomic(bench.path(3), content)
@@ -154,7 +154,9 @@ test('segments that overlap are a damaged log', async () => {
   expect([...bench.directory.damaged()][0]?.error.message).toContain('overlaps')
 })
 
-/** Returns everything a client can see of a log with producers, transactions, epochs and timestamps. */
+/**
+ * Returns everything a client can see of a log with producers, transactions, epochs and timestamps.
+ */
 function visible(bench: Bench): Record<string, unknown> {
   const { log } = bench
   const steps = Array.from({ length: 12 }, (_, number) => number)
@@ -224,7 +226,7 @@ const damages: [string, (content: Uint8Array, prng: Prng) => Uint8Array][] = [
 
 const cacheKinds = ['.index', '.timeindex', '.txnindex', '.snapshot', 'leader-epoch-checkpoint']
 for (const kind of cacheKinds) {
-  test(`no damage to ${kind} files changes what a client sees, after a clean stop or a kill`, async () => {
+  test(`no corruption of ${kind} files changes what a client sees, after a clean shutdown or a kill`, async () => {
     const original = eventfulLog()
     const before = original.disk
     await settled()
@@ -272,7 +274,7 @@ const checkpointDamages: [string, string][] = [
   ['no such partition', '0\n1\nnowhere 5 3\n'],
 ]
 for (const name of checkpointFiles) {
-  test(`a damaged ${name} does not keep the log from opening whole`, async () => {
+  test(`a corrupt ${name} does not prevent the log from opening intact`, async () => {
     const original = tenBatches()
     await original.directory.close({ brokerEpoch: 1 })
     for (const [what, text] of checkpointDamages) {
@@ -289,7 +291,7 @@ for (const name of checkpointFiles) {
   })
 }
 
-test('checkpoints ahead of the log are brought back into it', async () => {
+test('checkpoints ahead of the log are clamped to its end', async () => {
   const bench = tenBatches()
   await settled()
   for (const name of ['recovery-point-offset-checkpoint', 'replication-offset-checkpoint']) {
@@ -359,7 +361,7 @@ test('a crash at any operation of the disk leaves a log that opens, holds what w
   }
 })
 
-test('stored bytes that make no sense are refused when read, and the log goes on', () => {
+test('invalid stored bytes fail the read, and the log stays usable', () => {
   const bench = tenBatches({ config: { indexIntervalBytes: 0 } })
   bench.kill('process')
   const readAt = (offset: number) => () =>

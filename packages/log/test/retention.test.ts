@@ -18,7 +18,7 @@ function fiveSegments(config: Partial<LogConfig> = {}): Bench {
 const makeBench = (config: Partial<LogConfig>) =>
   new Bench({ config: { retentionMs: -1, ...config } })
 
-test('segments go when their newest record is too old, oldest first', () => {
+test('segments are deleted when their newest record is too old, oldest first', () => {
   const bench = fiveSegments({ retentionMs: 60_000 })
   expect(bench.log.enforceRetention(10, startMs + 60_000 * 4)).toBe(1)
   expect(bench.log.logStartOffset).toBe(2)
@@ -26,7 +26,7 @@ test('segments go when their newest record is too old, oldest first', () => {
   expect(bench.log).toMatchObject({ logStartOffset: 6, segmentCount: 2, sizeBytes: 376 })
 })
 
-test('segments go while the log without them is still at least retention.bytes large', () => {
+test('segments are deleted while the remaining log is at least retention.bytes large', () => {
   const bench = fiveSegments({ retentionBytes: 500 })
   expect(bench.log.enforceRetention(10, startMs)).toBe(2)
   expect(bench.log).toMatchObject({ logStartOffset: 4, sizeBytes: 564 })
@@ -40,14 +40,14 @@ test('with retention.bytes=0 even the newest segment is deleted', () => {
   expect(almost.log.enforceRetention(10, startMs)).toBe(4)
 })
 
-test('nothing at or past the high watermark goes', () => {
+test('nothing at or past the high watermark is deleted', () => {
   const bench = fiveSegments({ retentionBytes: 0 })
   expect(bench.log.enforceRetention(5, startMs)).toBe(2)
   expect(bench.log.enforceRetention(5, startMs)).toBe(0)
   expect(bench.log.logStartOffset).toBe(4)
 })
 
-test('segments below the start of the log go, whatever the policy', () => {
+test('segments below the log start offset are deleted under any cleanup policy', () => {
   const bench = fiveSegments({ cleanupDelete: false, retentionMs: 0 })
   expect(bench.log.enforceRetention(10, startMs * 2)).toBe(0)
   bench.log.incrementLogStartOffset(5)
@@ -71,7 +71,7 @@ test('an expired active segment is rolled first, and the end of the log stays', 
   expect(bench.log).toMatchObject({ logStartOffset: 10, logEndOffset: 11 })
 })
 
-test('removed files are renamed at once and removed after the delay', () => {
+test('deleted files are renamed immediately and removed after the delay', () => {
   const bench = fiveSegments({ retentionBytes: 700 })
   bench.log.enforceRetention(10, startMs)
   const deleted = () =>

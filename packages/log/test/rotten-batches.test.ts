@@ -1,4 +1,7 @@
-/** When bits flip in a log after a clean stop, nothing is scanned. Readers must get an error, never other records. */
+/**
+ * When bits flip in a log after a clean stop, nothing is scanned. Readers must get an error, never
+ * other records.
+ */
 import { ClusterError, type Offset } from '@trimaran/common'
 import { batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -19,7 +22,9 @@ async function filled(): Promise<Bench> {
   return bench
 }
 
-/** Reads on as a consumer does. Returns the offset at which a read reports damage, −1 if none does. */
+/**
+ * Reads sequentially like a consumer. Returns the offset at which a read reports corruption, or −1.
+ */
 function readOn(bench: Bench, from: Offset, maxBytes: number): Offset {
   for (let offset = from; offset < end;) {
     let bytes: Uint8Array
@@ -54,7 +59,7 @@ test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async n
     for (let bit = 0; bit < 8; bit++) {
       const turned = ((number - segmentBase) * sizeBytes + byte) * 8 + bit
       bench.disk.flip(path, turned)
-      // The second reader begins inside the batch, and has room for more than one.
+      // The second reader starts inside the batch, with a limit that fits more than one.
       const isTold =
         readOn(bench, 0, 1) === damagedAt && readOn(bench, damagedAt + 2, 10_000) === damagedAt + 2
       if (!isTold) unnoticed.push(`byte ${byte}, bit ${bit}`)
@@ -65,7 +70,7 @@ test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async n
   expect(readOn(bench, 0, 1)).toBe(-1)
 })
 
-test('a damaged batch does not block later appends, so that its replica can join the ISR and be fetched anew', async () => {
+test('a corrupt batch does not block later appends, so that another replica can join the ISR and this one can be rebuilt', async () => {
   const bench = await filled()
   const lengthAt = 8
   bench.disk.flip(bench.path(6 * recordsPerBatch), lengthAt * 8 + 5)

@@ -26,7 +26,7 @@ const asideBytes = ({ directory, disk }: Bench): number =>
     )
     .reduce((sum, sizeBytes) => sum + sizeBytes, 0)
 
-/** Damage within a segment of the right size is found only by a read. */
+/** Corruption within a segment of the right size is found only by a read. */
 function isReadable(bench: Bench): boolean {
   try {
     bench.readAll()
@@ -42,7 +42,7 @@ async function goOn(bench: Bench, hasOtherReplicas = false): Promise<void> {
   bench.directory.resumeAfterLoss(bench.log, { leaderEpoch, nowWallMs: 1, hasOtherReplicas })
 }
 
-/** What is done to the files, the offsets that are left, and the bytes that are kept aside. */
+/** Each case has the change to the files, the surviving offsets, and the quarantined byte count. */
 const harms: [string, (bench: Bench) => unknown, number[], number][] = [
   ['an emptied old segment', bench => shorten(bench, 5, 0), without(5, 10), 0],
   ['an emptied first segment', bench => shorten(bench, 0, 0), without(0, 5), 0],
@@ -62,7 +62,7 @@ const harms: [string, (bench: Bench) => unknown, number[], number][] = [
 
 describe.each(Object.entries(stops))('after %s', (_, stop) => {
   test.each(harms)(
-    'a log with %s keeps all that is whole, and gives no offset twice',
+    'a log with %s keeps all valid batches, and assigns no offset twice',
     async (_what, harm, left, badBytes) => {
       const bench = await fourSegments()
       await stop(bench)
@@ -83,7 +83,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
   )
 })
 
-test('only damage in bytes that were never synced needs no unclean election', async () => {
+test('only corruption in unsynced bytes needs no unclean election', async () => {
   const needsElection = async (stop: keyof typeof stops, harm: (bench: Bench) => void) => {
     const bench = await fourSegments()
     await stops[stop](bench)
@@ -96,7 +96,7 @@ test('only damage in bytes that were never synced needs no unclean election', as
   expect(await needsElection('a clean stop', bench => shorten(bench, 15, 250))).toBe(true)
 })
 
-test('damage that a read has met in an open log is given up, and nothing else', async () => {
+test('salvaging an open log drops the corrupt records that a read found, and nothing else', async () => {
   const bench = await fourSegments()
   await bench.restart()
   zero(bench, 5, 150, 250)
@@ -107,7 +107,7 @@ test('damage that a read has met in an open log is given up, and nothing else', 
   expect(bench.events.at(-1)).toMatchObject({ level: 'error', fields: { lostOffsets: '6 to 7' } })
 })
 
-test('beside other replicas an empty log keeps its start, so that they take nothing for deleted', async () => {
+test('an empty log with other replicas keeps its start offset, so that they delete nothing', async () => {
   const bench = await fourSegments()
   await stops['a clean stop'](bench)
   await bench.disk.removeDirectory(bench.logDirectory)
@@ -133,7 +133,7 @@ test('a salvaged log knows its producers and its aborted transactions', async ()
   expect(bench.log.lastStableOffset(22)).toBe(22)
 })
 
-test('what recovery cuts after a loss of power is kept aside if good batches are in it', async () => {
+test('what recovery truncates after a power loss is quarantined if it contains valid batches', async () => {
   const bench = await fourSegments()
   bench.disk.writeBack()
   bench.disk.crash('lose-all')
@@ -145,7 +145,7 @@ test('what recovery cuts after a loss of power is kept aside if good batches are
   expect(bench.append({}, leaderEpoch)).toBe(20)
 })
 
-test('a log that is set aside during its salvage stays aside', async () => {
+test('a log that is quarantined during its salvage stays quarantined', async () => {
   const bench = await fourSegments()
   await stops['a clean stop'](bench)
   shorten(bench, 5, 250)
@@ -157,7 +157,7 @@ test('a log that is set aside during its salvage stays aside', async () => {
   expect(asideBytes(bench)).toBe(1750)
 })
 
-test('a salvage that a crash interrupts loses no whole batch', async () => {
+test('a salvage that a crash interrupts loses no valid batch', async () => {
   const original = await fourSegments()
   await stops['a clean stop'](original)
   shorten(original, 5, 250)

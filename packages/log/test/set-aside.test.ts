@@ -43,11 +43,11 @@ const offsetsAside = (bench: Bench): number[] =>
       .map(({ baseOffset }) => baseOffset),
   )
 
-test('a cut copies the part of one segment, renames the later ones, and leaves a note', async () => {
+test('a truncation copies the tail of one segment, moves the later ones, and writes stray.json', async () => {
   const bench = tenBatches()
   const appends = bench.count('append')
   await cut(bench, { highWatermark: 8 })
-  // The note and the part are the only writes.
+  // `stray.json` and the copied tail are the only writes.
   expect(appends()).toBe(2)
   await bench.restart('lose-all')
   expect(bench.log.logEndOffset).toBe(3)
@@ -56,11 +56,11 @@ test('a cut copies the part of one segment, renames the later ones, and leaves a
   expect(straysOf(bench)).toMatchObject([
     { ...note, firstOffset: 3, endOffset: 10, highWatermark: 8 },
   ])
-  expect(bench.events.at(-1)?.phrase).toBe('committed records lie aside')
+  expect(bench.events.at(-1)?.phrase).toBe('stray folder contains committed records')
 })
 
 test.each([0, 3, 5, 7, null])(
-  'no crash at any step of a cut to %s costs a record',
+  'no crash at any step of a truncation to %s loses a record',
   async toOffset => {
     for (const mode of ['process', 'lose-all', 'torn'] as const) {
       for (let stopAt = 0, wasKilled = true; wasKilled; stopAt++) {
@@ -83,7 +83,7 @@ test('segments that were never synced are durable before they are renamed', asyn
   expect(offsetsAside(bench)).toHaveLength(10)
 })
 
-test('a disk that fills up during the copy leaves the log whole', async () => {
+test('a disk that fills up during the copy leaves the log intact', async () => {
   const bench = tenBatches()
   await bench.restart()
   bench.disk.fault = (operation, path) =>
@@ -106,7 +106,7 @@ test("records below the leader's log start are not kept", async () => {
   expect(foldersOf(behind)).toEqual([])
 })
 
-test.each([true, false])('a copy whose cut does not come is removed (done: %s)', async isDone => {
+test.each([true, false])('a copy is removed if its truncation is abandoned (done: %s)', async isDone => {
   const bench = tenBatches()
   const kept = must(bench.log.keepTail(termsOf({})), 'there is a tail')
   if (isDone) await kept.done
@@ -131,7 +131,7 @@ test('a tail expires after a week, and a loss never does', async () => {
   expect(await reasonsAfter(1)).toEqual(['cut'])
 })
 
-test('of more than a thousand tails the oldest go, after a day', async () => {
+test('beyond a thousand tails, the oldest expire after a day', async () => {
   const bench = new Bench()
   for (let count = 0; count < 1003; count++) {
     bench.append()
@@ -151,5 +151,5 @@ test('a folder of an earlier release is listed, and is no loss', () => {
   bench.disk.rename(bench.logDirectory, `data/orders-0.${topicId}-stray`)
   bench.kill('process')
   expect(straysOf(bench)).toMatchObject([{ reason: 'unknown', topicId, sizeBytes: 1000 }])
-  expect(bench.events.map(({ phrase }) => phrase)).not.toContain('committed records lie aside')
+  expect(bench.events.map(({ phrase }) => phrase)).not.toContain('stray folder contains committed records')
 })

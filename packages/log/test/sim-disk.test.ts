@@ -78,7 +78,7 @@ test('writes survive as a prefix, out of order or torn, as the mode says', () =>
   expect(seen.torn).toContain('1100')
 })
 
-test('a full disk takes what fits and says so', () => {
+test('a full disk writes what fits and then fails', () => {
   const disk = make()
   disk.capacityBytes = 3
   const file = disk.open('a', { create: true })

@@ -209,7 +209,7 @@ export function tenBatches(options: BenchOptions = {}): Bench {
   return bench
 }
 
-/** Lets all producers without an open transaction expire, which takes two looks. */
+/** Expires all producers without an open transaction, which takes two checks. */
 export function forgetProducers({ log }: Bench): void {
   for (const nowWallMs of [2e15, 3e15]) log.expireProducers(nowWallMs)
 }
@@ -229,7 +229,10 @@ export const rejected = (name: keyof typeof errorCodes) => ({
 
 class Stop extends Error {}
 
-/** Runs `work` up to its disk operation number `stopAt`, then crashes. Returns false if the work ended before. */
+/**
+ * Runs `work` up to its disk operation number `stopAt`, then crashes. Returns false if the work
+ * ended before.
+ */
 export async function crashAt(
   disk: SimDisk,
   { stopAt, mode }: { stopAt: number; mode: CrashMode },
@@ -251,7 +254,10 @@ export async function crashAt(
   return operations > stopAt
 }
 
-/** Runs random histories, and returns the last steps of the first that fails. SEED and SEEDS choose other seeds. */
+/**
+ * Runs random histories, and returns the last steps of the first that fails. SEED and SEEDS choose
+ * other seeds.
+ */
 export async function firstFailure(
   counts: { seeds: number; steps: number },
   begin: (seed: number) => { bench: Bench; trace: string[]; step(): Promise<void> },

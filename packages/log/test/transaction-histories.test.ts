@@ -22,7 +22,10 @@ interface Written {
   readonly isCommit?: boolean
 }
 
-/** Reads as kafkajs does, which takes aborted transactions from the head of the list. Returns the offsets that it sees. */
+/**
+ * Reads as kafkajs does, which takes aborted transactions from the head of the list. Returns the
+ * offsets that it sees.
+ */
 function readCommitted(bench: Bench, from: Offset, endOffset: Offset, maxBytes: number): Offset[] {
   const seen: Offset[] = []
   for (let offset = from; offset < endOffset;) {
@@ -52,7 +55,7 @@ class History {
 
   constructor(seed: number) {
     this.#prng = new Prng(seed)
-    // Two of three histories have room for so few keys that passes end inside segments and batches.
+    // Two of three histories use a key table so small that passes end inside segments and batches.
     const compactionKeyBytesMax = [40, 100, undefined][seed % 3]
     this.bench = new Bench({ config, seed, compactionKeyBytesMax })
   }
@@ -146,7 +149,7 @@ class History {
     const firstUndecided = (from: Offset): Offset =>
       records.find(each => each.isCommit === undefined && each.offset >= from)?.offset ??
       this.#highWatermark
-    // A replica may or may not know the part of a transaction that lies below its start.
+    // A replica may or may not have state for the part of a transaction below its log start offset.
     const stable = log.lastStableOffset(this.#highWatermark)
     expect(stable).toBeGreaterThanOrEqual(firstUndecided(0))
     expect(stable).toBeLessThanOrEqual(firstUndecided(log.logStartOffset))

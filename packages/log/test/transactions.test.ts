@@ -44,7 +44,7 @@ test('a decided transaction stays unstable until its marker is replicated', () =
   expect(bench.log.lastStableOffset(markerOffset + 1)).toBe(markerOffset + 1)
 })
 
-test('a marker that was cut off leaves its transaction open', () => {
+test('a truncated marker leaves its transaction open', () => {
   const bench = new Bench()
   begin(bench, 1)
   const markerOffset = end(bench, 1, true)
@@ -166,7 +166,7 @@ test('a marker of version 2 may be repeated, but never ends the next transaction
   expect(mark(32_767).kind).toBe('appended')
 })
 
-test('a guard does not outlive the memory of a marker that has overtaken it', () => {
+test('a guard is invalid once the producer of a later marker has expired', () => {
   const bench = new Bench()
   const guard = { leaderEpoch: 0, logEndOffset: 0, firstSequenceMax: 0 }
   append(bench, marker({ producerId: 1, producerEpoch: 1, committed: false }))
@@ -177,11 +177,11 @@ test('a guard does not outlive the memory of a marker that has overtaken it', ()
   )
 })
 
-test('a leader opens a limited number of transactions, and those go on and end (bound: open transactions)', () => {
+test('a leader limits open transactions, and existing ones can continue and complete (bound: open transactions)', () => {
   const bench = new Bench()
   for (let producerId = 1; producerId <= openTransactionCountMax; producerId++)
     begin(bench, producerId)
-  expect(() => begin(bench, 0)).toThrow('which is the limit')
+  expect(() => begin(bench, 0)).toThrow('has reached the limit')
   begin(bench, 1, 1)
   end(bench, 1, true)
   expect(begin(bench, 0)).toBe(openTransactionCountMax + 2)

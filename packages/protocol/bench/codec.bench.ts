@@ -103,7 +103,9 @@ function encodeFetch(): Contest {
   }
 }
 
-/** Metadata of 1,000 partitions. The naive way writes the same fields into one buffer of the right size. */
+/**
+ * Metadata of 1,000 partitions. The baseline writes the same fields into one preallocated buffer.
+ */
 function encodeMetadata(): Contest {
   const partitions = Array.from({ length: 1000 }, (_, partitionIndex) => ({
     errorCode: 0,
@@ -155,7 +157,10 @@ function metadataByHand(
   return into
 }
 
-/** Releases of the library differ by a factor of four here, and each replica sums every batch. */
+/**
+ * Releases of the CRC library differ by a factor of four here, and each replica checksums every
+ * batch.
+ */
 function sum(): Contest {
   const bytes = copyOf(batchOf(64, 1024))
   return { stepBytes: bytes.length, ours: () => crc32c(bytes), naive: () => copyOf(bytes) }

@@ -1,4 +1,4 @@
-/** The codes of an ACL, as they are in requests and in the metadata. `any` and `match` occur only in filters. */
+/** ACL codes, as used in requests and in the metadata. `any` and `match` occur only in filters. */
 export const aclOperations = {
   any: 1,
   all: 2,
@@ -34,7 +34,10 @@ export const aclPermissions = { any: 1, deny: 2, allow: 3 } as const
 /** The name of the one resource of type `cluster`. */
 export const clusterResourceName = 'kafka-cluster'
 
-/** Allows or denies one operation on the resources of a pattern to a principal at a host. */
+/**
+ * Allows or denies a principal, connecting from a host, one operation on the resources that match a
+ * pattern.
+ */
 export interface Acl {
   readonly resourceType: number
   readonly resourceName: string
@@ -45,7 +48,10 @@ export interface Acl {
   readonly permissionType: number
 }
 
-/** Returns Kafka's name for a code of one of the tables above, e.g. `CLUSTER_ACTION`; `UNKNOWN` if it has none. */
+/**
+ * Returns Kafka's name for a code of one of the tables above, e.g. `CLUSTER_ACTION`; `UNKNOWN` if
+ * it has none.
+ */
 export function aclCodeName(codes: Readonly<Record<string, number>>, code: number): string {
   const name = Object.keys(codes).find(each => codes[each] === code) ?? 'unknown'
   return name.replaceAll(/[A-Z]/g, '_$&').toUpperCase()

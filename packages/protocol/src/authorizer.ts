@@ -1,4 +1,7 @@
-/** Decides as Kafka's StandardAuthorizer does (KIP-801). Brokers enforce its decisions, and tools explain them. */
+/**
+ * Evaluates ACLs like Kafka's StandardAuthorizer (KIP-801). Brokers enforce its decisions, and
+ * tools explain them.
+ */
 import { aclOperations, aclPermissions, patternTypes, type Acl } from './acls.ts'
 
 /** Each node reads these from its own configuration. */
@@ -9,10 +12,13 @@ export interface AuthorizerSettings {
   readonly allowsIfNoAclFound: boolean
 }
 
-/** Asks whether a principal at a host may do an operation on a resource. The numbers are the codes of `acls.ts`. */
+/**
+ * An authorization request: a principal, its host, an operation and a resource. The numbers are
+ * codes from `acls.ts`.
+ */
 export interface AccessQuestion {
   readonly principal: string
-  /** The address of the client. IPv4 within IPv6 counts as IPv4. */
+  /** The client's IP address. An IPv4-mapped IPv6 address is treated as IPv4. */
   readonly host: string
   readonly operation: number
   readonly resourceType: number
@@ -32,7 +38,10 @@ const wildcard = '*'
 const wildcardPrincipal = 'User:*'
 
 const { all, read, write, alter, describe, describeConfigs, alterConfigs } = aclOperations
-/** An ALLOW of one of the listed operations also allows the operation of the key. A DENY implies nothing. */
+/**
+ * Allowing any of the listed operations also allows the operation in the key. A DENY implies
+ * nothing.
+ */
 const impliedBy: ReadonlyMap<number, readonly number[]> = new Map([
   [describe, [read, write, aclOperations.delete, alter]],
   [describeConfigs, [alterConfigs]],
@@ -46,8 +55,8 @@ interface Patterns {
 }
 
 /**
- * Answers questions about one list of ACLs. A name is looked up once for each length of prefix that exists: a walk
- * through sorted names that stops early misses prefixes (KAFKA-14265).
+ * Authorizes requests against a list of ACLs. A resource name is looked up once per distinct prefix
+ * length, because a walk through sorted names that stops early misses prefixes (KAFKA-14265).
  */
 export class Authorizer {
   readonly #settings: AuthorizerSettings
@@ -77,10 +86,13 @@ export class Authorizer {
       : { isAllowed: true, rule: 'acl', acl: allowing }
   }
 
-  /** True if the operation is allowed on at least one resource of the type, whether that exists or not. */
+  /**
+   * True if the operation is allowed on at least one resource of the type, whether that exists or
+   * not.
+   */
   allowsOnAny(question: Omit<AccessQuestion, 'resourceName'>): boolean {
     const { principal, operation, resourceType } = question
-    // Only the ACLs on `*` match the empty name, so it stands for all names that no other ACL has.
+    // Only wildcard ACLs match the empty name, so it represents all names without a specific ACL.
     if (this.decide({ ...question, resourceName: '' }).isAllowed) return true
     const patterns = this.#byType.get(resourceType)
     if (patterns === undefined) return false
@@ -138,8 +150,9 @@ const covers = (acl: Acl, operation: number): boolean =>
   (!isDeny(acl) && (impliedBy.get(operation)?.includes(acl.operation) ?? false))
 
 /**
- * Writes an address as Java does, which is how Kafka's ACLs have it: IPv4 within IPv6 as IPv4, and IPv6 with all eight
- * groups. Node writes `::1` for what Java calls `0:0:0:0:0:0:0:1`, and a DENY must hold in either spelling.
+ * Formats an address as Java does, which is the form used in Kafka's ACLs: IPv4-mapped addresses as
+ * IPv4, and IPv6 with all eight groups. Node formats `0:0:0:0:0:0:0:1` as `::1`, and a DENY must
+ * match either form.
  */
 function canonicalHost(host: string): string {
   if (!host.includes(':')) return host

@@ -1,6 +1,6 @@
 /**
- * Big-endian loads and stores by hand: a tenth of the cost of BigInt reads, and no Buffer needed. Callers have checked
- * the bounds.
+ * Big-endian loads and stores without Buffer or BigInt, at a tenth of the cost of BigInt reads.
+ * Callers must check the bounds.
  */
 
 export const int16At = (bytes: Uint8Array, at: number): number =>
@@ -27,7 +27,7 @@ export function setInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value
 }
 
-/** `value` is a whole number within ±2^53. */
+/** `value` must be an integer within ±2^53. */
 export function setInt64(bytes: Uint8Array, at: number, value: number): void {
   const high = Math.floor(value / 4294967296)
   setInt32(bytes, at, high)

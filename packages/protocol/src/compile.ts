@@ -1,7 +1,8 @@
 /**
- * Turns a schema into codecs: straight-line JavaScript for exactly one version, no version tests and no dispatch per
- * field, one object literal per struct. It is compiled when a version is first met. No input ever reaches the source:
- * all names come from our own schema files, and are checked all the same.
+ * Compiles a schema into codecs: straight-line JavaScript for one version, with no version checks
+ * or per-field dispatch, and one object literal per struct. Each version is compiled on first use.
+ * Network input never reaches the generated source: all names come from this package's schemas, and
+ * are validated anyway.
  */
 import { assert, emptyBytes } from '@trimaran/common'
 import type { Reader } from './reader.ts'
@@ -18,7 +19,7 @@ import {
 import { Writer } from './writer.ts'
 
 export interface Codec<S extends Struct = Struct> {
-  /** @throws ProtocolError, and nothing else, whatever the bytes are */
+  /** @throws ProtocolError, and no other error, for any malformed input */
   decode(reader: Reader): Decoded<S>
   encode(writer: Writer, value: Encodable<S>): void
 }
@@ -67,7 +68,7 @@ function untaggedFields(context: Context, fields: Struct): [string, Field][] {
   )
 }
 
-/** Returns the tagged fields in order of their tags, as the wire wants them. */
+/** Returns the tagged fields in ascending tag order, as the wire format requires. */
 function taggedFields(context: Context, fields: Struct): [string, Field][] {
   return Object.entries(fields)
     .filter(([, field]) => field.facts.tag !== undefined && onWire(context, field))
@@ -87,7 +88,7 @@ function lengthMethod(context: Context, nullable: boolean): string {
   return nullable ? 'nullableArrayLength' : 'arrayLength'
 }
 
-/** Returns the least bytes a value takes on the wire: bounds how many elements an array can honestly claim. */
+/** Returns the minimum encoded size of a value, which is used to validate array lengths. */
 function leastBytes(context: Context, field: Field): number {
   const { wire } = field
   if (typeof wire === 'string')
@@ -176,13 +177,15 @@ function decodeTagged(
   lines.push('default:', 'r.closeTag(r.openTag())', '}', '}')
 }
 
-/** Emits the code that writes `value`, which is a name or a member of one, to the writer named `w`. */
+/**
+ * Emits the code that writes `value`, which is a name or a member of one, to the writer named `w`.
+ */
 function encodeValue(context: Context, field: Field, value: string, w: string): void {
   const { wire, facts } = field
   const { lines } = context
   const nullable = mayBeNull(context, field)
   const id = context.names++
-  // Null in a version that knows none is written as the empty value.
+  // In a version where the field is not nullable, null is encoded as the empty value.
   const known = facts.nullable !== undefined && !nullable
   if (typeof wire === 'string') {
     const empty = wire === 'string' ? "''" : 'emptyBytes'
@@ -251,7 +254,9 @@ function encodeTagged(
   }
 }
 
-/** Returns the condition under which a tagged field must be written: its value is not its fallback. */
+/**
+ * Returns the condition under which a tagged field must be written: its value is not its fallback.
+ */
 function differsSource(field: Field, value: string): string {
   const { wire, facts } = field
   if (facts.fallback === null) return `${value} !== null`
@@ -300,7 +305,7 @@ ${source.encode}
 }
 }
 //# sourceURL=kafka/${name}.v${version}.js`
-  // oxlint-disable-next-line typescript/no-implied-eval -- the source is our own schemas (see the head of this file)
+  // oxlint-disable-next-line typescript/no-implied-eval -- generated only from our own schemas
   return new Function('Writer', 'emptyBytes', text)(Writer, emptyBytes) as Codec<S>
 }
 
@@ -324,7 +329,7 @@ function lazily<S extends Struct>(definition: Message<S>): (version: number) => 
 
 const known = new WeakMap<object, unknown>()
 
-/** Returns the codecs of an api's versions; always the same object for the same api. */
+/** Returns the codecs of an API's versions; always the same object for the same API. */
 export function codecsOf<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
 ): ApiCodecs<Q, R> {

@@ -1,13 +1,13 @@
 export * from '@trimaran/common/error-codes'
 
-/** The bytes are not what the protocol says they must be. Decoding throws nothing else. */
+/** The input violates the Kafka protocol. This is the only error that decoding throws. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
 }
 
-/** Compressed bytes would become more than the reader allows. */
+/** The decompressed data would exceed the caller's limit. */
 export class OutputTooLargeError extends ProtocolError {
   constructor(maxBytes: number) {
-    super(`the decompressed records are more than ${maxBytes} bytes`)
+    super(`the decompressed records exceed ${maxBytes} bytes`)
   }
 }

@@ -1,12 +1,15 @@
 import { markOwned } from '@trimaran/common'
 
 const sizeBytes = 4
-/** No response is larger: a fetch asks for 50 MiB at most, and may get one batch more. */
+/** Maximum response size. A fetch requests at most 50 MiB, and may get one additional batch. */
 export const responseBytesMax = 256 * 1024 * 1024
 
 export const tlsOnPlaintext = 'a TLS handshake on a plaintext listener'
 
-/** The bytes are no Kafka frame, so the connection must be closed. `message` tells the operator of a server why. */
+/**
+ * The input is not a Kafka frame, so the connection must be closed. `message` gives the reason for
+ * the server log.
+ */
 export class FramingError extends Error {
   override readonly name = 'FramingError'
   readonly frameBytes: number
@@ -18,8 +21,9 @@ export class FramingError extends Error {
 }
 
 /**
- * Cuts a byte stream into frames: four bytes of size, then that many bytes. It keeps the chunks as they came, and
- * allocates nothing by an announced size. A frame within one chunk is a view on that chunk.
+ * Splits a byte stream into frames: a four-byte size, then that many bytes. Chunks are buffered as
+ * received, and nothing is allocated based on the declared size. A frame within one chunk is a view
+ * of that chunk.
  */
 export class FrameReader {
   readonly #frameBytesMax: number
@@ -39,13 +43,13 @@ export class FrameReader {
     return this.#bufferedBytes
   }
 
-  /** Takes the chunk over: its memory is freed once it has been copied into a frame. */
+  /** Takes ownership of the chunk: its memory is freed once it has been copied into a frame. */
   add(chunk: Buffer): void {
     this.#chunks.push(chunk)
     this.#bufferedBytes += chunk.length
   }
 
-  /** Returns the next whole frame without its size, or null. Throws FramingError. */
+  /** Returns the next complete frame without its size, or null. Throws FramingError. */
   next(): Buffer | null {
     if (this.#frameBytes < 0) {
       if (this.#bufferedBytes < sizeBytes) return null
@@ -62,7 +66,7 @@ export class FrameReader {
     return frame
   }
 
-  /** Hands over the chunks behind the last frame, and ends the use of this reader. */
+  /** Returns the unconsumed chunks after the last frame. The reader must not be used afterwards. */
   takeRest(): readonly Buffer[] {
     this.#bufferedBytes = 0
     return this.#chunks.splice(0)
@@ -109,8 +113,8 @@ export class FrameReader {
 }
 
 /**
- * Frees the memory of a chunk that was copied, so that the next chunk can take it without a garbage collection. A chunk
- * that shares its memory with frames is left alone.
+ * Frees a copied chunk's memory immediately, so that it can be reused without waiting for garbage
+ * collection. A chunk that shares its buffer with frames is not freed.
  */
 function release(chunk: Buffer): void {
   const { buffer } = chunk

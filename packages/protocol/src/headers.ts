@@ -1,8 +1,8 @@
 /**
- * Frames and headers. A frame is a 4-byte size and that many bytes. A request has header 1, or 2 with tagged fields in
- * flexible versions. A response has header 0, or 1 in flexible versions. Only ApiVersions always has response header 0,
- * since its client does not know yet what the server speaks (KIP-511). The client id stays a string with an int16
- * length in all of them.
+ * Frames and headers. A frame is a 4-byte size followed by that many bytes. Requests use header v1,
+ * or v2 with tagged fields in flexible versions. Responses use header v0, or v1 in flexible
+ * versions. ApiVersions always uses response header v0, because the client does not yet know which
+ * versions the server supports (KIP-511). The client id always has an int16 length.
  */
 import { apiByKey, apis } from './apis/index.ts'
 import { codecsOf } from './compile.ts'
@@ -23,9 +23,9 @@ const hasResponseTags = (definition: Api, version: number): boolean =>
   definition.key !== apis.apiVersions.key && isFlexible(definition, version)
 
 /**
- * Reads the header and leaves the reader at the body. The caller has to check whether the version is supported: an
- * unsupported ApiVersions must be answered, anything else closes the connection.
- * @throws ProtocolError if it is cut off or names an api that is not in the table
+ * Reads the header and leaves the reader at the body. The caller must check that the version is
+ * supported: an unsupported ApiVersions gets a response, and any other API closes the connection.
+ * @throws ProtocolError if the header is truncated or the API key is unknown
  */
 export function decodeRequestHeader(reader: Reader): RequestHeader {
   const apiKey = reader.int16()
@@ -38,7 +38,10 @@ export function decodeRequestHeader(reader: Reader): RequestHeader {
   return { apiKey, apiVersion, correlationId, clientId }
 }
 
-/** Returns a whole frame. Large `records` and `bytes` are not copied into it: do not change them until it is sent. */
+/**
+ * Returns a complete frame. Large `records` and `bytes` are not copied into it: do not change them
+ * until it is sent.
+ */
 export function encodeRequest<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
   version: number,
@@ -56,7 +59,10 @@ export function encodeRequest<Q extends Struct, R extends Struct>(
   return writer.finishFrame()
 }
 
-/** Returns a whole frame. Large `records` and `bytes` are not copied into it: do not change them until it is sent. */
+/**
+ * Returns a complete frame. Large `records` and `bytes` are not copied into it: do not change them
+ * until it is sent.
+ */
 export function encodeResponse<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
   version: number,
@@ -71,11 +77,16 @@ export function encodeResponse<Q extends Struct, R extends Struct>(
   return writer.finishFrame()
 }
 
-/** Returns a client's Reader for a response without the frame's size. It allows `responseElementsMax` elements. */
+/**
+ * Returns a Reader for a response frame without its size prefix, limited to `responseElementsMax`
+ * array elements.
+ */
 export const responseReader = (frame: Uint8Array): Reader =>
   new Reader(frame, 0, frame.length, responseElementsMax)
 
-/** Decodes the header and body of a response. The reader stands after the frame's size. */
+/**
+ * Decodes the header and body of a response. The reader must be positioned after the size prefix.
+ */
 export function decodeResponse<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
   version: number,

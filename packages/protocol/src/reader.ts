@@ -2,12 +2,15 @@ import { type Uuid, zeroUuid } from '@trimaran/common'
 import { ProtocolError } from './errors.ts'
 
 /**
- * Array elements in one request, all nesting levels together. A server spends 1 to 4 µs on decoding, handling and
- * encoding each, and does nothing else meanwhile: this is half a second at the very worst. Requests name what one
- * broker leads or one group reads, some ten thousand partitions; a hundred thousand still pass.
+ * Maximum array elements per request, across all nesting levels. Decoding, handling and encoding an
+ * element blocks the event loop for 1 to 4 µs, so the worst case is half a second. Real requests
+ * list the partitions that one broker leads or one group reads, typically tens of thousands.
  */
 export const REQUEST_ELEMENTS_MAX = 128 * 1024
-/** The limit on array elements in a response. Clients choose their servers; 1 M partitions with 3 replicas are 7 M. */
+/**
+ * Maximum array elements per response. It is higher because clients choose their servers, and 1
+ * million partitions with 3 replicas need 7 million.
+ */
 export const responseElementsMax = 64 * 1024 * 1024
 
 const int64HighMin = -(2 ** 21)
@@ -15,11 +18,12 @@ const int64HighMax = 2 ** 21
 const safeMax = Number.MAX_SAFE_INTEGER
 
 /**
- * Reads Kafka's primitive types from `[offset, end)` of `bytes`. Every length is checked against what remains before
- * anything is allocated by it. `bytes` and `records` are views on the input: copy what is to be kept.
- * @throws ProtocolError from every method, if the bytes end too early or are not what they must be
+ * Reads Kafka's primitive types from `[offset, end)` of `bytes`. Every length is checked against
+ * the remaining input before any allocation. `bytes` and `records` are views of the input, so copy
+ * them to retain them.
  *
  * Invariant: offset <= position <= end <= bytes.length
+ * @throws ProtocolError from every method, if the input is truncated or malformed
  */
 export class Reader {
   position: number
@@ -74,7 +78,9 @@ export class Reader {
     return this.int32() >>> 0
   }
 
-  /** Reads whole numbers within ±2^53 - 1: offsets, epochs, ids and times never leave it. */
+  /**
+   * Reads an integer within ±(2^53 - 1), which is enough for offsets, epochs, ids and timestamps.
+   */
   int64(): number {
     const at = this.#take(8)
     const b = this.#buffer
@@ -87,7 +93,7 @@ export class Reader {
     return value
   }
 
-  /** Clamps values to ±2^53, for bounds whose largest value means "later than all". */
+  /** Clamps values to ±2^53, for fields in which the maximum int64 means "unbounded". */
   saturatedInt64(): number {
     const high = this.int32()
     const value = high * 4294967296 + this.uint32()
@@ -98,7 +104,7 @@ export class Reader {
     return this.#buffer.readDoubleBE(this.#take(8))
   }
 
-  /** Reads up to five bytes; longer than needed is fine, as in Kafka. */
+  /** Reads up to five bytes. Overlong encodings are accepted, as in Kafka. */
   uvarint(): number {
     const b = this.#buffer
     const first = b[this.#take(1)]!
@@ -118,7 +124,10 @@ export class Reader {
     return (raw >>> 1) ^ -(raw & 1)
   }
 
-  /** Reads a 64-bit zigzag varint of up to ten bytes. It must be within ±2^52, since twice the value must be exact. */
+  /**
+   * Reads a 64-bit zigzag varint of up to ten bytes. It must be within ±2^52, since twice the value
+   * must be exact.
+   */
   varlong(): number {
     let raw = 0
     let scale = 1
@@ -178,21 +187,21 @@ export class Reader {
     return length < 0 ? null : this.view(length)
   }
 
-  /** Returns the next `lengthBytes` of the input itself. */
+  /** Returns a view of the next `lengthBytes` of the input, without copying. */
   view(lengthBytes: number): Uint8Array {
     const at = this.#take(lengthBytes)
     return new Uint8Array(this.#buffer.buffer, this.#buffer.byteOffset + at, lengthBytes)
   }
 
   /**
-   * Reads the length of an array whose elements take at least `elementBytesMin` (≥ 1) each; the memory of what follows
-   * is then bounded by the bytes that are there.
+   * Reads the length of an array whose elements take at least `elementBytesMin` (≥ 1) each. This
+   * bounds memory use by the size of the input.
    */
   arrayLength(elementBytesMin: number): number {
     return this.#elements(this.#notNull(this.int32()), elementBytesMin)
   }
 
-  /** Works like `arrayLength`, but -1 stands for null, as does any other negative length in Kafka. */
+  /** Like `arrayLength`, but returns -1 for null. As in Kafka, any negative length means null. */
   nullableArrayLength(elementBytesMin: number): number {
     const count = this.int32()
     return count < 0 ? -1 : this.#elements(count, elementBytesMin)
@@ -207,7 +216,7 @@ export class Reader {
     return count < 0 ? -1 : this.#elements(count, elementBytesMin)
   }
 
-  /** Skips a section of tagged fields (KIP-482) of which none is known here. */
+  /** Skips a tagged field section (KIP-482) that has no known tags. */
   skipTags(): void {
     for (let count = this.uvarint(); count > 0; count--) {
       this.uvarint()
@@ -215,7 +224,7 @@ export class Reader {
     }
   }
 
-  /** Begins a tagged field. Until `closeTag`, which takes the result, no more than the announced size can be read. */
+  /** Starts a tagged field, limiting reads to its declared size. Pass the result to `closeTag`. */
   openTag(): number {
     const outerEnd = this.#end
     const size = this.uvarint()
@@ -224,7 +233,7 @@ export class Reader {
     return outerEnd
   }
 
-  /** Ends the tagged field; what a newer version may have added to it is skipped. */
+  /** Ends the tagged field, skipping any unread bytes that a newer version added. */
   closeTag(outerEnd: number): void {
     this.position = this.#end
     this.#end = outerEnd
@@ -236,7 +245,7 @@ export class Reader {
   }
 
   #notNull(length: number): number {
-    if (length < 0) throw new ProtocolError('null where the protocol allows none')
+    if (length < 0) throw new ProtocolError('a non-nullable field is null')
     return length
   }
 
@@ -260,6 +269,6 @@ export class Reader {
   }
 
   #cutOff(count: number): never {
-    throw new ProtocolError(`${count} bytes wanted, but only ${this.remaining} remain`)
+    throw new ProtocolError(`${count} bytes expected, but only ${this.remaining} remain`)
   }
 }

@@ -1,10 +1,10 @@
 /**
- * The language of message schemas. A schema is data: one value stands for all versions of a message, codecs for single
- * versions are compiled from it (compile.ts), and TypeScript infers the value's type.
+ * The message schema DSL. One schema value describes all versions of a message. Per-version codecs
+ * are compiled from it (compile.ts), and TypeScript infers the message type.
  *
- * As in Kafka, a field that is not on the wire in some version has its fallback there: decoding yields it, encoding
- * leaves the field out. Encoders may therefore omit what is `since` or `tagged`. Null in a version that knows no null
- * is written as the empty value.
+ * As in Kafka, a field that a version lacks decodes to its fallback (default value) and is skipped
+ * when encoding. Encoders may therefore omit `since` and `tagged` fields. In a version where a
+ * field is not nullable, null is encoded as the empty value.
  */
 import { type Uuid, emptyBytes, zeroUuid } from '@trimaran/common'
 
@@ -35,11 +35,17 @@ export interface Facts {
   readonly nullable?: VersionSpec
   /** Number among the tagged fields of its struct (KIP-482). */
   readonly tag?: number
-  /** The value of a field that is not on the wire. Arrays and structs have none here, and are then empty. */
+  /**
+   * The value of a field that is not on the wire. Arrays and structs have none here, and are then
+   * empty.
+   */
   readonly fallback?: unknown
 }
 
-/** `In` is what decoding yields, `Out` what encoding takes, `Omittable` whether an encoder may leave it out. */
+/**
+ * `In` is what decoding yields, `Out` what encoding takes, `Omittable` whether an encoder may leave
+ * it out.
+ */
 export interface Field<In = unknown, Out = unknown, Omittable extends boolean = boolean> {
   readonly wire: Wire
   readonly facts: Facts
@@ -56,12 +62,12 @@ type OmittableKeys<S extends Struct> = {
   [K in keyof S]: S[K] extends Field<unknown, unknown, true> ? K : never
 }[keyof S]
 
-/** What a decoder yields: every field is there. */
+/** The decoded form of a struct, with every field present. */
 export type Decoded<S extends Struct> = {
   -readonly [K in keyof S]: S[K] extends Field<infer In> ? In : never
 }
 
-/** What an encoder takes: what not every version carries may be left out. */
+/** The encoder's input, in which fields that some versions lack are optional. */
 export type Encodable<S extends Struct> = {
   readonly [K in Exclude<keyof S, OmittableKeys<S>>]: S[K] extends Field<unknown, infer Out>
     ? Out
@@ -88,9 +94,9 @@ export const float64 = scalar<number>('float64', 0)
 /** A UUID is represented as 22 characters of base64url. */
 export const uuid: Field<Uuid, string, false> = { wire: 'uuid', facts: { fallback: zeroUuid } }
 export const string = scalar<string>('string', '')
-/** Bytes are decoded as a view on the input. */
+/** Bytes are decoded as a view of the input. */
 export const bytes = scalar<Uint8Array>('bytes', emptyBytes)
-/** Record batches are decoded as a view on the input, encoded by reference. */
+/** Record batches are decoded as a view of the input, encoded by reference. */
 export const records: Field<Uint8Array | null, Uint8Array | null, false> = {
   wire: 'records',
   facts: { nullable: '0+', fallback: null },
@@ -116,7 +122,10 @@ export const nullable = <In, Out, O extends boolean>(
   facts: { ...field.facts, nullable: versions, fallback: null },
 })
 
-/** Sets the value that a member has when its whole struct is left out, if that is not the default of its type. */
+/**
+ * Sets the value that a member has when its whole struct is left out, if that is not the default of
+ * its type.
+ */
 export const withFallback = <In, Out>(
   field: Field<In, Out>,
   fallback: NoInfer<In>,
@@ -125,7 +134,10 @@ export const withFallback = <In, Out>(
   facts: { ...field.facts, fallback },
 })
 
-/** Puts a field on the wire only in `versions`. Elsewhere it has the fallback, by default that of its type. */
+/**
+ * Puts a field on the wire only in `versions`. Elsewhere it has the fallback, by default that of
+ * its type.
+ */
 export const since = <In, Out>(
   versions: VersionSpec,
   field: Field<In, Out>,
@@ -135,7 +147,7 @@ export const since = <In, Out>(
   facts: { ...field.facts, since: versions, ...(fallback === undefined ? {} : { fallback }) },
 })
 
-/** The wait that a quota imposes. A response may leave it out, which means none. */
+/** The throttle time imposed by a quota. Defaults to 0 if a response omits it. */
 export const throttleTimeMs = since('0+', int32)
 
 /** A tagged field (KIP-482) is written only if it differs from the fallback. */
@@ -153,7 +165,7 @@ export interface Api<Q extends Struct = Struct, R extends Struct = Struct> {
   readonly key: number
   /** Kafka's name, e.g. `OffsetForLeaderEpoch`. */
   readonly name: string
-  /** What can be decoded and encoded: what Kafka 4.3 accepts. */
+  /** The supported versions, which match Kafka 4.3. */
   readonly versions: VersionSpec
   /** Versions with compact lengths and tagged fields, in body and headers. */
   readonly flexible: VersionSpec | 'none'
@@ -165,13 +177,13 @@ export const api = <const Q extends Struct, const R extends Struct>(
   definition: Api<Q, R>,
 ): Api<Q, R> => definition
 
-/** The request of an api, as a server has decoded it. */
+/** The request of an API, as a server has decoded it. */
 export type RequestOf<A> = A extends Api<infer Q, Struct> ? Decoded<Q> : never
-/** The response of an api, as a server gives it to the encoder. */
+/** The response of an API, as a server gives it to the encoder. */
 export type ResponseOf<A> = A extends Api<Struct, infer R> ? Encodable<R> : never
-/** The request of an api, as a client gives it to the encoder. */
+/** The request of an API, as a client gives it to the encoder. */
 export type OutgoingRequestOf<A> = A extends Api<infer Q, Struct> ? Encodable<Q> : never
-/** The response of an api, as a client has decoded it. */
+/** The response of an API, as a client has decoded it. */
 export type IncomingResponseOf<A> = A extends Api<Struct, infer R> ? Decoded<R> : never
 
 export interface VersionRange {
@@ -180,7 +192,7 @@ export interface VersionRange {
   readonly max: number
 }
 
-/** There are a few dozen specs, all in this package's sources; each request asks for two of them. */
+/** Cache of parsed specs. There are only a few dozen, and each request looks up two. */
 const parsedRanges = new Map<VersionSpec, VersionRange>()
 
 export function versionRange(spec: VersionSpec): VersionRange {
@@ -210,7 +222,10 @@ export const isFlexible = (definition: Api, version: number): boolean =>
 export const supports = (definition: Api, version: number): boolean =>
   inVersions(definition.versions, version)
 
-/** A message that is no request or response: keys and values of internal topics, metadata records. */
+/**
+ * A message other than a request or response, such as a record of an internal topic or the metadata
+ * log.
+ */
 export interface Message<S extends Struct = Struct> {
   readonly name: string
   readonly versions: VersionSpec

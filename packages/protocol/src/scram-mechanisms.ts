@@ -23,7 +23,7 @@ export function scramKeysOf(
   return { storedKey: hashing.hash(algorithm, keyOf('Client Key')), serverKey: keyOf('Server Key') }
 }
 
-/** A delegation token logs in by SCRAM, with this in base64 as its password. */
+/** A delegation token authenticates with SCRAM, using this HMAC in base64 as its password. */
 export const delegationTokenHmac = (
   hashing: Hashing,
   secretKey: string,

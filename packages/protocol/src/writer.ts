@@ -1,21 +1,30 @@
 import { assert } from '@trimaran/common'
 import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 
-/** Most requests and responses without records fit into this, and it comes from Node's own 8 KiB pool. */
+/**
+ * Most requests and responses without records fit into this, and it comes from Node's own 8 KiB
+ * pool.
+ */
 const firstChunkBytesDefault = 512
 /** Chunks double up to this: less would mean more parts per write, more would leave more unused. */
 const chunkBytesMax = 64 * 1024
-/** From this size on, handing the bytes over as a part of their own is cheaper than copying them. */
+/**
+ * Byte arrays of at least this size are passed by reference as separate chunks, which is cheaper
+ * than copying.
+ */
 const passThroughBytesMin = 1024
 
-/** The most that an int16 length can say, in headers and for strings in versions that are not flexible. */
+/**
+ * Maximum length of a string with an int16 prefix, as used in headers and non-flexible versions.
+ */
 const int16Max = 0x7fff
-/** Zigzag encoding doubles the value, which is still exact then. */
+/** Zigzag encoding doubles the value, which must remain a safe integer. */
 const varlongMax = 2 ** 52 - 1
 
 /**
- * Writes Kafka's primitive types into a list of chunks. Nothing is copied when it grows, and large `bytes` and
- * `records` become chunks themselves: the caller must leave them unchanged until the chunks are sent.
+ * Writes Kafka's primitive types into a list of chunks. Nothing is copied when it grows, and large
+ * `bytes` and `records` become chunks themselves: the caller must leave them unchanged until the
+ * chunks are sent.
  */
 export class Writer {
   #chunks: Uint8Array[] = []
@@ -60,13 +69,13 @@ export class Writer {
     this.int32(value)
   }
 
-  /** Writes a whole number within ±2^53. */
+  /** Writes an integer within ±2^53. */
   int64(value: number): void {
     const at = this.#take(8)
     setInt64(this.#buffer, at, value)
   }
 
-  /** Writes the ends of the range ±2^53 as the ends of int64. */
+  /** Writes ±2^53 as the maximum or minimum int64. */
   saturatedInt64(value: number): void {
     if (Math.abs(value) < Number.MAX_SAFE_INTEGER) return this.int64(value)
     this.int32(value > 0 ? 0x7fffffff : -0x80000000)
@@ -94,7 +103,9 @@ export class Writer {
     this.uvarint((value << 1) ^ (value >> 31))
   }
 
-  /** Writes a 64-bit zigzag varint. `value` is within ±2^52, since twice the value must be exact. */
+  /**
+   * Writes a 64-bit zigzag varint. `value` is within ±2^52, since twice the value must be exact.
+   */
   varlong(value: number): void {
     assert(Math.abs(value) <= varlongMax, `varlong of ${value}`)
     let rest = value >= 0 ? value * 2 : -value * 2 - 1
@@ -166,7 +177,7 @@ export class Writer {
     this.uvarint(count + 1)
   }
 
-  /** Writes the bytes as they are, no length before them. */
+  /** Writes the bytes without a length prefix. */
   raw(value: Uint8Array): void {
     if (value.length >= passThroughBytesMin) {
       this.#flush()
@@ -178,7 +189,10 @@ export class Writer {
     }
   }
 
-  /** Writes one tagged field (KIP-482); the caller writes them in order of their tags, after their count. */
+  /**
+   * Writes one tagged field (KIP-482); the caller writes them in order of their tags, after their
+   * count.
+   */
   taggedField(tag: number, content: Writer): void {
     this.uvarint(tag)
     this.uvarint(content.sizeBytes)
@@ -191,14 +205,19 @@ export class Writer {
     return this.#chunks
   }
 
-  /** Works like `finish`, and puts the size at the start. The first thing written must have been an int32. */
+  /**
+   * Like `finish`, and puts the size at the start. The first thing written must have been an int32.
+   */
   finishFrame(): readonly Uint8Array[] {
     this.#flush()
     setInt32(this.#chunks[0]!, 0, this.#chunksBytes - 4)
     return this.#chunks
   }
 
-  /** Returns all that was written as one piece of exactly its size, which keeps no larger buffer alive. */
+  /**
+   * Returns all that was written as one piece of exactly its size, which keeps no larger buffer
+   * alive.
+   */
   finishOne(): Uint8Array {
     const whole = new Uint8Array(this.sizeBytes)
     let at = 0

@@ -188,7 +188,7 @@ describe('in place', () => {
 describe('forEachBatch', () => {
   const two = Buffer.concat([encodeBatch({ records }), encodeBatch({ records, baseOffset: 3 })])
 
-  test('visits whole batches and stops before one that is cut off', () => {
+  test('visits complete batches and stops before a truncated one', () => {
     const first = batchSizeBytes(two, 0)
     for (let end = 0; end <= two.length; end++) {
       const seen: number[] = []
@@ -198,15 +198,15 @@ describe('forEachBatch', () => {
     }
   })
 
-  test('tells where each begins', () => {
+  test('reports the position of each', () => {
     const at: number[] = []
     forEachBatch(two, (_, position) => at.push(position))
     expect(at).toEqual([0, batchSizeBytes(two, 0)])
   })
 })
 
-describe('bytes that are no batch', () => {
-  test('a header that is cut off, of another format or claims too little is a ProtocolError', () => {
+describe('invalid batches', () => {
+  test('a header that is truncated, of another format or declares too small a length is a ProtocolError', () => {
     const bytes = encodeBatch({ records })
     expect(() => readBatchHeader(bytes.subarray(0, BATCH_OVERHEAD - 1), 0)).toThrow(ProtocolError)
     for (const magic of [0, 1, 3, 255]) {
@@ -222,7 +222,7 @@ describe('bytes that are no batch', () => {
   })
 
   test.each(compressions)(
-    '%s: damage is decoded or is a ProtocolError, never anything else',
+    '%s: corrupt data either decodes or throws a ProtocolError',
     compression => {
       const prng = new Prng(compression.length)
       const bytes = encodeBatch({ records, compression })
@@ -247,7 +247,7 @@ describe('bytes that are no batch', () => {
     const bytes = Buffer.from(encodeBatch({ records }))
     for (const count of [4, 2147483647]) {
       bytes.writeInt32BE(count, 57)
-      expect(() => decodeBatch(bytes)).toThrow('cut off')
+      expect(() => decodeBatch(bytes)).toThrow('truncated')
     }
     bytes.writeInt32BE(2, 57)
     expect(() => decodeBatch(bytes)).toThrow('follow the last record')
@@ -258,7 +258,7 @@ describe('decompression is bounded', () => {
   const zeros = new Uint8Array(8 * 1024 * 1024)
 
   test.each(compressions)(
-    '%s: content above the bound is refused, content at the bound is not',
+    '%s: content above the limit is rejected, and content at the limit is accepted',
     compression => {
       const packed = compress(compression, zeros)
       expect(() => decompress(compression, packed, zeros.length - 1)).toThrow(OutputTooLargeError)
@@ -266,17 +266,17 @@ describe('decompression is bounded', () => {
     },
   )
 
-  test('a batch is not unpacked beyond the bound given', () => {
+  test('a batch is not decompressed beyond the given limit', () => {
     const bytes = encodeBatch({ records: [{ value: zeros, timestampMs: 0 }], compression: 'gzip' })
     expect(() => decodeBatch(bytes, 0, { maxDecompressedBytes: 1024 })).toThrow(OutputTooLargeError)
   })
 
-  test('snappy: a preamble that claims much is refused before anything is allocated', () => {
+  test('snappy: an oversized preamble is rejected before anything is allocated', () => {
     const claim = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f, 0)
     expect(() => decompress('snappy', claim, 1024)).toThrow(OutputTooLargeError)
   })
 
-  test('snappy: chunk sizes of the framing that lie are refused', () => {
+  test('snappy: incorrect chunk sizes in the framing are rejected', () => {
     const framed = Buffer.from(compress('snappy', new Uint8Array(100)))
     for (const size of [-1, 0, 2147483647]) {
       framed.writeInt32BE(size, 16)
@@ -291,7 +291,7 @@ describe('decompression is bounded', () => {
     )
   })
 
-  test('lz4: matches that reach before the start, and frames with a dictionary, are refused', () => {
+  test('lz4: matches that reach before the start, and frames with a dictionary, are rejected', () => {
     const frame = (flags: number, ...block: number[]): Uint8Array =>
       Uint8Array.of(
         4,

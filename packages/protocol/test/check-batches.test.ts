@@ -50,7 +50,7 @@ test.each([
 )
 
 test.each(compressions)(
-  'a batch that is encoded anew as %s is what a producer would have sent',
+  'a batch that is recompressed as %s is what a producer would have sent',
   codec => {
     const producer = {
       records,
@@ -74,19 +74,19 @@ test('a recompressed batch must not be larger than the topic allows', () => {
   expect(becomes(batch.length - 1)).toMatchObject({ errorCode: errorCodes.MESSAGE_TOO_LARGE })
 })
 
-test('a batch that unpacks to more than 64 MiB is encoded anew, too', () => {
+test('a batch that decompresses to more than 64 MiB is recompressed too', () => {
   const large = zeros(65 * MiB)
   const changed = recompress(large, readBatchHeader(large, 0), 'lz4')
   expect(readBatchHeader(changed, 0).compression).toBe('lz4')
 })
 
-test('batches that unpack to too much count against the limit of their request', () => {
+test('batches that exceed the decompression limit count against the budget of their request', () => {
   const bombs = Array(8).fill(zeros(33 * MiB))
   const { data } = checkBatches.run(inputOf([...bombs, zeros(10)]))
   expect(data.at(-1)).toMatchObject({ errorCode: errorCodes.MESSAGE_TOO_LARGE })
 })
 
-test('a brief run gives up where there is much to unpack or to pack, and refuses nothing for that', () => {
+test('a brief run gives up on large compression work without rejecting the batch', () => {
   const large = zeros(3 * MiB)
   expect(checkBatches.runBriefly(inputOf([large, large])).data).toEqual(['same', 'same'])
   expect(checkBatches.runBriefly(inputOf([large, large, large]))).toBeNull()

@@ -20,7 +20,10 @@ interface Case {
   readonly codec: Codec
 }
 
-/** Longer messages only have longer strings and bytes, so more cuts would test nothing new. */
+/**
+ * Longer messages only have longer strings and bytes, so more truncation points would test nothing
+ * new.
+ */
 const cutsMax = 400
 
 const cases: Case[] = []
@@ -67,7 +70,7 @@ describe('every version of every message', () => {
     },
   )
 
-  test('a message cut off anywhere is a ProtocolError', () => {
+  test('a message truncated anywhere is a ProtocolError', () => {
     const wrong: string[] = []
     for (const { name, fields, version, codec } of cases) {
       const bytes = encode(codec, anyStruct(new Prng(version, 1), fields, version))
@@ -79,7 +82,7 @@ describe('every version of every message', () => {
     expect(wrong).toEqual([])
   })
 
-  test('damaged bytes are decoded or are a ProtocolError, never anything else', () => {
+  test('corrupt bytes either decode or throw a ProtocolError', () => {
     const wrong: string[] = []
     for (const { name, fields, version, codec } of cases) {
       const prng = new Prng(version, 2)

@@ -153,7 +153,7 @@ describe('the compiled source', () => {
     expect(codecsOf(apis.heartbeat).request(4)).toBe(codecsOf(apis.heartbeat).request(4))
   })
 
-  test('refuses field names that are not identifiers', () => {
+  test('rejects field names that are not identifiers', () => {
     const evil = message({
       name: 'Evil',
       versions: '0',

@@ -16,7 +16,7 @@ const chunksOf = (bytes: Buffer, ...ends: number[]): Buffer[] =>
 const textOf = (frame: Uint8Array | null): string | null =>
   frame === null ? null : Buffer.from(frame).toString()
 
-test('frames are the same however the stream is cut', () => {
+test('frames are the same however the stream is chunked', () => {
   const contents = ['a', 'bcd', 'e'.repeat(50), 'fg']
   const stream = Buffer.concat(contents.map(frameOf))
   for (let first = 1; first < stream.length - 1; first++) {
@@ -34,7 +34,7 @@ test('frames are the same however the stream is cut', () => {
   }
 })
 
-test('the memory of a chunk is given back as soon as a frame was made of it', () => {
+test('the memory of a chunk is freed as soon as it is copied into a frame', () => {
   const stream = Buffer.concat([frameOf('first'), frameOf('x'.repeat(90)), frameOf('last')])
   const [begin, middle, end] = chunksOf(stream, 20, 60) as [Buffer, Buffer, Buffer]
   const reader = new FrameReader(100)

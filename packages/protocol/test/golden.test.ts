@@ -1,6 +1,6 @@
 /**
- * Bytes put together by hand from the protocol guide; `|` separates the fields. Other implementations send them, so
- * they must not change when the code does.
+ * Bytes put together by hand from the protocol guide; `|` separates the fields. Other
+ * implementations send them, so they must not change when the code does.
  */
 import { describe, expect, test } from 'vitest'
 import {
@@ -74,7 +74,7 @@ describe('headers', () => {
     expect(response).toEqual({ correlationId: 9, body: { throttleTimeMs: 0, errorCode: 27 } })
   })
 
-  test('the answer to ApiVersions has header 0 in every version, though its body is flexible', () => {
+  test('the ApiVersions response has header 0 in every version, though its body is flexible', () => {
     const body = { errorCode: 0, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }] }
     const frame = plain('00000013 | 00000001 || 0000 | 02 | 0012 0000 0004 00 | 00000000 | 00')
     expect(toHex(encodeResponse(apis.apiVersions, 3, 1, body))).toBe(frame)
@@ -155,7 +155,7 @@ describe('Produce', () => {
     expect(records.buffer).toBe(bytes.buffer)
   })
 
-  test('v10 tells the new leader in tagged fields', () => {
+  test('v10 returns the new leader in tagged fields', () => {
     const body = {
       throttleTimeMs: 0,
       responses: [
@@ -218,7 +218,7 @@ describe('Fetch', () => {
     expect(encoded(w => codecsOf(apis.fetch).request(4).encode(w, request))).toBe(bytes)
   })
 
-  test('v17 hands large records over by reference, between the bytes around them', () => {
+  test('v17 passes large records by reference, between the bytes around them', () => {
     const records = new Uint8Array(5000).fill(7)
     const partition = {
       partitionIndex: 0,

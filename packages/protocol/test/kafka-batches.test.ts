@@ -1,6 +1,6 @@
 /**
- * Batches as Apache Kafka's own Java client (4.3.1) writes them: three records, the first with two headers, the second
- * without a key, the third without a value; producer 4242, epoch 1, sequence 7.
+ * Batches as Apache Kafka's own Java client (4.3.1) writes them: three records, the first with two
+ * headers, the second without a key, the third without a value; producer 4242, epoch 1, sequence 7.
  */
 import { describe, expect, test } from 'vitest'
 import {

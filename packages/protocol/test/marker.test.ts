@@ -29,7 +29,7 @@ test('a control batch that is empty or of another type is no marker', () => {
     expect(decodeMarkerBatch(encodeBatch({ records, isControl: true }))).toBe(null)
 })
 
-test('any marker is read as it was written, and a damaged one fails with a ProtocolError at worst', () => {
+test('any marker round-trips, and a corrupt one fails with a ProtocolError at worst', () => {
   const prng = new Prng(1)
   const errors: unknown[] = []
   for (let round = 0; round < 2000; round++) {

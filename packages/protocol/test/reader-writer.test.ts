@@ -97,7 +97,7 @@ describe('lengths', () => {
     expect(read([0xff, 0xff, 0xff, 0xfe], r => r.nullableArrayLength(1))).toBe(-1)
   })
 
-  test('a length beyond the bytes that are there is refused before anything is allocated by it', () => {
+  test('a length beyond the remaining input is rejected before any allocation', () => {
     expect(() => read([0x7f, 0xff, 0x61], r => r.string())).toThrow('only 1 remain')
     expect(() => read([0x7f, 0xff, 0xff, 0xff], r => r.bytes())).toThrow('only 0 remain')
     expect(() => read([0xff, 0xff, 0xff, 0xff, 0x0f], r => r.compactBytes())).toThrow(ProtocolError)
@@ -118,7 +118,7 @@ describe('lengths', () => {
     expect(() => reader.arrayLength(1)).toThrow('too many')
   })
 
-  test('a request of more than 131,072 elements is refused unless the reader is told otherwise (bound: elements in a request)', () => {
+  test('a request of more than 131,072 elements is rejected by default (bound: elements in a request)', () => {
     const claim = (count: number): Uint8Array => {
       const bytes = Buffer.alloc(4 + count)
       bytes.writeInt32BE(count)

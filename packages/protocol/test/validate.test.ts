@@ -86,7 +86,7 @@ describe('framing', () => {
     expect([0, 1, 3, 255].map(magic => codeOf(withMagic(magic)))).toEqual([87, 87, 2, 2])
   })
 
-  test('a batch cut off anywhere is INVALID_RECORD: a producer would send the same again', () => {
+  test('a batch truncated anywhere is INVALID_RECORD, because a retry would send the same bytes', () => {
     const bytes = batch()
     for (let end = 1; end < bytes.length; end++) {
       expect(codeOf(bytes.subarray(0, end))).toBe(errorCodes.INVALID_RECORD)
@@ -159,7 +159,7 @@ describe('header', () => {
 })
 
 describe('records', () => {
-  test('damage inside is INVALID_RECORD or harmless, whatever it is, once the checksum fits', () => {
+  test('corrupt records with a valid checksum are INVALID_RECORD or harmless', () => {
     const prng = new Prng(9)
     const seen = new Set<number>()
     for (let round = 0; round < 2000; round++) {
@@ -194,7 +194,7 @@ describe('records', () => {
     }
   })
 
-  test('compressed data may be stored unseen, but for compacted topics', () => {
+  test('compressed data may be stored without inspection, except for compacted topics', () => {
     const bytes = changed(copy => copy.fill(0xee, 61), { compression: 'gzip' })
     expect(codeOf(bytes, { inspectCompressed: false })).toBe(0)
     expect(codeOf(bytes, { inspectCompressed: false, compactedTopic: true })).toBe(
@@ -202,13 +202,14 @@ describe('records', () => {
     )
   })
 
-  // python-lz4 and the lz4 tool write "linked" blocks by default. Java clients throw at such a batch in each poll.
+  // python-lz4 and the lz4 tool write "linked" blocks by default. Java clients throw at such a
+  // batch in each poll.
   test.each([
     { name: 'blocks that depend on each other', at: 65, to: 0x40 },
     { name: 'a dictionary', at: 65, to: 0x61 },
     { name: 'no size of a block', at: 66, to: 0x30 },
     { name: 'a wrong checksum of the header', at: 67, to: 0x01 },
-  ])('an lz4 frame with $name is refused, unseen too', ({ at, to }) => {
+  ])('an lz4 frame with $name is rejected, even without inspection', ({ at, to }) => {
     const bytes = changed(copy => copy.writeUInt8(to, at), { compression: 'lz4' })
     expect(codeOf(bytes)).toBe(errorCodes.INVALID_RECORD)
     expect(codeOf(bytes, { inspectCompressed: false })).toBe(errorCodes.INVALID_RECORD)
@@ -283,7 +284,7 @@ describe('records', () => {
     },
   )
 
-  test('a compacted topic needs keys; the answer names the records without', () => {
+  test('a compacted topic needs keys, and the response lists the records without one', () => {
     const some = records.map((record, index) =>
       index % 2 === 0 ? record : { ...record, key: null },
     )
@@ -299,7 +300,7 @@ describe('records', () => {
     expect(codeOf(batch({ records: some }))).toBe(0)
   })
 
-  test('many records at fault make a bounded list', () => {
+  test('the list of record errors is bounded', () => {
     const many = Array.from({ length: 1000 }, () => ({ value: text('v'), timestampMs: nowMs }))
     const result = validateProduceBatch(batch({ records: many }), {
       ...rules,
@@ -326,7 +327,7 @@ describe('timestamps', () => {
     expect(codeOf(at(nowMs + 3_600_001), { timestampType: 'logAppendTime' })).toBe(0)
   })
 
-  test('of 2^63 - 1 are INVALID_TIMESTAMP, compressed and unseen too', () => {
+  test('of 2^63 - 1 are INVALID_TIMESTAMP, even if compressed and not inspected', () => {
     const extreme = changed(bytes => {
       bytes.writeBigInt64BE(2n ** 63n - 1n, 27)
       bytes.writeBigInt64BE(2n ** 63n - 1n, 35)
@@ -338,7 +339,7 @@ describe('timestamps', () => {
     expect(codeOf(unseen, { inspectCompressed: false })).toBe(errorCodes.INVALID_TIMESTAMP)
   })
 
-  test('a maximum in the header that is not that of the records is put right', () => {
+  test('a wrong maximum in the header is corrected', () => {
     const bytes = changed(copy => copy.writeBigInt64BE(0n, 35))
     const result = validateProduceBatch(bytes, rules)
     expect(result).toMatchObject({ ok: true, header: { maxTimestampMs: nowMs + 4 } })

@@ -3,7 +3,10 @@ import { type Field, type Struct, inVersions } from '../src/index.ts'
 
 const texts = ['', 'a', 'orders', 'consumer-1', 'größe', '日本', '🦀', 'x'.repeat(200)]
 
-/** Returns any value that version `version` of the struct can carry; fields it does not carry have their fallbacks. */
+/**
+ * Returns any value that version `version` of the struct can carry; fields it does not carry have
+ * their fallbacks.
+ */
 export function anyStruct(prng: Prng, fields: Struct, version: number): Record<string, unknown> {
   const value: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {

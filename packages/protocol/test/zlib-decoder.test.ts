@@ -52,7 +52,7 @@ describe.each(['gzip', 'zstd'] as const)('%s', codec => {
     expect(Buffer.compare(kept, contentOf(100, 1))).toBe(0)
   })
 
-  test('damaged data has the outcome that the functions of node:zlib give, and leaves nothing for the next batch', () => {
+  test('corrupt data gives the same result as the node:zlib functions, and does not affect the next batch', () => {
     const random = new Prng(41)
     const content = Buffer.concat([random.bytes(40), contentOf(3000)])
     const whole = compress(codec, content)
@@ -76,7 +76,7 @@ describe.each(['gzip', 'zstd'] as const)('%s', codec => {
   })
 })
 
-test('a zstd frame whose window is larger than consumers take is refused, however little it holds', () => {
+test('a zstd frame whose window is too large for consumers is rejected, however little it holds', () => {
   const frameOf = (windowLog: number) => {
     const [hasFourBytesOfSize, lastBlockOfOneRepeatedByte] = [0x80, 3]
     const frame = Buffer.from([

@@ -1,4 +1,7 @@
-/** Finds out why leaders and voters change, for the journal. It only reads the core, and nothing in the core reads it. */
+/**
+ * Determines why leaders and voters change, for the event journal. It only observes the Raft core
+ * and never affects it.
+ */
 import type {
   NodeId,
   Offset,
@@ -14,15 +17,18 @@ import { decodeLeaderChange } from './voters.ts'
 
 export type Resignation = QuorumFacts['controller.resigned']
 
-/** Follows the steps of one node, and remembers how it lost its last leader. */
+/** Observes the steps of one node, and records how it lost its last leader. */
 export class LeaderWatch {
   /** Null until the node has won an election. */
   election: WonElection | null = null
   #leader: { readonly id: NodeId; heardMs: number } | null = null
-  /** Null while the node hears its leader. */
+  /** Null while the node is in contact with its leader. */
   #loss: { readonly reason: WonElection['reason']; readonly atMs: number } | null = null
 
-  /** `before` is the node's role before the step. Returns why the node has stopped leading, if it has in this step. */
+  /**
+   * `before` is the node's role before the step. Returns why the node has stopped leading, if it
+   * has in this step.
+   */
   stepped(q: Quorum, input: Input, before: Role): Resignation | null {
     const { role, nowMs } = q
     if (role.kind === 'leader') {
@@ -57,7 +63,8 @@ export class LeaderWatch {
     if (input.kind === 'message' && input.from === leader.id) {
       this.#loss = { reason: 'resigned', atMs: q.nowMs }
     } else if (q.nowMs - leader.heardMs >= q.config.fetchTimeoutMs / 2) {
-      // A leader answers a fetch within a quarter of the timeout, and another voter may have run out of patience first.
+      // A leader responds to a fetch within a quarter of the timeout, so it is unresponsive and
+      // another voter timed out first.
       this.#loss = { reason: 'silent', atMs: leader.heardMs }
     } else this.#loss = { reason: 'challenged', atMs: q.nowMs }
   }
@@ -92,8 +99,9 @@ function resignationOf(q: Quorum, led: Leader): Resignation {
 }
 
 /**
- * Returns what the quorum's own entries behind the last data entry have changed. If each data entry tells of those before
- * it, every committed change is told once, whichever leader lives to do it.
+ * Returns the changes made by the control entries after the last data entry. If each data entry
+ * reports the control entries before it, every committed change is reported exactly once, even
+ * across leader changes.
  */
 export function changesAtEnd(q: Quorum, election: WonElection | null): QuorumChange[] {
   const { log } = q
@@ -114,7 +122,7 @@ export function changesAtEnd(q: Quorum, election: WonElection | null): QuorumCha
   return changes.reverse()
 }
 
-/** An entry that only notes the directories of voters changes nothing. */
+/** An entry that only fills in directory ids is not reported as a change. */
 function votersChangeAt(q: Quorum, offset: Offset): QuorumChange[] {
   const idsOf = (voters: readonly Voter[]): NodeId[] => voters.map(({ nodeId }) => nodeId)
   const [before, after] = [q.voters.asOf(offset), q.voters.asOf(offset + 1)]

@@ -39,32 +39,38 @@ export interface RaftDriverOptions {
   readonly store: QuorumStore
   readonly listener: RaftListener
   readonly logEvent?: LogEvent
-  /** Simulations lower the limits, so that their runs reach them. */
+  /** The simulator lowers the limits so that its runs reach them. */
   readonly limits?: Limits
 }
 
 export interface Proposal {
   readonly epoch: QuorumEpoch
   readonly baseOffset: Offset
-  /** The proposal is committed once the high watermark has reached this offset while this node still leads `epoch`. */
+  /**
+   * The proposal is committed once the high watermark has reached this offset while this node still
+   * leads `epoch`.
+   */
   readonly endOffset: Offset
 }
 
 export interface RaftStatus {
-  /** Null until the node knows that a founding is committed. */
+  /** Null until the node knows that the quorum's bootstrap is committed. */
   readonly history: HistoryName | null
-  /** The node is a voter of a quorum that has yet to be founded. */
+  /** The node is a voter of a quorum that has not been bootstrapped yet. */
   readonly isFounding: boolean
-  /** The node's identity as a voter. It changes when the store has lost what it had promised. */
+  /**
+   * The node's identity as a voter. It changes if the store has lost a vote or acknowledged
+   * entries.
+   */
   readonly directoryId: Uuid
   readonly isVoter: boolean
-  /** The node has led, or a leader has answered it, since its start. */
+  /** Since startup, the node has been the leader or received a response from one. */
   readonly hasHeardLeader: boolean
-  /** At some time since its start, the listener has had all entries that were committed then. */
+  /** At some point since startup, the listener had applied all committed entries. */
   readonly hasCaughtUp: boolean
-  /** Null unless the node takes no part in any quorum. */
+  /** Why the node has withdrawn from the quorum, or null if it is participating. */
   readonly asideBecause: StandingAside | null
-  /** Peers of another history, with its name. */
+  /** Peers that belong to a different history, with that history's name. */
   readonly strangers: ReadonlyMap<NodeId, HistoryName>
   readonly epoch: QuorumEpoch
   readonly leaderId: NodeId | null
@@ -74,9 +80,11 @@ export interface RaftStatus {
   readonly logStartOffset: Offset
   readonly snapshot: SnapshotId | null
   readonly voters: readonly Voter[]
-  /** Former voters that get their place back when they have caught up. */
+  /** Voters removed after losing their disk. They are added back once they have caught up. */
   readonly lostVoters: readonly Voter[]
-  /** The leader lists all replicas, itself included, and other nodes list none. Times are monotonic. */
+  /**
+   * The leader lists all replicas, itself included, and other nodes list none. Times are monotonic.
+   */
   readonly replicas: readonly ReplicaStatus[]
 }
 
@@ -85,21 +93,25 @@ export interface ReplicaStatus {
   readonly directoryId: Uuid | null
   readonly isVoter: boolean
   readonly endOffset: Offset
-  /** False until the replica has fetched from this leader; its end offset and its times are guesses until then. */
+  /**
+   * False until the replica has fetched from this leader. Until then its end offset and times are
+   * placeholders.
+   */
   readonly hasFetched: boolean
   readonly lastFetchMs: number
   readonly lastCaughtUpMs: number
-  /** See `RaftConfig`; 0 until the replica has said it. */
+  /** See `RaftConfig`. 0 until the replica has reported it. */
   readonly formatVersion: number
 }
 
 type Committed = Extract<Notice, { kind: 'committed' }>
 
 /**
- * The only impure part of the quorum: it turns effects into calls of the ports, and their completions into inputs.
+ * Connects the pure Raft core to I/O: it turns effects into port calls, and their completions into
+ * inputs.
  *
- * The ports and the listener may call the driver back while it calls them. A step is over before any of its effects is
- * performed, and notices wait in a queue, so the listener gets each notice once and in order.
+ * The ports and the listener may call back into the driver. Each step completes before its effects
+ * are performed, and notices are queued, so the listener receives each notice once and in order.
  */
 export class RaftDriver {
   readonly #raft: Raft
@@ -109,12 +121,16 @@ export class RaftDriver {
   #notifying = false
   #hasCaughtUp = false
   /**
-   * Cancels the delivery of the remaining notices, which waits for the next turn of the event loop; null if none wait.
+   * Cancels the delivery of notices deferred to the next event loop iteration. Null if none is
+   * scheduled.
    */
   #cancelNextTurn: (() => void) | null = null
-  /** The bytes of committed entries that the listener may still get before the driver yields to the event loop. */
+  /**
+   * How many more bytes of committed entries the listener may receive before the driver yields to
+   * the event loop.
+   */
   #bytesLeft: number
-  /** Writes that are not durable yet, oldest first, each with the messages that may leave when it is. */
+  /** Writes that are not durable yet, oldest first, each with the messages to send once it is. */
   readonly #writes: { readonly id: number; readonly send: Envelope[] }[] = []
   /** The core's deadline for which the driver's only timer is set. */
   #armedMs = Infinity
@@ -160,22 +176,25 @@ export class RaftDriver {
     this.#feed({ kind: 'peerReachable', nodeId })
   }
 
-  /** The peer has refused the link, because it has another cluster id. */
+  /** The peer rejected the connection because it has a different cluster id. */
   peerOfOtherCluster(nodeId: NodeId): void {
     this.#feed({ kind: 'peerOfOtherCluster', nodeId })
   }
 
-  /** The name of the peer, or that of this node, is being looked up. Call it again for as long as that lasts. */
+  /**
+   * A DNS lookup of the peer's or this node's host name is in progress. Call this repeatedly until
+   * it finishes.
+   */
   lookingUp(nodeId: NodeId): void {
     this.#feed({ kind: 'lookingUp', nodeId })
   }
 
-  /** A part of a large message has come from the peer, or has reached it. */
+  /** Part of a large message was received from the peer or delivered to it. */
   messageMoved(nodeId: NodeId, direction: 'incoming' | 'outgoing'): void {
     this.#feed({ kind: direction === 'incoming' ? 'partReceived' : 'partDelivered', nodeId })
   }
 
-  /** Returns null if this node does not lead, or if no entry of its epoch is committed yet. */
+  /** Returns null if this node is not the leader, or if no entry of its epoch is committed yet. */
   propose(payloads: readonly Uint8Array[]): Proposal | null {
     if (this.#stopped) return null
     const { epoch, log } = this.#raft.state
@@ -185,7 +204,10 @@ export class RaftDriver {
     return { epoch, baseOffset, endOffset: baseOffset + payloads.length }
   }
 
-  /** Adds or removes one voter. The change is committed like any proposal; after a refusal nothing has changed. */
+  /**
+   * Adds or removes one voter. The change is committed like any proposal. A rejected change has no
+   * effect.
+   */
   changeVoters(change: VoterChange): Proposal | VoterRefusal {
     if (this.#stopped) return 'notLeading'
     const refusal = this.#raft.refusalOf(change, this.#options.clock.monotonicMs())
@@ -193,19 +215,23 @@ export class RaftDriver {
     const { epoch, log } = this.#raft.state
     const baseOffset = log.endOffset
     this.#feed({ kind: 'changeVoters', change })
-    // The step checks the change again, a moment later, and may have refused it.
+    // The step validates the change again at a slightly later time, and may have rejected it.
     if (log.endOffset === baseOffset) return 'lagging'
     return { epoch, baseOffset, endOffset: baseOffset + 1 }
   }
 
   /**
-   * `state` is the listener's state after everything below `endOffset`. It is ignored if the present snapshot is newer.
+   * `state` is the listener's state after applying all entries below `endOffset`. It is ignored if
+   * the current snapshot is newer.
    */
   saveSnapshot(state: Uint8Array, endOffset: Offset): void {
     this.#feed({ kind: 'saveSnapshot', state, endOffset })
   }
 
-  /** Hands leadership over before a stop. Resolves when another node leads, or after the election timeout. */
+  /**
+   * Transfers leadership before shutdown. Resolves when another node is the leader, or after the
+   * election timeout.
+   */
   resign(): Promise<void> {
     const { clock, config } = this.#options
     const hadToHandOver =
@@ -253,7 +279,10 @@ export class RaftDriver {
     }
   }
 
-  /** This and `standsAside` are parts of `status` that cost nothing, for every request. */
+  /**
+   * This and `standsAside` duplicate fields of `status`, but are cheap enough to read on every
+   * request.
+   */
   get history(): HistoryName | null {
     return this.#raft.state.history
   }
@@ -262,12 +291,15 @@ export class RaftDriver {
     return this.#raft.state.aside !== null
   }
 
-  /** What is durable in the store, to be recorded beside it; null while the store names no history. */
+  /**
+   * The store's durable position, to be recorded outside the store. Null until the store has a
+   * history.
+   */
   get checkpoint(): QuorumCheckpoint | null {
     return this.#raft.state.checkpoint
   }
 
-  /** What the quorum's own entries behind the last proposal in the log have changed. */
+  /** The changes made by the control entries after the last proposal in the log. */
   changesAtEnd(): readonly QuorumChange[] {
     return changesAtEnd(this.#raft.state, this.#watch.election)
   }
@@ -299,7 +331,7 @@ export class RaftDriver {
       store.write(write.content, () => this.#persisted(write.id))
     } else if (this.#writes.length > 0) this.#writes.at(-1)?.send.push(...sendAfterWrite)
     else for (const { to, message } of sendAfterWrite) network.send(to, message)
-    // The listener writes a file of its own, which may fail. By then the store has the step's write.
+    // This comes after the store's write, because the listener writes its own file, which may fail.
     this.#reportHistory()
     this.#notify()
     this.#arm()
@@ -332,8 +364,8 @@ export class RaftDriver {
   }
 
   /**
-   * Many entries may be committed at once. The listener gets them in parts, so that votes and heartbeats come in
-   * between.
+   * Splits a large set of committed entries across event loop iterations, so that applying them
+   * does not delay votes and heartbeats.
    */
   #partForThisTurn(notice: Committed): Committed {
     const { entries, endOffset } = notice
@@ -412,7 +444,8 @@ export class RaftDriver {
   #reportChanges(): void {
     const { epoch, leaderId, role, nodeId, voters } = this.#raft.state
     if (voters.current !== this.#lastVoters) {
-      // A voter that loses its disk is logged twice: it leaves, and comes back with another directory.
+      // A voter that loses its disk is logged twice: it leaves, and comes back with another
+      // directory.
       const before = this.#lastVoters
       this.#lastVoters = voters.current
       this.#options.listener.votersChanged?.(voters.current)
@@ -445,7 +478,7 @@ export class RaftDriver {
     const { directoryId } = this.#raft.state
     if (directoryId !== this.#lastDirectoryId) {
       this.#lastDirectoryId = directoryId
-      const reason = 'it has lost entries or a vote, or is of a quorum that was recovered since'
+      const reason = 'it has lost entries or a vote, or predates a quorum recovery'
       this.#options.logEvent?.('warn', 'metadata log counts as a new disk', { directoryId, reason })
     }
     const trouble = this.#trouble

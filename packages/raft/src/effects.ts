@@ -8,17 +8,20 @@ export type Input =
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: Message }
   | { readonly kind: 'propose'; readonly payloads: readonly Uint8Array[] }
   | { readonly kind: 'changeVoters'; readonly change: VoterChange }
-  /** The write of this id, and every earlier one, survives power loss. */
+  /** This write and all earlier ones are durable. */
   | { readonly kind: 'persisted'; readonly writeId: number }
   | { readonly kind: 'peerGone'; readonly nodeId: NodeId }
-  /** The peer has been silent for much longer than usual, although its link has not broken. */
+  /**
+   * The peer has been unresponsive for much longer than usual, although its connection is still
+   * open.
+   */
   | { readonly kind: 'peerSilent'; readonly nodeId: NodeId }
   | { readonly kind: 'peerReachable'; readonly nodeId: NodeId }
-  /** The peer has refused the link, because it has another cluster id. */
+  /** The peer rejected the connection because it has a different cluster id. */
   | { readonly kind: 'peerOfOtherCluster'; readonly nodeId: NodeId }
-  /** The name of this node, or of a peer, is being looked up for the first time. */
+  /** The first DNS lookup of this node's or a peer's host name is in progress. */
   | { readonly kind: 'lookingUp'; readonly nodeId: NodeId }
-  /** A part of a large message has come from the peer, or has reached it. */
+  /** Part of a large message was received from the peer or delivered to it. */
   | { readonly kind: 'partReceived' | 'partDelivered'; readonly nodeId: NodeId }
   | { readonly kind: 'saveSnapshot'; readonly state: Uint8Array; readonly endOffset: Offset }
   | { readonly kind: 'resign' }
@@ -47,10 +50,10 @@ export type Notice =
 
 /** The driver must carry out these effects after one step. */
 export interface Effects {
-  /** Messages that may leave at once. */
+  /** Messages to send immediately. */
   readonly send: readonly Envelope[]
   readonly write: { readonly id: number; readonly content: QuorumWrite } | null
-  /** Messages that may leave only when `write` and every earlier write are durable. */
+  /** Messages to send only once `write` and every earlier write are durable. */
   readonly sendAfterWrite: readonly Envelope[]
   readonly notices: readonly Notice[]
 }
@@ -95,7 +98,10 @@ export class Outbox {
     this.#snapshot = snapshot
   }
 
-  /** Returns the effects of the step and empties the outbox. `write` is null if nothing durable has changed. */
+  /**
+   * Returns the effects of the step and empties the outbox. `write` is null if nothing durable has
+   * changed.
+   */
   take(writeId: number): Effects {
     const content: QuorumWrite = {
       ...(this.#vote && { vote: this.#vote }),

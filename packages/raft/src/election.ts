@@ -14,17 +14,20 @@ import {
 } from './transitions.ts'
 
 /**
- * An election has two rounds (Raft §5.2, KIP-996). A prospective node first asks for pre-votes, which bind no voter and
- * change no epoch. Only with a majority of those does it become a candidate, begin a new epoch and ask for real votes.
- * Voters that still hear a leader refuse the pre-vote, so a node that was cut off for a while cannot depose that leader.
- * Only the first successor of a leader that has resigned skips the pre-vote.
+ * An election has two phases (Raft §5.2, KIP-996). A prospective node first requests pre-votes,
+ * which are non-binding and do not change the epoch. With a majority of those it becomes a
+ * candidate, increments the epoch and requests real votes. Voters still in contact with a leader
+ * reject the pre-vote, so a node returning from a network partition cannot disrupt that leader.
+ * Only the first preferred successor of a resigning leader skips the pre-vote.
  */
 
 type VoteRequest = Extract<Message, { kind: 'voteRequest' }>
 type VoteResponse = Extract<Message, { kind: 'voteResponse' }>
 type EndQuorumEpoch = Extract<Message, { kind: 'endQuorumEpoch' }>
 
-/** The sender's epoch is this node's or an older one, since `adoptEpoch` has adopted any newer one. */
+/**
+ * The sender's epoch is this node's or an older one, since `adoptEpoch` has adopted any newer one.
+ */
 export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): void {
   const upToDate = isUpToDate(q, request)
   const isValid = request.epoch === q.epoch && hasRightDisk(q, from, request)
@@ -34,7 +37,8 @@ export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): vo
     becomeUnattached(q)
   } else if (granted) deferOwnRound(q)
   else if (!upToDate) standSoon(q)
-  // A candidate that is told of a leader follows it, so a leader that this node does not hear is not named.
+  // A candidate follows any leader named in the response, so do not name one that this node has
+  // lost contact with.
   const leaderId = granted || (request.preVote && !hearsLeader(q, from)) ? null : q.vouchedLeaderId
   const response: MessageBody = {
     kind: 'voteResponse',
@@ -54,7 +58,8 @@ export function onVoteResponse(q: Quorum, from: NodeId, response: VoteResponse):
   if (role.kind !== 'prospective' && role.kind !== 'candidate') return
   // A pre-vote does not count as a vote, and a vote of an older epoch does not count in this one.
   if (response.epoch !== q.epoch || response.preVote !== (role.kind === 'prospective')) return
-  // A voter that lost its disk has forgotten its entries and its votes, so its vote does not count (R16).
+  // A voter that lost its disk has forgotten its entries and its votes, so its vote does not count
+  // (R16).
   if (response.granted && q.voters.has(from, response.voterDirectoryId)) {
     role.granted.add(from)
     countVotes(q)
@@ -90,7 +95,10 @@ export function onPeerGone(q: Quorum, nodeId: NodeId): void {
   onPeerLost(q, nodeId)
 }
 
-/** The peer is probably dead, so a follower of that peer asks for pre-votes without waiting for a timeout. */
+/**
+ * The peer is probably dead, so if it is the leader, start a pre-vote without waiting for the fetch
+ * timeout.
+ */
 export function onPeerLost(q: Quorum, nodeId: NodeId): void {
   q.unreachable.add(nodeId)
   const { role } = q
@@ -113,7 +121,7 @@ export function onPeerReachable(q: Quorum, nodeId: NodeId): void {
   repeatTo(q, nodeId)
 }
 
-/** Sends again what the peer has not got, or has not taken. */
+/** Resends any message that the peer may have missed or ignored. */
 export function repeatTo(q: Quorum, nodeId: NodeId): void {
   const { role } = q
   const isPeer = q.peers.includes(nodeId)
@@ -137,7 +145,10 @@ export function repeatTo(q: Quorum, nodeId: NodeId): void {
   }
 }
 
-/** Begins a round of pre-votes after a lost round, a silent leader, or the wait of an unattached voter. */
+/**
+ * Starts a pre-vote when the timer of the current role expires: after a lost election, a fetch
+ * timeout, or an unattached voter's wait.
+ */
 export function onElectionTime(q: Quorum): void {
   const { role } = q
   switch (role.kind) {
@@ -163,9 +174,9 @@ export function onElectionTime(q: Quorum): void {
 const isUpToDate = (q: Quorum, request: VoteRequest): boolean => compareLogs(request, q.log) >= 0
 
 /**
- * The candidate may be a voter by an entry that this node has not seen yet, so a candidate that this log does not name
- * can get a vote. A candidate whose directory is not the one that the log names has lost its disk and gets none
- * (KIP-853).
+ * A candidate that is not in this node's voter set can get a vote, because it may have been added
+ * by an entry that this node has not seen yet. A candidate whose directory id differs from the one
+ * in the voter set has lost its disk and gets no vote (KIP-853).
  */
 function hasRightDisk(q: Quorum, from: NodeId, { candidateDirectoryId }: VoteRequest): boolean {
   const named = q.voters.current.some(voter => voter.nodeId === from)
@@ -182,8 +193,9 @@ function mayPreVote(q: Quorum, from: NodeId): boolean {
 }
 
 /**
- * A follower vouches for its leader only if the leader has answered it in this epoch and the link between them holds. A
- * leader that asks for pre-votes itself does not lead any more.
+ * A follower considers its leader alive only if it has received a fetch response in this epoch and
+ * the connection is up. A pre-vote request from the leader itself means that it is no longer the
+ * leader.
  */
 function hearsLeader(q: Quorum, from: NodeId | null): boolean {
   const { role } = q
@@ -192,7 +204,7 @@ function hearsLeader(q: Quorum, from: NodeId | null): boolean {
   return role.hasFetched && !q.unreachable.has(role.leaderId) && q.nowMs < role.timesOutAtMs
 }
 
-/** Puts off this node's own round, because two rounds at once would split the votes. */
+/** Postpones this node's own election, because concurrent elections would split the vote. */
 function deferOwnRound(q: Quorum): void {
   const untilMs = q.nowMs + q.random.between(deferenceMs.min, deferenceMs.max)
   const { role } = q
@@ -201,7 +213,7 @@ function deferOwnRound(q: Quorum): void {
 }
 
 /**
- * The candidate's log is behind this node's, so it does not get this vote. This node stands soon itself instead of
+ * The candidate's log is behind this node's, so this node starts its own election soon instead of
  * waiting for its timeout.
  */
 function standSoon(q: Quorum): void {

@@ -8,8 +8,8 @@ import type { Follower } from './roles.ts'
 import { becomeProspective, becomeUnattached } from './transitions.ts'
 
 /**
- * The follower's side, which observers share. A follower sends one fetch at a time, and the next one when the entries
- * of the last response are durable.
+ * The follower's side, which observers share. A follower sends one fetch at a time, and the next
+ * one when the entries of the last response are durable.
  */
 
 type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
@@ -17,13 +17,15 @@ type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
 export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId || response.epoch !== q.epoch) return
-  // On a slow link each parked fetch may be repeated before its response comes. The leader is not silent then.
+  // On a slow link, each parked fetch may be retried before its response arrives. The late response
+  // still shows that the leader is alive.
   if (response.fetchId === role.fetchId - 1 && response.outcome === 'entries')
     role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.patienceMs)
-  // A late or repeated response describes the log as it was then, and could cut entries that were fetched since.
+  // A stale or duplicate response describes an earlier state of the log, and could truncate entries
+  // fetched since.
   if (response.fetchId !== role.fetchId) return
   if (response.outcome === 'notLeader') {
-    // The leader itself says that it does not lead: it has resigned or restarted, and never leads this epoch again.
+    // The leader has resigned or restarted, and will never lead this epoch again.
     if (q.mayStand) becomeProspective(q)
     else becomeUnattached(q)
     return
@@ -42,7 +44,9 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
   }
 }
 
-/** The leader has answered, so it is alive and the next request is due. */
+/**
+ * Handles any response from the leader: resets the fetch timeout and schedules the next request.
+ */
 export function noteLeaderAlive(q: Quorum, role: Follower): void {
   q.losses = 0
   q.hasHeardLeader = true
@@ -51,7 +55,10 @@ export function noteLeaderAlive(q: Quorum, role: Follower): void {
   role.fetchesAtMs = q.nowMs
 }
 
-/** A response that needs long on a slow link is not asked for again, and its leader is not silent. */
+/**
+ * While a large response is arriving over a slow link, postpone both the retry and the fetch
+ * timeout.
+ */
 export function onPartReceived(q: Quorum, from: NodeId): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId) return
@@ -83,8 +90,8 @@ export function fetchIfDue(q: Quorum): void {
 }
 
 /**
- * When to repeat a fetch that got no response. A response may take the parking time and the way back, and a lost one
- * must not cost the whole fetch timeout.
+ * Delay before retrying a fetch that got no response. It allows for the parking time and the
+ * network delay, but a lost response must not cost the entire fetch timeout.
  */
 const fetchRetryMs = (q: Quorum): number =>
   Math.min(2 * parkedFetchMs(q.config), q.config.fetchTimeoutMs / 2)
@@ -99,7 +106,7 @@ function appendEntries(q: Quorum, role: Follower, response: FetchResponse): void
   const highWatermark = Math.min(response.highWatermark, q.log.endOffset)
   // A new leader may still have a lower high watermark than this node.
   if (highWatermark > q.highWatermark) q.setHighWatermark(highWatermark)
-  // A leader knows what is committed once that includes an entry of its own epoch.
+  // A leader's high watermark is up to date only once it covers an entry of its own epoch.
   q.hasCaughtUp ||=
     q.highWatermark >= response.highWatermark && q.log.epochBefore(q.highWatermark) === q.epoch
 }
@@ -114,9 +121,11 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
 }
 
 /**
- * Cuts off entries that the leader does not have. `hint` is the leader's latest epoch up to this log's last one, with its
- * end. If this log has the epochs 1 1 2 2 and the leader's 1 1 1 3, the hint is "epoch 1 ends at 3". Here that epoch ends
- * at 2, so the follower truncates to 2 and fetches again. It may take several such rounds until the logs agree (KIP-595).
+ * Truncates entries that the leader does not have. `hint` is the leader's largest epoch not above
+ * this log's last epoch, with its end offset. For example, if this log has the epochs 1 1 2 2 and
+ * the leader's has 1 1 1 3, the hint is "epoch 1 ends at 3". Here that epoch ends at 2, so the
+ * follower truncates to 2 and fetches again. It may take several rounds until the logs agree
+ * (KIP-595).
  */
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
@@ -129,22 +138,20 @@ function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): 
 
 function beginDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
   if (id === null) retryLater(q, role)
-  // The snapshot ends among this log's committed entries, with an epoch that none of them has.
+  // The snapshot ends within this log's committed range but with an epoch that this log lacks, so
+  // the two conflict.
   else if (id.endOffset <= q.committedOffset && id.epoch > q.log.lastEpoch)
     keepCommitted(q, role.leaderId)
   else if (id.endOffset > q.highWatermark) role.download = { id, chunks: [], position: 0 }
   else retryLater(q, role)
 }
 
-/**
- * After a response that makes no sense the follower waits, so that it does not repeat the request at the speed of the
- * network.
- */
+/** Backs off after an invalid response, to avoid a tight retry loop. */
 function retryLater(q: Quorum, role: Follower): void {
   role.fetchesAtMs = q.nowMs + q.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
 }
 
-/** An observer that knows no leader asks the nodes that it knows, one after the other and less and less often. */
+/** An observer without a leader queries the known nodes round-robin, with exponential backoff. */
 function askWhoLeads(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'unattached') return
@@ -161,7 +168,7 @@ function askWhoLeads(q: Quorum): void {
   const rounds = Math.floor(role.asked / Math.max(1, known.size))
   role.asksAtMs = q.nowMs + backoffMs(once, rounds, q.config.electionBackoffMaxMs)
   role.asked++
-  // A leader answers a fetch at once if its high watermark is −1.
+  // A high watermark of −1 makes a leader respond immediately.
   if (to !== undefined) q.sendWhenDurable(to, fetchRequest(q, q.nextFetchId(), -1))
 }
 

@@ -1,14 +1,18 @@
 import type { Offset, QuorumEpoch } from '@trimaran/common'
 
 /**
- * Names a history: one founding of a quorum, and all that was committed since. A name has one part for the founding,
- * such as `20260301T091500250Z_x7Rk2mQa`, and one more after a dot for each recovery from a survivor. That part ends
- * with the last epoch and the end offset of the survivor's log: `…_x7Rk2mQa.20260412T120000000Z_Lp0wE3sD+7+1520`.
- * Parts begin with their time, so they sort by age.
+ * Identifies a history: one bootstrap of a quorum and everything committed since. The name has one
+ * part for the bootstrap, such as `20260301T091500250Z_x7Rk2mQa`, and one more after a dot for each
+ * recovery from quorum loss. A recovery part ends with the last epoch and end offset of the
+ * surviving log: `…_x7Rk2mQa.20260412T120000000Z_Lp0wE3sD+7+1520`. Parts start with a timestamp, so
+ * they sort by age.
  */
 export type HistoryName = string
 
-/** Stands for a history that was founded in format 1, which had no names. It sorts before all others. */
+/**
+ * Represents a history bootstrapped with metadata format 1, which had no names. It sorts before all
+ * others.
+ */
 export const unnamedHistory: HistoryName = '0_unnamed'
 
 export interface LogEnd {
@@ -20,7 +24,7 @@ export interface LogEnd {
 export const recoveredName = (former: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
   `${former}.${part}+${end.lastEpoch}+${end.endOffset}`
 
-/** True if `name` has come from `former` by one or more recoveries. */
+/** True if `name` descends from `previous` through one or more quorum recoveries. */
 export const continues = (name: HistoryName, former: HistoryName): boolean =>
   name.startsWith(`${former}.`)
 
@@ -31,7 +35,10 @@ export const shareFounding = (a: HistoryName, b: HistoryName): boolean =>
 export const compareLogs = (a: LogEnd, b: LogEnd): number =>
   a.lastEpoch - b.lastEpoch || a.endOffset - b.endOffset
 
-/** True if a log of `former` that ends at `end` has entries that a recovery on the way to `name` went without. */
+/**
+ * True if a log of history `previous` that ends at `end` has entries that were dropped by a
+ * recovery leading to `name`.
+ */
 export function isLeftBehindBy(name: HistoryName, former: HistoryName, end: LogEnd): boolean {
   return name
     .slice(former.length + 1)
@@ -43,8 +50,9 @@ export function isLeftBehindBy(name: HistoryName, former: HistoryName, end: LogE
 }
 
 /**
- * Decides which of two histories goes on if both have a leader. Of two foundings it is the first, because the second was
- * made by nodes that had lost their disks. Of two recoveries it is the last, because an operator has asked for it.
+ * Decides which of two histories wins if both have a leader. Of two bootstraps the earlier wins,
+ * because the later one was done by nodes that had lost their disks. Of two recoveries the later
+ * wins, because an operator requested it.
  */
 export function prevails(name: HistoryName, other: HistoryName): boolean {
   const [parts, others] = [name.split('.'), other.split('.')]

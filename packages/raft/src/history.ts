@@ -13,12 +13,16 @@ import type { Quorum, StandingAside } from './quorum.ts'
 import { becomeResigned, becomeUnattached } from './transitions.ts'
 
 /**
- * Epochs and offsets mean something only within one history: two quorums that were founded apart both have an epoch 1.
- * So the first leader writes a name into its first entry, a node takes that name for good when the entry is committed,
- * and every message carries it. Nodes deal with each other only if both have the same name, or none yet.
+ * Epochs and offsets are meaningful only within one history: two independently bootstrapped quorums
+ * both have an epoch 1. The first leader therefore writes a history name into its first entry, each
+ * node adopts the name permanently when that entry is committed, and every message carries it. Two
+ * nodes communicate only if they have the same name, or neither has one yet.
  */
 
-/** Compares the store with what the node has recorded beside it. It runs first of all after a start. */
+/**
+ * Compares the store with the checkpoint recorded outside it, to detect lost data. Runs first at
+ * startup.
+ */
 export function checkStore(q: Quorum): void {
   const { recorded } = q.config
   if (recorded === null) return
@@ -28,23 +32,27 @@ export function checkStore(q: Quorum): void {
     q.epoch < recorded.epoch ||
     q.log.endOffset < recorded.committedOffset ||
     (q.history === null ? q.log.endOffset === 0 : q.history !== (recorded.history ?? q.history))
-  // The store has forgotten a vote or entries that it had acknowledged, so it is not the voter that made them.
+  // The store has lost a vote or acknowledged entries, so the node must not keep its voter
+  // identity.
   if (isBehind) q.renewDirectoryId()
   else q.knownCommittedOffset = recorded.committedOffset
   if (q.history === null && recorded.history !== null) join(q, recorded.history)
 }
 
-/** Returns whether the message is of this node's history, which the node may have joined just now. */
+/**
+ * Returns whether the message belongs to this node's history. A node without a history joins the
+ * sender's.
+ */
 export function admits(q: Quorum, from: NodeId, message: Message): boolean {
   const { history: theirs = null } = message
-  // Nodes of format 1 name no history, and are trusted as they always were.
+  // Nodes with metadata format 1 send no history name, and are trusted for compatibility.
   if (theirs === null) return q.aside === null
   if (theirs !== '') meet(q, from, theirs, message)
   if (q.aside === null && theirs === (q.history ?? '')) {
     q.strangers.delete(from)
     return true
   }
-  // An answer gets no answer, or two strangers would never stop.
+  // Reply only to requests, or two nodes of different histories would loop forever.
   const isRequest = message.kind !== 'history' && !message.kind.endsWith('Response')
   if (isRequest && theirs !== q.history) {
     q.send(from, { kind: 'history', epoch: q.epoch, leaderId: q.vouchedLeaderId })
@@ -68,8 +76,9 @@ function meet(q: Quorum, from: NodeId, theirs: HistoryName, message: Message): v
 }
 
 /**
- * A node that was a voter of one history, and is in another now, has lost its disk and founded again. That tells which
- * came first better than the clocks in their names do.
+ * Returns whether this node must yield to the peer's history. A node that was a voter in one
+ * history and is now in another has lost its disk and bootstrapped again. That shows which history
+ * came first more reliably than the timestamps in their names.
  */
 function givesWay(
   q: Quorum,
@@ -82,7 +91,10 @@ function givesWay(
   return isTold ? knowsReceiver : prevails(theirs, own)
 }
 
-/** The node knows of nothing committed. What it has written of a founding of its own gives way. */
+/**
+ * Joins a history. The node has no committed entries, so it discards any bootstrap entries of its
+ * own.
+ */
 function join(q: Quorum, history: HistoryName): void {
   const isOwn = q.log.proposedHistory === history
   q.setHistory(history)
@@ -93,25 +105,26 @@ function join(q: Quorum, history: HistoryName): void {
   becomeUnattached(q)
 }
 
-/** An operator has founded this node's quorum anew from a survivor. */
+/** Follows a quorum recovery that an operator performed on a surviving node. */
 function followRecovery(q: Quorum, from: NodeId, own: HistoryName, theirs: HistoryName): void {
   if (isLeftBehindBy(theirs, own, q.log)) {
     standAside(q, { cause: 'aheadOfRecovery', peer: from, history: theirs })
     return
   }
   q.setHistory(theirs)
-  // Until it has the new snapshot, its log names the former voters, which must not elect each other.
+  // Until the node has the new snapshot, its log lists the old voters, which must not elect a
+  // leader among themselves.
   if (q.log.endOffset > 0) q.renewDirectoryId()
   forgetLeader(q)
 }
 
-/** In the history that the node joins, an epoch of the same number may have another leader. */
+/** In the history that the node joins, the same epoch number may have a different leader. */
 function forgetLeader(q: Quorum): void {
   becomeUnattached(q)
   q.leaderOfEpoch = null
 }
 
-/** The node keeps its log as it is, and takes no part in any quorum until it is started again. */
+/** Withdraws the node from the quorum until it is restarted, leaving its log untouched. */
 export function standAside(q: Quorum, why: StandingAside): void {
   q.leaving = true
   if (q.role.kind === 'leader') becomeResigned(q)
@@ -119,15 +132,18 @@ export function standAside(q: Quorum, why: StandingAside): void {
   q.become({ kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 })
 }
 
-/** Only voters from a backup elect a leader that lacks committed entries. This log may be the last with them. */
+/**
+ * Withdraws the node because the leader is missing committed entries, which happens only if voters
+ * were restored from a backup. This log may be the last copy of those entries.
+ */
 export function keepCommitted(q: Quorum, leaderId: NodeId): void {
   const history = q.history ?? unnamedHistory
   standAside(q, { cause: 'committedEntriesLost', peer: leaderId, history })
 }
 
 /**
- * A voter that would found the quorum first hears all other voters, since any of them may have one. It does not wait for
- * ever: a majority must be enough to begin with.
+ * Before bootstrapping, a voter waits for responses from all other voters, since any of them may
+ * belong to an existing quorum. After a timeout, a majority is enough.
  */
 export function waitsToFound(q: Quorum, heard: (nodeId: NodeId) => boolean): boolean {
   return isFounding(q) && q.nowMs < q.foundsAloneAtMs && !q.peers.every(heard)
@@ -136,14 +152,18 @@ export function waitsToFound(q: Quorum, heard: (nodeId: NodeId) => boolean): boo
 export const isFounding = (q: Quorum): boolean =>
   q.history === null && compareLogs(q.log, { lastEpoch: 0, endOffset: 1 }) === 0
 
-/** A voter that refuses the link for its cluster id may have the quorum that this node was meant to join. */
+/**
+ * A voter with a different cluster id may belong to the quorum that this node was meant to join, so
+ * delay the bootstrap.
+ */
 export function onPeerOfOtherCluster(q: Quorum, nodeId: NodeId): void {
   if (q.peers.includes(nodeId)) q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
 }
 
 /**
- * The waits before a founding begin when names are known: a voter that could not be dialled yet may have the quorum. A
- * sole voter waits to be dialled, and takes the time that its own name needs for the time that others need for it.
+ * Restarts the bootstrap delay while DNS is unresolved, because a voter that cannot be dialed yet
+ * may belong to an existing quorum. A sole voter waits for others to dial it, and assumes that they
+ * need as long to resolve its name as it does.
  */
 export function onLookingUp(q: Quorum, nodeId: NodeId): void {
   const { role, config } = q

@@ -12,18 +12,19 @@ interface EpochStart {
 }
 
 /**
- * The log's entries after the snapshot, in memory. Knows where each epoch starts, which is all that divergence needs.
+ * The log's entries after the snapshot, in memory, with the start offset of each epoch for
+ * detecting divergence.
  *
- * Invariant: epochs never decrease along the log; `startOffset` is the snapshot's end, or 0.
+ * Invariant: epochs never decrease along the log; `startOffset` is the snapshot's end offset, or 0.
  */
 export class LogView {
   #startOffset: Offset
   /** Epoch of the entry before `startOffset`: the snapshot's, or 0. */
   #startEpoch: QuorumEpoch
-  /** The process that led that epoch, if the snapshot says so. */
+  /** The incarnation id of that epoch's leader, if the snapshot records it. */
   #startIncarnationId: Uuid | null
   #entries: Entry[]
-  /** First offset of each epoch that has entries here, rising. */
+  /** First offset of each epoch that has entries here, ascending. */
   #epochStarts: EpochStart[] = []
 
   constructor(
@@ -50,13 +51,16 @@ export class LogView {
     return this.#epochStarts.at(-1)?.epoch ?? this.#startEpoch
   }
 
-  /** The history that the first leader has named, committed or not; null if the log has no entry of a leader. */
+  /**
+   * The history name written by the first leader, committed or not. Null if no leader has written
+   * an entry.
+   */
   get proposedHistory(): HistoryName | null {
     if (this.lastEpoch === 0) return null
     return this.#epochStarts.find(({ epoch }) => epoch > 0)?.change?.history ?? unnamedHistory
   }
 
-  /** The process that led the epoch; null if this log does not say. */
+  /** The incarnation id of the epoch's leader, or null if this log does not record it. */
   incarnationOf(epoch: QuorumEpoch): Uuid | null {
     if (epoch === this.#startEpoch) return this.#startIncarnationId
     return this.#epochStarts.findLast(start => start.epoch === epoch)?.change?.incarnationId ?? null
@@ -68,19 +72,20 @@ export class LogView {
       const change = entry.kind === 'leaderChange' ? decodeLeaderChange(entry.payload) : null
       this.#epochStarts.push({ epoch: entry.epoch, startOffset: this.endOffset, change })
     }
-    // The entry stays until the next snapshot, so it must not keep the whole message that it came in.
+    // Copy the payload: the entry lives until the next snapshot, and must not retain the entire
+    // message buffer.
     const payload = ownBytes(entry.payload)
     this.#entries.push(payload === entry.payload ? entry : { ...entry, payload })
   }
 
   /** Removes the entries at and above `offset`. */
   truncate(offset: Offset): void {
-    assert(offset >= this.#startOffset, 'what a snapshot holds is never truncated')
+    assert(offset >= this.#startOffset, 'entries covered by a snapshot are never truncated')
     this.#entries.length = Math.min(this.#entries.length, offset - this.#startOffset)
     while ((this.#epochStarts.at(-1)?.startOffset ?? -1) >= offset) this.#epochStarts.pop()
   }
 
-  /** Removes the entries below a snapshot's end, which lies in the log. */
+  /** Removes the entries below a snapshot's end offset, which must be within the log. */
   dropPrefix(snapshot: SnapshotId): void {
     assert(snapshot.endOffset <= this.endOffset, 'a snapshot ends within the log it was made from')
     this.#startIncarnationId = this.incarnationOf(snapshot.epoch)
@@ -97,7 +102,7 @@ export class LogView {
     }
   }
 
-  /** Forgets all entries. The log goes on after a snapshot that came from the leader. */
+  /** Discards all entries and restarts the log after a snapshot received from the leader. */
   restartAfter(snapshot: SnapshotId, incarnationId: Uuid | null = null): void {
     this.#startIncarnationId = incarnationId
     this.#entries = []
@@ -107,7 +112,7 @@ export class LogView {
   }
 
   entryAt(offset: Offset): Entry {
-    return must(this.#entries[offset - this.#startOffset], 'the offset lies in the log')
+    return must(this.#entries[offset - this.#startOffset], 'the offset is within the log')
   }
 
   /** Epoch of the last entry below `endOffset`. */
@@ -116,8 +121,8 @@ export class LogView {
   }
 
   /**
-   * Finds where the entries of the largest known epoch up to `epoch` end. Returns null if `epoch` is older than all
-   * epochs that this log knows: then only a snapshot can tell.
+   * Returns the largest known epoch up to `epoch` and its end offset. Returns null if `epoch` is
+   * older than all known epochs, in which case the follower needs a snapshot.
    */
   endOffsetForEpoch(epoch: QuorumEpoch): SnapshotId | null {
     let endOffset = this.endOffset
@@ -130,8 +135,9 @@ export class LogView {
   }
 
   /**
-   * The leader finds where a follower's log, which ends at `fetchOffset` with an entry of `lastFetchedEpoch`,
-   * leaves this one. Returns null if it is a prefix of this one, or too old to tell.
+   * On the leader, finds where a follower's log diverges from this one, given that it ends at
+   * `fetchOffset` with an entry of `lastFetchedEpoch`. Returns null if it is a prefix of this log,
+   * or too old to compare.
    */
   divergenceOf(fetchOffset: Offset, lastFetchedEpoch: QuorumEpoch): SnapshotId | null {
     if (fetchOffset < this.#startOffset) return null
@@ -140,10 +146,12 @@ export class LogView {
     return end.epoch !== lastFetchedEpoch || end.endOffset < fetchOffset ? end : null
   }
 
-  /** A follower finds the end of what this log can share with the leader's, which leaves it at `divergence`. */
+  /**
+   * On a follower, returns the truncation offset for the diverging epoch that the leader reported.
+   */
   sharedEnd(divergence: SnapshotId): Offset {
     const own = this.endOffsetForEpoch(divergence.epoch)
-    // The epoch is older than all that this log knows, so only what the snapshot holds is certainly shared.
+    // The epoch is older than all known epochs, so only the snapshot is certain to match.
     if (own === null) return this.#startOffset
     return Math.min(own.endOffset, divergence.endOffset)
   }
@@ -152,7 +160,7 @@ export class LogView {
     return this.#entries.slice(from - this.#startOffset, to - this.#startOffset)
   }
 
-  /** Reads the entries from `from` below `to`, at most `bytesMax` of them but at least one if there is one. */
+  /** Reads the entries in [from, to), up to `bytesMax` bytes but always at least one entry. */
   read(from: Offset, to: Offset, bytesMax: number): readonly Entry[] {
     let end = from
     let bytes = 0

@@ -9,7 +9,10 @@ export function majorityReached(values: readonly number[]): number {
   return descending[majorityOf(values.length) - 1] ?? Number.NEGATIVE_INFINITY
 }
 
-/** Draws as bars how far each voter's log is durable, and names the offset that a majority has. */
+/**
+ * Renders each voter's durable end offset as a bar, followed by the offset that a majority has
+ * reached.
+ */
 export function describe(
   voters: readonly { readonly nodeId: NodeId; readonly endOffset: Offset }[],
 ): string {

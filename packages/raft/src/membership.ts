@@ -6,14 +6,14 @@ import type { Leader, ReplicaProgress } from './roles.ts'
 import { encodeVoters } from './voters.ts'
 
 /**
- * A voter is a disk and not just a node id (KIP-853). Voters change one at a time, so that every majority of the old
- * set has a voter in common with every majority of the new one (Raft §4.1).
+ * A voter is identified by its node id and directory id (KIP-853). Voters change one at a time, so
+ * that any majority of the old set overlaps any majority of the new one (Raft §4.1).
  *
- * - An operator adds a replica that has caught up, and removes a voter.
- * - The leader notes in the log which directory each voter has, once it knows it. A voter that comes back with another
- *   one has forgotten its vote and its entries, so it counts for nothing. As soon as it has everything again, the
- *   leader takes the lost disk out of the set and puts the new one in: two changes, the second when the first is
- *   committed.
+ * - An operator can add a replica that has caught up, or remove a voter.
+ * - The leader records each voter's directory id in the log once it is known. A voter that returns
+ *   with a different one has lost its vote and entries, so it does not count toward the majority.
+ *   Once it has caught up, the leader removes the old directory and, after that change is
+ *   committed, adds the new one.
  */
 
 export function refusalOf(q: Quorum, change: VoterChange): VoterRefusal | null {
@@ -35,7 +35,10 @@ export function votersAfter(q: Quorum, change: VoterChange): VoterSet {
   }
 }
 
-/** Makes the changes that need no operator. Returns true if it has appended one, which all voters must get. */
+/**
+ * Makes the automatic voter changes. Returns true if it appended one, which must then be sent to
+ * the voters.
+ */
 export function changeVotersIfDue(q: Quorum, role: Leader): boolean {
   if (!mayChange(q, role)) return false
   const set = withDirectories(q, role) ?? withoutLost(q, role) ?? withReturned(q, role)
@@ -44,7 +47,7 @@ export function changeVotersIfDue(q: Quorum, role: Leader): boolean {
   return true
 }
 
-/** The new set counts from here on. The leader must hear a majority of it, so that is checked at once. */
+/** The new set takes effect immediately, so check right away that a majority of it is fetching. */
 export function appendVoters(q: Quorum, role: Leader, set: VoterSet): void {
   q.append({ epoch: q.epoch, kind: 'voters', payload: encodeVoters(set) })
   role.checksQuorumAtMs = q.nowMs
@@ -70,7 +73,8 @@ function objectionToRemoving(
 ): VoterRefusal | null {
   const { voters, lost } = q.voters.currentSet
   const voter = voters.find(each => each.nodeId === nodeId)
-  // A voter whose disk is lost is found by its node id alone. Removing it takes away its right to come back.
+  // A voter with a lost disk is matched by node id alone. Removing it prevents it from rejoining
+  // automatically.
   if (voter === undefined) return lost.some(each => each.nodeId === nodeId) ? null : 'notFound'
   if (voter.directoryId !== directoryId) return 'notFound'
   const others = voters.filter(each => each !== voter)
@@ -84,7 +88,7 @@ function objectionToRemoving(
   return heard.length >= majorityOf(others.length) ? null : 'noMajority'
 }
 
-/** Fills in the directories that the log does not name yet and that fetches have shown. */
+/** Fills in unknown directory ids from the voters' fetch requests. */
 function withDirectories(q: Quorum, role: Leader): VoterSet | null {
   const { voters: before, lost } = q.voters.currentSet
   const voters = before.map(voter => {
@@ -98,7 +102,10 @@ function withDirectories(q: Quorum, role: Leader): VoterSet | null {
   return voters.some((voter, at) => voter !== before[at]) ? { voters, lost } : null
 }
 
-/** Moves a voter to `lost` if it has caught up on another disk than the one that the log names. */
+/**
+ * Moves a voter to `lost` once it has caught up with a different directory id than the one in the
+ * log.
+ */
 function withoutLost(q: Quorum, role: Leader): VoterSet | null {
   const { voters, lost } = q.voters.currentSet
   const gone = voters.find(({ nodeId }) => {
@@ -114,8 +121,8 @@ function withoutLost(q: Quorum, role: Leader): VoterSet | null {
 }
 
 /**
- * The log names the voters that have lost their disk and may come back, so a new leader can finish what the last one
- * began.
+ * Adds back a lost voter that has caught up. Lost voters are listed in the log, so a new leader can
+ * finish a replacement that the previous one started.
  */
 function withReturned(q: Quorum, role: Leader): VoterSet | null {
   const { voters, lost } = q.voters.currentSet
@@ -132,8 +139,8 @@ function withReturned(q: Quorum, role: Leader): VoterSet | null {
 }
 
 /**
- * A replica returns as a voter only if it has all that is committed and was heard lately, so that it does not hold up
- * the others.
+ * A replica becomes a voter again only if it has all committed entries and fetched recently, so
+ * that it does not delay commits.
  */
 const isCaughtUp = (q: Quorum, replica: ReplicaProgress): boolean =>
   replica.endOffset >= q.highWatermark && isHeard(q, replica)

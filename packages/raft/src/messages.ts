@@ -2,7 +2,8 @@ import type { HostPort, NodeId, Offset, QuorumEpoch, Uuid, Voter } from '@trimar
 import type { HistoryName } from './history-name.ts'
 
 /**
- * An entry of the quorum's log. The quorum writes `voters` and `leaderChange` for itself, and never looks into `data`.
+ * An entry in the quorum's log. `voters` and `leaderChange` are control entries, and `data` is
+ * opaque to the quorum.
  */
 export interface Entry {
   readonly epoch: QuorumEpoch
@@ -13,8 +14,8 @@ export interface Entry {
 export interface VoterSet {
   readonly voters: readonly Voter[]
   /**
-   * Voters that were taken out because their disk is lost; each may come back by itself. A voter that an operator has
-   * removed is not among them.
+   * Voters removed because they lost their disk. They rejoin automatically, unlike voters removed
+   * by an operator.
    */
   readonly lost: readonly Voter[]
 }
@@ -27,18 +28,23 @@ export interface SnapshotId {
 }
 
 export type Message = MessageBody & {
-  /** The sender's history; empty while it has none. A node of format 1 sends null. */
+  /**
+   * The sender's history, or empty if it has none yet. A node with metadata format 1 sends null.
+   */
   readonly history: HistoryName | null
-  /** The sender's log names the receiver as a voter, with a directory. So the receiver has once been in that history. */
+  /**
+   * The sender's log lists the receiver as a voter with a directory id, so the receiver once
+   * belonged to that history.
+   */
   readonly knowsReceiver: boolean
 }
 
 /**
- * These messages are KRaft's dialect of Raft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853,
- * KIP-996, KIP-1166).
+ * The messages of the KRaft variant of Raft, in which followers and observers fetch from the leader
+ * (KIP-595, KIP-630, KIP-853, KIP-996, KIP-1166).
  */
 export type MessageBody =
-  /** Answers a request from a node of another history, or of none. */
+  /** The response to a request from a node with a different history, or none. */
   | { readonly kind: 'history'; readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
   | {
       readonly kind: 'voteRequest'
@@ -54,9 +60,9 @@ export type MessageBody =
       readonly preVote: boolean
       readonly granted: boolean
       readonly leaderId: NodeId | null
-      /** The candidate's log may be from before that leader became a voter. */
+      /** Needed because the candidate's log may predate that leader becoming a voter. */
       readonly leaderAddress: HostPort | null
-      /** The voter's disk. The vote does not count if the log names another disk for this voter. */
+      /** The vote does not count if the log has a different directory id for this voter. */
       readonly voterDirectoryId: Uuid | null
     }
   | { readonly kind: 'beginQuorumEpoch'; readonly epoch: QuorumEpoch }
@@ -67,27 +73,36 @@ export type MessageBody =
     }
   | {
       readonly kind: 'fetchRequest'
-      /** The id grows with each request of a follower; an answer to an older one is ignored. */
+      /** Incremented with each request. The follower ignores responses to older ids. */
       readonly fetchId: number
       readonly epoch: QuorumEpoch
       readonly replicaDirectoryId: Uuid | null
       /** The follower's durable end offset: everything below is acknowledged. */
       readonly fetchOffset: Offset
       readonly lastFetchedEpoch: QuorumEpoch
-      /** The process that led that epoch, if the follower's log says so. */
+      /** The incarnation id of that epoch's leader, if the follower's log records it. */
       readonly lastFetchedIncarnationId: Uuid | null
       /** See `RaftConfig`. A node of format 1 sends 0. */
       readonly formatVersion: number
-      /** The follower's own high watermark. The leader answers at once if it knows a higher one (KIP-1166). */
+      /**
+       * The follower's high watermark. The leader responds immediately if its own is higher
+       * (KIP-1166).
+       */
       readonly highWatermark: Offset
     }
   | {
       readonly kind: 'fetchResponse'
       readonly fetchId: number
       readonly epoch: QuorumEpoch
-      /** The leader of `epoch` as far as the sender knows: the sender itself, unless `outcome` is `notLeader`. */
+      /**
+       * The leader of `epoch` as far as the sender knows: the sender itself, unless `outcome` is
+       * `notLeader`.
+       */
       readonly leaderId: NodeId | null
-      /** With `notLeader` this is the leader's address, for a node that knows only a few addresses of the cluster. */
+      /**
+       * With `notLeader` this is the leader's address, for a node that knows only a few addresses
+       * of the cluster.
+       */
       readonly leaderAddress: HostPort | null
       readonly outcome: 'entries' | 'diverging' | 'snapshot' | 'notLeader'
       readonly highWatermark: Offset
@@ -96,8 +111,8 @@ export type MessageBody =
       readonly baseOffset: Offset
       readonly entries: readonly Entry[]
       /**
-       * With `diverging` this is the leader's latest epoch up to the follower's last one, and where it ends. With
-       * `snapshot` it is the snapshot to fetch instead of entries.
+       * With `diverging` this is the leader's latest epoch up to the follower's last one, and where
+       * it ends. With `snapshot` it is the snapshot to fetch instead of entries.
        */
       readonly hint: SnapshotId | null
     }

@@ -2,21 +2,27 @@ import type { NodeId, Offset, QuorumEpoch, QuorumFacts, Uuid, Voter } from '@tri
 import type { HistoryName } from './history-name.ts'
 import type { Entry, Message, SnapshotId } from './messages.ts'
 
-/** A voter must not forget this. It is durable before any response that relies on it leaves the node. */
+/**
+ * The election state that a voter must persist. It is durable before any response that depends on
+ * it is sent.
+ */
 export interface DurableVote {
   readonly epoch: QuorumEpoch
   readonly votedFor: NodeId | null
   /** True once this node led `epoch`: a restarted leader never leads again in the same epoch. */
   readonly led: boolean
-  /** The node's history, once it knows that the founding is committed. */
+  /** The node's history, once it knows that the bootstrap is committed. */
   readonly history?: HistoryName
   /** The voter's identity, if it is not the configured one any more. */
   readonly directoryId?: Uuid
 }
 
-/** What a node has recorded of its store in another place. The store is never behind it, unless it has lost something. */
+/**
+ * The store's position, recorded outside the store. A store that is behind its checkpoint has lost
+ * data.
+ */
 export interface QuorumCheckpoint {
-  /** Null if all that is known is that the node has been in a quorum. */
+  /** Null if the node is known to have been in a quorum, but not which one. */
   readonly history: HistoryName | null
   readonly epoch: QuorumEpoch
   readonly committedOffset: Offset
@@ -38,50 +44,66 @@ export interface DurableState {
   readonly entries: readonly Entry[]
 }
 
-/** One atomic, durable write. Each part may be absent; those that are present happen together or not at all. */
+/**
+ * One atomic, durable write. Each part may be absent; those that are present happen together or not
+ * at all.
+ */
 export interface QuorumWrite {
   readonly vote?: DurableVote
   /** The entries at and above this offset are removed before `append`. */
   readonly truncateTo?: Offset
   readonly append?: { readonly baseOffset: Offset; readonly entries: readonly Entry[] }
   /**
-   * Replaces the snapshot and removes the entries below its end. With `truncateTo` at its end it replaces the whole
-   * log.
+   * Replaces the snapshot and removes the entries below its end. With `truncateTo` at its end it
+   * replaces the whole log.
    */
   readonly snapshot?: Snapshot
 }
 
-/** The store is LevelDB in production and a simulated disk in simulations. Both pass `quorumStoreSuite`. */
+/**
+ * The store is LevelDB in production and a simulated disk in simulations. Both pass
+ * `quorumStoreSuite`.
+ */
 export interface QuorumStore {
-  /** Calls `done` when the write survives a loss of power, in the order of the writes. A failed write is fatal. */
+  /**
+   * Calls `done` when the write survives a loss of power, in the order of the writes. A failed
+   * write is fatal.
+   */
   write(write: QuorumWrite, done: () => void): void
 }
 
-/** The network may lose, delay, repeat and reorder messages. */
+/** The network may drop, delay, duplicate and reorder messages. */
 export interface RaftNetwork {
   send(to: NodeId, message: Message): void
 }
 
-/** The state machine above the quorum. It gets committed entries only, each once and in order. */
+/** The replicated state machine. It receives only committed entries, each once and in order. */
 export interface RaftListener {
-  /** `entries` are of kind `data`; `endOffset` is the offset after the last committed entry of any kind. */
+  /**
+   * `entries` are of kind `data`; `endOffset` is the offset after the last committed entry of any
+   * kind.
+   */
   committed(entries: readonly CommittedEntry[], endOffset: Offset): void
   /** The snapshot replaces all state; the next entries begin at `id.endOffset`. */
   snapshotLoaded(snapshot: Snapshot): void
   /** This node leads `epoch` and has committed and applied everything before its first entry. */
   leading(epoch: QuorumEpoch): void
   /**
-   * This node has stopped leading `epoch`. Its proposals that are not committed yet may be committed later or be lost.
+   * This node has stopped leading `epoch`. Its proposals that are not committed yet may be
+   * committed later or be lost.
    */
   resigned(epoch: QuorumEpoch): void
   leaderChanged(epoch: QuorumEpoch, leaderId: NodeId | null): void
-  /** The log names other voters, committed or not. Their addresses tell how to reach the new ones. */
+  /** The voter set has changed, committed or not. It includes the addresses of any new voters. */
   votersChanged?(voters: readonly Voter[]): void
   /** `RaftDriver.checkpoint` has changed. */
   checkpointChanged?(): void
-  /** The node has met another history, stands aside, or is another voter than it was: see `RaftStatus`. */
+  /**
+   * The node has encountered another history, withdrawn from the quorum, or changed its directory
+   * id. See `RaftStatus`.
+   */
   troubleChanged?(): void
-  /** These two tell causes for the journal in the middle of a step, so they must not call the driver. */
+  /** These two report journal events in the middle of a step, so they must not call the driver. */
   resigning?(facts: QuorumFacts['controller.resigned']): void
   truncated?(facts: QuorumFacts['quorum.truncated']): void
 }
@@ -95,26 +117,35 @@ export interface CommittedEntry {
 export interface RaftConfig {
   readonly nodeId: NodeId
   readonly directoryId: Uuid
-  /** This is new with every start of the process. */
+  /** Generated on every process start. */
   readonly incarnationId: Uuid
-  /** The name of the history, should this node found it. */
+  /** The history name to use if this node bootstraps the quorum. */
   readonly newHistory: HistoryName
-  /** A node that could found the quorum waits this long, so that the nodes of a quorum that it was in can find it. */
+  /**
+   * Delay before bootstrapping, which gives an existing quorum that this node belonged to time to
+   * contact it.
+   */
   readonly foundingDelayMs: number
   readonly recorded: QuorumCheckpoint | null
-  /** The newest format of entries that the listener reads. Leaders collect these; the quorum does not look at them. */
+  /**
+   * The newest entry format that the listener can read. The leader collects it from replicas, but
+   * Raft itself does not use it.
+   */
   readonly formatVersion: number
   readonly electionTimeoutMs: number
   readonly fetchTimeoutMs: number
   readonly electionBackoffMaxMs: number
-  /** Voters to write as entry 0 of an empty log; the same on every voter. Empty on a node that only observes. */
+  /**
+   * Voters to write as entry 0 of an empty log; the same on every voter. Empty on a node that only
+   * observes.
+   */
   readonly bootstrapVoters: readonly {
     readonly nodeId: NodeId
     readonly host: string
     readonly port: number
-    /** Without this id, the first directory that the voter shows counts as its own. */
+    /** If omitted, the first directory id that the voter reports is accepted. */
     readonly directoryId?: Uuid
   }[]
-  /** Nodes that an observer with an empty log asks for the leader. */
+  /** Nodes that an observer with an empty log queries to find the leader. */
   readonly bootstrapNodeIds: readonly NodeId[]
 }

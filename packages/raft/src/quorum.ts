@@ -16,12 +16,16 @@ import type {
 import type { Role } from './roles.ts'
 import { decodeVoters, encodeVoters, incarnationIn, noVoters, VoterHistory } from './voters.ts'
 
-/** Why a node takes no part in any quorum. */
+/** Why a node has withdrawn from the quorum. */
 export interface StandingAside {
   /**
-   * - `otherHistory`: the peer's history prevails over this node's, and has a leader.
-   * - `aheadOfRecovery`: the quorum was founded anew from a survivor with a shorter log than this node's.
-   * - `committedEntriesLost`: the peer leads this node's history without entries that this node knows to be committed.
+   * The possible causes:
+   *
+   * - `otherHistory`: the peer's history takes precedence over this node's, and has a leader.
+   * - `aheadOfRecovery`: the quorum was recovered from a survivor with a shorter log than this
+   *   node's.
+   * - `committedEntriesLost`: the peer is the leader of this history, but lacks entries that this
+   *   node knows to be committed.
    */
   readonly cause: 'otherHistory' | 'aheadOfRecovery' | 'committedEntriesLost'
   readonly peer: NodeId
@@ -29,9 +33,10 @@ export interface StandingAside {
 }
 
 /**
- * The state of a node of the quorum, and the few ways to change it. Every durable change goes through here, and so do
- * the assertions that stay on in production: a node votes once per epoch (R2 in docs/internals/invariants.md), a leader never
- * truncates (R4), and the high watermark never goes back and nothing below it is truncated (R9).
+ * A node's Raft state and the operations that modify it. All durable changes go through this class,
+ * which asserts these invariants in production too: a node votes once per epoch (R2 in
+ * docs/internals/invariants.md), a leader never truncates (R4), and the high watermark never
+ * decreases and nothing below it is truncated (R9).
  */
 export class Quorum {
   readonly config: RaftConfig
@@ -40,28 +45,34 @@ export class Quorum {
   readonly out = new Outbox()
   readonly log: LogView
   readonly voters: VoterHistory
-  /** Peers whose link is known to be broken. The node does not wait for them, as it would for a peer that is only silent. */
+  /** Peers whose connection is known to be down. The node does not wait for them to time out. */
   readonly unreachable = new Set<NodeId>()
-  /** Peers whose link is known to be up. A node that knows nothing else of the cluster asks them who leads. */
+  /**
+   * Peers whose connection is known to be up. A node that knows no other nodes queries these for
+   * the leader.
+   */
   readonly linked = new Set<NodeId>()
-  /** Peers of another history, with its name. */
+  /** Peers that belong to a different history, with that history's name. */
   readonly strangers = new Map<NodeId, HistoryName>()
-  /** Null until the node knows that a founding is committed. */
+  /** Null until the node knows that the quorum's bootstrap is committed. */
   history: HistoryName | null
   /** The node's identity as a voter. */
   directoryId: Uuid
   aside: StandingAside | null = null
   hasHeardLeader = false
-  /** At some time since its start, the node has had all entries that were committed then. */
+  /** At some point since startup, the node had all committed entries. */
   hasCaughtUp = false
-  /** From this time on, a majority of empty voters founds the quorum without the others. */
+  /** After this time, a majority of the voters may bootstrap the quorum without the rest. */
   foundsAloneAtMs = Infinity
   /** The entries below this offset were committed before the node started. */
   knownCommittedOffset: Offset = 0
   /** The monotonic time of the current step. */
   nowMs = 0
   role: Role = { kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 }
-  /** The latest epoch that this node knows. Invariant: log.lastEpoch <= epoch, and it never decreases. */
+  /**
+   * The latest epoch that this node knows. Invariant: log.lastEpoch <= epoch, and it never
+   * decreases.
+   */
   epoch: QuorumEpoch
   /** This node's vote in `epoch`. Once it is set, it stays until the epoch changes. */
   votedFor: NodeId | null
@@ -71,17 +82,23 @@ export class Quorum {
   leaderOfEpoch: NodeId | null = null
   snapshot: Snapshot | null
   /**
-   * The entries below this offset are committed. It is not stored: after a restart it begins at the end of the snapshot.
+   * The entries below this offset are committed. It is not stored: after a restart it begins at the
+   * end of the snapshot.
    * Invariant: log.startOffset <= highWatermark <= log.endOffset.
    */
   highWatermark: Offset
-  /** All entries below this offset survive a loss of power here. Invariant: durableEndOffset <= log.endOffset. */
+  /**
+   * All entries below this offset survive a loss of power here. Invariant: durableEndOffset <=
+   * log.endOffset.
+   */
   durableEndOffset: Offset
-  /** Election rounds lost since this node last heard a leader. */
+  /** Elections lost since this node last had contact with a leader. */
   losses = 0
-  /** A clean stop is under way, so this node never stands again. */
+  /** A graceful shutdown is in progress, so this node starts no more elections. */
   leaving = false
-  /** The latest epoch on disk. No message may name a later one, because a crash would take that epoch back. */
+  /**
+   * The latest epoch on disk. No message may carry a later one, because a crash would roll it back.
+   */
   #durableEpoch: QuorumEpoch
   #durableHistory: HistoryName | null
   #nextWriteId = 1
@@ -93,7 +110,7 @@ export class Quorum {
     endOffset: Offset
   }[] = []
   #nextFetchId = 1
-  /** The epoch and the leader that the listener was told last. */
+  /** The epoch and leader last reported to the listener. */
   #announced: { readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
 
   constructor(options: {
@@ -126,7 +143,8 @@ export class Quorum {
     this.#durableEpoch = this.epoch
     this.#announced = { epoch: this.epoch, leaderId: null }
     this.directoryId = durable.vote.directoryId ?? config.directoryId
-    // A store of format 1 does not say what is committed. Its entries are taken to be, which keeps them.
+    // A format 1 store does not record what is committed, so its entries are assumed to be, which
+    // preserves them.
     const isUnnamed = durable.snapshot !== null || this.log.proposedHistory === unnamedHistory
     this.history =
       durable.vote.history ?? (isUnnamed ? (config.recorded?.history ?? unnamedHistory) : null)
@@ -141,18 +159,21 @@ export class Quorum {
     return this.#isNamedIn(this.voters.current)
   }
 
-  /** True if the node is not the voter that it was configured as. */
+  /** True if the node has replaced its configured directory id after losing data. */
   get isRenewed(): boolean {
     return this.directoryId !== this.config.directoryId
   }
 
-  /** A log that names no directory for this node means its first one, and not one that has forgotten since. */
+  /**
+   * A voter entry without a directory id matches only the node's original id, not one renewed after
+   * data loss.
+   */
   #isNamedIn(voters: readonly Voter[]): boolean {
     const named = voters.find(({ nodeId }) => nodeId === this.nodeId)?.directoryId
     return named === this.directoryId || (named === null && !this.isRenewed)
   }
 
-  /** What is durable in the store; null while the store names no history. */
+  /** The store's durable position. Null until the store has a history. */
   get checkpoint(): QuorumCheckpoint | null {
     const history = this.#durableHistory
     if (history === null) return null
@@ -165,8 +186,9 @@ export class Quorum {
   }
 
   /**
-   * True for a voter, and for a voter that was removed as long as the removal is not committed: its log may be the
-   * longest of all, and then no other node can be elected (Raft §4.2.2). Such a node does not count its own vote.
+   * Whether this node may start an election. That includes a removed voter until the removal is
+   * committed, because it may have the longest log, in which case no other node can be elected
+   * (Raft §4.2.2). Such a node does not count its own vote.
    */
   get mayStand(): boolean {
     if (this.isVoter) return true
@@ -178,7 +200,7 @@ export class Quorum {
     return this.voters.current.map(voter => voter.nodeId).filter(id => id !== this.nodeId)
   }
 
-  /** Voters that have lost their disks, and get their places back. */
+  /** Voters that lost their disks and will be added back. */
   get lostPeers(): readonly NodeId[] {
     return this.voters.currentSet.lost.map(voter => voter.nodeId).filter(id => id !== this.nodeId)
   }
@@ -201,20 +223,23 @@ export class Quorum {
     }
   }
 
-  /** The leader that this node names to others: one that it has no reason to think gone. */
+  /** The leader to report to other nodes. Null if this node suspects that it has failed. */
   get vouchedLeaderId(): NodeId | null {
     if (this.role.kind === 'prospective') return null
     const { leaderId } = this
     return leaderId !== null && this.unreachable.has(leaderId) ? null : leaderId
   }
 
-  /** Sends a message as soon as its epoch is durable, which is usually at once. */
+  /** Sends a message as soon as its epoch is durable, which is usually immediately. */
   send(to: NodeId, message: MessageBody): void {
     if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#signed(to, message))
     else this.out.sendAfterWrite(to, this.#signed(to, message))
   }
 
-  /** Sends a message after all writes so far, because it promises that a vote or entries are durable. */
+  /**
+   * Sends a message after all pending writes, because it asserts that a vote or entries are
+   * durable.
+   */
   sendWhenDurable(to: NodeId, message: MessageBody): void {
     this.out.sendAfterWrite(to, this.#signed(to, message))
   }
@@ -223,7 +248,7 @@ export class Quorum {
     return { ...message, history: this.history ?? '', knowsReceiver: this.knows(to) }
   }
 
-  /** True if the node has shown a directory as a voter of this history. */
+  /** True if the node is a current or lost voter of this history with a known directory id. */
   knows(nodeId: NodeId): boolean {
     const { voters, lost } = this.voters.currentSet
     const isIt = (voter: Voter): boolean => voter.nodeId === nodeId && voter.directoryId !== null
@@ -235,10 +260,14 @@ export class Quorum {
     this.#persistVote()
   }
 
-  /** The node becomes another voter, as if it had a new disk. No leader counts it until the log names it. */
+  /**
+   * Gives the node a new voter identity, as if its disk had been replaced. It does not count toward
+   * a majority until the new id is in the voter set.
+   */
   renewDirectoryId(): void {
     this.directoryId = randomUuid(this.random)
-    // A checkpoint of the store as it is would let the next start forget the loss, if this write were lost.
+    // Suspend checkpoints until this write is durable. Otherwise, if the write were lost, the next
+    // startup would not detect the data loss.
     this.#durableHistory = null
     this.#persistVote()
   }
@@ -259,7 +288,7 @@ export class Quorum {
     this.#persistVote()
   }
 
-  /** Notes that this node leads the epoch, so that it never leads it again after a restart. */
+  /** Records that this node leads the epoch, so that it never leads it again after a restart. */
   markLed(): void {
     assert(this.votedFor === this.nodeId, 'a leader has voted for itself')
     assert(!this.led, 'a node never leads an epoch twice')
@@ -269,7 +298,10 @@ export class Quorum {
     this.#persistVote()
   }
 
-  /** A node that stops leading answers all waiting fetches, so that the followers learn it at once. */
+  /**
+   * A leader that steps down responds to all parked fetches, so that its followers find out
+   * immediately.
+   */
   become(role: Role): void {
     const before = this.role
     this.role = role
@@ -320,13 +352,13 @@ export class Quorum {
     this.out.saveSnapshot(this.snapshot)
   }
 
-  /** Takes a leader's snapshot in place of the whole log. */
+  /** Replaces the entire log with a snapshot from the leader. */
   installSnapshot(snapshot: Snapshot): void {
     const { id } = snapshot
     assert(this.role.kind !== 'leader', 'a leader never replaces its log')
-    assert(id.endOffset > this.highWatermark, 'a snapshot never takes back what was applied')
+    assert(id.endOffset > this.highWatermark, 'a snapshot never rolls back applied entries')
     const voters = decodeVoters(snapshot.voters)
-    // Only a leader of format 1 gives a snapshot to a node without a history.
+    // Only a leader with metadata format 1 sends a snapshot to a node without a history.
     if (this.history === null) this.setHistory(unnamedHistory)
     this.snapshot = snapshot
     this.log.restartAfter(id, incarnationIn(snapshot))
@@ -340,7 +372,7 @@ export class Quorum {
 
   setHighWatermark(offset: Offset): void {
     assert(offset >= this.highWatermark, 'the high watermark never goes back')
-    assert(offset <= this.log.endOffset, 'the high watermark lies in the log')
+    assert(offset <= this.log.endOffset, 'the high watermark is within the log')
     if (offset === this.highWatermark) return
     const entries: CommittedEntry[] = []
     this.log.slice(this.highWatermark, offset).forEach(({ kind, epoch, payload }, at) => {
@@ -356,19 +388,22 @@ export class Quorum {
     return this.#nextFetchId++
   }
 
-  /** Draws the pause after a lost round, which grows with each loss. */
+  /** Returns a random backoff after a lost election, which grows with each loss. */
   backoffMs(): number {
     const once = this.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
     return backoffMs(once, this.losses, this.config.electionBackoffMaxMs)
   }
 
-  /** How long a round lasts, and how long an unattached voter waits. Random, so that voters do not stand together. */
+  /**
+   * The duration of an election, and the wait of an unattached voter. Randomized to avoid split
+   * votes.
+   */
   electionTimeoutMs(): number {
     const { electionTimeoutMs } = this.config
     return electionTimeoutMs + this.random.between(0, electionTimeoutMs)
   }
 
-  /** Notes that this write and all earlier ones are durable. An id that was reported before changes nothing. */
+  /** Records that this write and all earlier ones are durable. A repeated id has no effect. */
   notePersisted(writeId: number): void {
     while (this.#outstanding[0] !== undefined && this.#outstanding[0].id <= writeId) {
       const { epoch, history, endOffset } = this.#outstanding[0]
@@ -418,7 +453,10 @@ export class Quorum {
     if (entry.kind === 'voters') this.voters.append(offset, decodeVoters(entry.payload))
   }
 
-  /** A write that completes later must not count the entries that were cut off in between as durable. */
+  /**
+   * A write that completes later must not mark entries that were truncated in the meantime as
+   * durable.
+   */
   #limitDurable(offset: Offset): void {
     this.durableEndOffset = Math.min(this.durableEndOffset, offset)
     for (const write of this.#outstanding) write.endOffset = Math.min(write.endOffset, offset)

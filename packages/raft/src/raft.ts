@@ -39,14 +39,14 @@ import { becomeFollower, becomeResigned, becomeUnattached } from './transitions.
 import { encodeVoters } from './voters.ts'
 
 /**
- * The quorum as a pure core: `step` takes one input and returns all that is to be done. It sees no clock, disk or
- * network. This file only dispatches; the rules are in `election.ts`, `replication.ts`, `following.ts`, `membership.ts`,
- * `history.ts` and `snapshot.ts`.
+ * The Raft state machine as a pure core: `step` takes one input and returns its effects, with no
+ * access to a clock, disk or network. This file only dispatches. The rules are in `election.ts`,
+ * `replication.ts`, `following.ts`, `membership.ts`, `history.ts` and `snapshot.ts`.
  *
- * The words are those of KRaft, Kafka's dialect of Raft. An epoch is Raft's term, and the high watermark is the offset
- * after the last committed entry. Voters elect the leader and count for a majority, while observers only copy the log. A
- * voter "stands" when it asks for votes. The leader never pushes entries: followers fetch them, and the offset of a fetch
- * acknowledges all entries below it.
+ * The terminology is that of KRaft, Kafka's variant of Raft. An epoch is Raft's term, and the high
+ * watermark is the offset after the last committed entry. Voters elect the leader and count toward
+ * a majority, while observers only replicate the log. The leader never pushes entries: followers
+ * fetch them, and a fetch offset acknowledges all entries below it.
  */
 export class Raft {
   readonly #q: Quorum
@@ -61,13 +61,15 @@ export class Raft {
     this.#q = new Quorum({ ...options, limits })
   }
 
-  /** True if this node takes proposals: it leads, and an entry of its epoch is committed. */
+  /**
+   * True if this node accepts proposals: it is the leader, and an entry of its epoch is committed.
+   */
   get leads(): boolean {
     const { role } = this.#q
     return role.kind === 'leader' && role.announced
   }
 
-  /** Returns why this change of the voters cannot begin now, or null if it can. */
+  /** Returns why this voter change cannot start now, or null if it can. */
   refusalOf(change: VoterChange, nowMs: number): VoterRefusal | null {
     this.#q.nowMs = nowMs
     return refusalOf(this.#q, change)
@@ -82,14 +84,18 @@ export class Raft {
     const q = this.#q
     q.nowMs = nowMs
     this.#take(input)
-    // Timers are checked after the input, so that a message that waited while the process was paused still counts.
+    // Timers are checked after the input, so that a message that waited while the process was
+    // paused still counts.
     onElectionTime(q)
     onLeaderTime(q)
     fetchIfDue(q)
     return q.takeEffects()
   }
 
-  /** When the next `step` is due at the latest, in monotonic time; Infinity if nothing is due without an input. */
+  /**
+   * When the next `step` is due at the latest, in monotonic time; Infinity if nothing is due
+   * without an input.
+   */
   get deadlineMs(): number {
     const { role } = this.#q
     switch (role.kind) {
@@ -182,7 +188,8 @@ function start(q: Quorum): void {
   const { bootstrapVoters, nodeId, foundingDelayMs } = q.config
   checkStore(q)
   if (q.snapshot !== null) q.out.notice({ kind: 'snapshotLoaded', snapshot: q.snapshot })
-  // The configured voters of a new cluster all write the same entry 0, so that their logs name voters before any election.
+  // The configured voters of a new cluster all write the same entry 0, so that their logs name
+  // voters before any election.
   const isNew = q.log.endOffset === 0 && q.history === null && !q.isRenewed
   if (isNew && bootstrapVoters.some(voter => voter.nodeId === nodeId)) {
     const voters = bootstrapVoters.map(voter => ({ directoryId: null, ...voter }))
@@ -190,8 +197,8 @@ function start(q: Quorum): void {
   }
   q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
   const delayMs = isFounding(q) && q.peers.length === 0 ? foundingDelayMs : 0
-  // Even a former leader starts without a role. It may have sent entries that it lost in the crash, and leading on would
-  // write other entries with the same epoch and offsets.
+  // Even a previous leader starts unattached. It may have sent entries that it lost in the crash,
+  // and continuing to lead would write different entries with the same epoch and offsets.
   becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max) + delayMs)
 }
 
@@ -211,7 +218,8 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
       onVoteResponse(q, from, message)
       break
     case 'beginQuorumEpoch':
-      // `adoptEpoch` has dealt with a current leader. An outdated one learns the newer epoch from this response.
+      // `adoptEpoch` has handled a current leader. A stale leader gets the newer epoch from this
+      // response.
       if (message.epoch < q.epoch) q.send(from, q.notLeader(0))
       break
     case 'endQuorumEpoch':
@@ -236,8 +244,8 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
 }
 
 /**
- * Runs before any message is handled. A newer epoch ends this node's role, and a message that names the
- * epoch's leader is believed.
+ * Runs before any message is handled. A newer epoch ends this node's current role, and a node
+ * without a leader follows the one that the message names.
  */
 function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
   const leaderId = leaderNamedBy(from, message)
@@ -247,7 +255,8 @@ function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
     if (known === null) becomeUnattached(q)
     else becomeFollower(q, known)
   } else if (message.epoch === q.epoch && known !== null && lacksLeader(q)) {
-    // An epoch has a second leader only if voters have come back from backups and forgotten the first.
+    // An epoch can have a second leader only if voters were restored from backups that predate the
+    // first.
     if ((q.leaderOfEpoch ?? known) === known) becomeFollower(q, known)
     else keepCommitted(q, known)
   }

@@ -9,8 +9,9 @@ import { type Leader, newProgress, type ReplicaProgress } from './roles.ts'
 import { becomeResigned } from './transitions.ts'
 
 /**
- * The leader answers fetches, counts what they acknowledge, and moves the high watermark. A fetch that finds nothing new
- * is parked until there are new entries or a new high watermark, or until its time is over.
+ * The leader's side of replication: it serves fetches, tracks the offsets they acknowledge, and
+ * advances the high watermark. A fetch with nothing to return is parked until there are new entries
+ * or a new high watermark, or until its deadline.
  */
 
 type FetchRequest = Extract<Message, { kind: 'fetchRequest' }>
@@ -19,8 +20,8 @@ export const parkedFetchMs = (config: RaftConfig): number =>
   Math.min(parkedFetchMaxMs, config.fetchTimeoutMs / 4)
 
 /**
- * A leader takes no proposals before its listener knows that it leads. A payload is committed as a whole, but a group
- * of them may be committed in part.
+ * Proposals are ignored until the listener has been notified of leadership. Each payload commits
+ * atomically, but a group of payloads may commit partially.
  */
 export function propose(q: Quorum, payloads: readonly Uint8Array[]): void {
   const { role } = q
@@ -38,7 +39,8 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   const replica = noteContact(q, role, from, request.replicaDirectoryId)
   replica.formatVersion = request.formatVersion
   const { fetchId, fetchOffset } = request
-  // A replica has one parked fetch at most. The leader cannot tell which of two the replica awaits, so it answers both.
+  // A replica has at most one parked fetch. The leader cannot know which of two the replica is
+  // waiting for, so it responds to both.
   if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from)
   else answerParked(q, role, from)
   const divergence =
@@ -65,14 +67,17 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   if (fetchOffset < visibleEnd || request.highWatermark < q.highWatermark) {
     respondEntries(q, from, fetchId, fetchOffset)
   } else {
-    // All parked fetches end together, so that an idle leader wakes once for them.
+    // Align the deadlines, so that an idle leader wakes only once for all parked fetches.
     const periodMs = parkedFetchMs(q.config)
     const deadlineMs = (Math.floor(q.nowMs / periodMs) + 1) * periodMs
     role.parked.set(from, { fetchId, fetchOffset, deadlineMs })
   }
 }
 
-/** Any fetch, of entries or of a snapshot, is a sign of life; unknown nodes become observers. */
+/**
+ * Records that a replica is alive, on any fetch of entries or a snapshot. Unknown nodes become
+ * observers.
+ */
 export function noteContact(
   q: Quorum,
   role: Leader,
@@ -82,7 +87,8 @@ export function noteContact(
   let replica = role.replicas.get(from)
   if (replica === undefined || (directoryId !== null && replica.directoryId !== directoryId)) {
     if (replica === undefined) makeRoomForObserver(q, role)
-    // A replica with a new disk begins at 0: what the lost disk had acknowledged does not count.
+    // A replica with a new disk starts at 0, because the lost disk's acknowledgements no longer
+    // count.
     const endOffset = replica?.directoryId === null ? replica.endOffset : 0
     replica = newProgress(from, directoryId, q.nowMs)
     replica.endOffset = endOffset
@@ -93,13 +99,17 @@ export function noteContact(
   return replica
 }
 
-/** A replica cannot fetch while it receives a response, so the progress of that counts as its sign of life. */
+/**
+ * A replica cannot fetch while it is receiving a response, so delivery progress counts as contact.
+ */
 export function onPartDelivered(q: Quorum, to: NodeId): void {
   const replica = q.role.kind === 'leader' ? q.role.replicas.get(to) : undefined
   if (replica?.hasFetched) replica.lastFetchMs = q.nowMs
 }
 
-/** The high watermark may move when a voter acknowledges and when the leader's own write is durable. */
+/**
+ * The high watermark may move when a voter acknowledges and when the leader's own write is durable.
+ */
 export function advanceHighWatermark(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'leader') return
@@ -107,9 +117,10 @@ export function advanceHighWatermark(q: Quorum): void {
     nodeId === q.nodeId ? q.durableEndOffset : (voterProgress(q, role, nodeId)?.endOffset ?? 0),
   )
   const reached = majorityReached(ends)
-  // An entry of an older epoch is not safe just because a majority has it. A node that lacks it, but whose log ends in a
-  // later epoch, can still be elected and replace it. Once a majority has an entry of this leader's epoch, no such node
-  // can win, and all earlier entries are committed with that one (Raft §5.4.2, figure 8).
+  // An entry of an older epoch is not safe just because a majority has it. A node that lacks it,
+  // but whose log ends in a later epoch, can still be elected and replace it. Once a majority has
+  // an entry of this leader's epoch, no such node can win, and all earlier entries are committed
+  // with that one (Raft §5.4.2, figure 8).
   if (reached <= role.epochStartOffset) return
   if (reached <= q.highWatermark) return
   q.setHighWatermark(reached)
@@ -123,7 +134,7 @@ export function advanceHighWatermark(q: Quorum): void {
   if (!q.isVoter && q.voters.lastChangeOffset < q.highWatermark) becomeResigned(q)
 }
 
-/** Begins the change that an operator asks for, unless `refusalOf` objects. */
+/** Starts a voter change requested by an operator, if it is allowed. */
 export function changeVoters(q: Quorum, change: VoterChange): void {
   const { role } = q
   if (role.kind !== 'leader' || refusalOf(q, change) !== null) return
@@ -142,7 +153,10 @@ export function onLeaderTime(q: Quorum): void {
   if (q.nowMs >= role.checksQuorumAtMs) checkQuorum(q, role)
 }
 
-/** An observer gets committed entries only, so it needs one response per entry instead of two, and never truncates. */
+/**
+ * An observer gets committed entries only, so it needs one response per entry instead of two, and
+ * never truncates.
+ */
 function visibleEndFor(q: Quorum, nodeId: NodeId, replica: ReplicaProgress | undefined): Offset {
   return q.voters.has(nodeId, replica?.directoryId ?? null) ? q.log.endOffset : q.highWatermark
 }
@@ -155,7 +169,7 @@ function voterProgress(q: Quorum, role: Leader, nodeId: NodeId): ReplicaProgress
 
 function noteProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset): void {
   replica.downloadingSinceMs = null
-  // A repeated or late request must not take the offset back.
+  // A duplicate or delayed request must not move the offset back.
   replica.endOffset = Math.max(replica.endOffset, fetchOffset)
   const visibleEnd = visibleEndFor(q, replica.nodeId, replica)
   if (fetchOffset >= visibleEnd) replica.lastCaughtUpMs = q.nowMs
@@ -167,18 +181,22 @@ function noteProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset):
 }
 
 /**
- * A node that is not a voter may have written entry 0 from its own configuration. That entry has epoch 0 like the true
- * one, so epochs cannot tell them apart. The leader makes the node drop it and fetch the true one.
+ * A non-voter may have written entry 0 from its own configuration. That entry has epoch 0 like the
+ * real one, so epochs cannot distinguish them. The leader makes the node truncate it and fetch the
+ * real one.
  */
 function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): SnapshotId | null {
   const { fetchOffset, lastFetchedEpoch, highWatermark, replicaDirectoryId } = request
-  // A node that has joined a history has dropped its own entry then.
+  // A node with a history already dropped its own entry when it joined.
   if (request.history) return null
   if (fetchOffset !== 1 || lastFetchedEpoch !== 0 || highWatermark > 0) return null
   return q.voters.has(from, replicaDirectoryId) ? null : { epoch: 0, endOffset: 0 }
 }
 
-/** Voters that have come back from a backup hold an epoch a second time. The two logs share nothing of it. */
+/**
+ * Voters restored from a backup can reuse an epoch number. The two logs then share no entries of
+ * that epoch.
+ */
 function divergenceInSameEpoch(q: Quorum, request: FetchRequest): SnapshotId | null {
   const { lastFetchedEpoch, lastFetchedIncarnationId: theirs } = request
   const own = q.log.incarnationOf(lastFetchedEpoch)
@@ -242,8 +260,9 @@ function respond(
 }
 
 /**
- * A BeginQuorumEpoch may be lost, so the leader repeats it to voters that do not fetch (KIP-595). Voters that have lost
- * their disks get it too: the settings of a quorum that has grown may not name the survivor, so they would never ask it.
+ * BeginQuorumEpoch may be lost, so the leader resends it to voters that are not fetching (KIP-595).
+ * Voters that lost their disks get it too: if the quorum has grown, their config may not list the
+ * leader, so they would never contact it.
  */
 function remindVoters(q: Quorum, role: Leader): void {
   const silentMs = q.config.fetchTimeoutMs / 2
@@ -256,8 +275,8 @@ function remindVoters(q: Quorum, role: Leader): void {
 }
 
 /**
- * A leader resigns if no majority fetches from it: it can commit nothing, and the followers that still hear it would
- * refuse to elect another. The same timer forgets silent observers.
+ * A leader resigns if no majority is fetching from it. It cannot commit anything, and the followers
+ * still in contact with it would block a new election. The same timer expires inactive observers.
  */
 function checkQuorum(q: Quorum, role: Leader): void {
   const patienceMs = checkQuorumFactor * q.config.fetchTimeoutMs

@@ -2,15 +2,17 @@ import type { NodeId, Offset, QuorumEpoch, Uuid } from '@trimaran/common'
 import type { SnapshotId } from './messages.ts'
 
 /**
- * What a node is in its epoch. Each variant carries only what that role may know; times are monotonic milliseconds.
+ * A node's role in its epoch. Each variant holds only that role's state. Times are monotonic
+ * milliseconds.
  *
  * ```
- *              stands            majority              majority
+ *              timeout           majority              majority
  * unattached ─────────▶ prospective ────────▶ candidate ────────▶ leader ──▶ resigned
  *     ▲  │                ▲    │                  │                              │
  *     │  └──▶ follower ───┘    └──▶ follower      └──▶ prospective (lost)        │
  *     └────────────────── any higher epoch ◀─────────────────────────────────────┘
  * ```
+ *
  * Observers are only ever unattached or followers.
  */
 export type Role = Unattached | Follower | Prospective | Candidate | Leader | Resigned
@@ -18,22 +20,27 @@ export type Role = Unattached | Follower | Prospective | Candidate | Leader | Re
 /** The node knows no leader that it could follow, and is not asking for votes. */
 export interface Unattached {
   readonly kind: 'unattached'
-  /** When a voter stands for election; Infinity for an observer. */
+  /** When a voter starts an election; Infinity for an observer. */
   standsAtMs: number
-  /** When an observer next asks who leads; Infinity for a voter, whose pre-vote asks the same. */
+  /**
+   * When an observer next queries for the leader; Infinity for a voter, which discovers the leader
+   * through pre-votes.
+   */
   asksAtMs: number
-  /** How often the observer has asked. The count selects the next node to ask and lengthens the pause. */
+  /** Number of leader queries so far. It selects the next node to query and the backoff. */
   asked: number
 }
 
 export interface Follower {
   readonly kind: 'follower'
   readonly leaderId: NodeId
-  /** The leader has answered a fetch in this epoch: it is alive and known to lead. */
+  /**
+   * The leader has responded to a fetch in this epoch, which confirms that it is alive and leading.
+   */
   hasFetched: boolean
   /**
-   * After this much silence the leader counts as lost. The time is a little random, so that followers do not stand
-   * together.
+   * The fetch timeout after which the leader is considered lost. It has jitter, so that followers
+   * do not start elections simultaneously.
    */
   readonly patienceMs: number
   timesOutAtMs: number
@@ -43,7 +50,9 @@ export interface Follower {
   download: SnapshotDownload | null
 }
 
-/** The node asks for pre-votes, so that it disturbs others with a higher epoch only if it can win (KIP-996). */
+/**
+ * The node is requesting pre-votes, so that it increments the epoch only if it can win (KIP-996).
+ */
 export interface Prospective {
   readonly kind: 'prospective'
   /** The leader of this epoch, if the node knows one. It may still be alive. */
@@ -64,11 +73,19 @@ export interface Leader {
   readonly kind: 'leader'
   readonly epoch: QuorumEpoch
   readonly epochStartOffset: Offset
-  /** True once an entry of this epoch is committed and the `leading` notice is queued for the listener. */
+  /**
+   * True once an entry of this epoch is committed and the `leading` notice is queued for the
+   * listener.
+   */
   announced: boolean
-  /** The progress of the other voters and of the observers. The leader itself is not in this map. */
+  /**
+   * The progress of the other voters and of the observers. The leader itself is not in this map.
+   */
   readonly replicas: Map<NodeId, ReplicaProgress>
-  /** Fetches that wait for new entries or commits: at most one per replica, in the order of their deadlines. */
+  /**
+   * Fetches that wait for new entries or commits: at most one per replica, in the order of their
+   * deadlines.
+   */
   readonly parked: Map<NodeId, ParkedFetch>
   /** When the leader next checks that a majority still fetches from it. */
   checksQuorumAtMs: number
@@ -76,7 +93,10 @@ export interface Leader {
   remindsVotersAtMs: number
 }
 
-/** The node led this epoch and gave up: it is stopping, was removed as a voter, or lost touch with the majority. */
+/**
+ * The node led this epoch and stepped down: it is shutting down, was removed as a voter, or lost
+ * contact with the majority.
+ */
 export interface Resigned {
   readonly kind: 'resigned'
   standsAtMs: number
@@ -84,15 +104,21 @@ export interface Resigned {
 
 export interface ReplicaProgress {
   readonly nodeId: NodeId
-  /** The id of the replica's data directory, which changes when its disk is replaced; null while it is unknown. */
+  /**
+   * The id of the replica's data directory, which changes when its disk is replaced; null while it
+   * is unknown.
+   */
   readonly directoryId: Uuid | null
-  /** The replica has all entries below this offset on disk, as its fetches say. It starts at 0 and never decreases. */
+  /**
+   * The replica has acknowledged all entries below this offset as durable. It starts at 0 and never
+   * decreases.
+   */
   endOffset: Offset
   lastFetchMs: number
   lastCaughtUpMs: number
   /**
-   * The end that the replica could reach at its last fetch, which came at `lastProgressMs`. When the replica reaches
-   * that end, it counts as caught up at that time.
+   * The end offset visible to the replica at its last fetch, at `lastProgressMs`. Once the replica
+   * reaches it, it counts as having been caught up at that time.
    */
   leaderEndOffsetAtLastFetch: Offset
   lastProgressMs: number
@@ -100,11 +126,14 @@ export interface ReplicaProgress {
   downloadingSinceMs: number | null
   /** The replica has fetched in this epoch, so it knows the leader. */
   hasFetched: boolean
-  /** What its last fetch has said: see `RaftConfig`. */
+  /** As reported in its last fetch. See `RaftConfig`. */
   formatVersion: number
 }
 
-/** The replica counts as heard at `nowMs`, so that a new leader gives it a full timeout for its first fetch. */
+/**
+ * `lastFetchMs` starts at `nowMs`, so that a new leader gives the replica a full timeout for its
+ * first fetch.
+ */
 export const newProgress = (
   nodeId: NodeId,
   directoryId: Uuid | null,

@@ -1,32 +1,45 @@
 /**
- * Notices peers that have fallen silent without a broken link, sooner than fixed time-outs do. A suspicion only starts
- * what a time-out would start later, so a wrong one costs a failover and no committed record.
- * The broker's `LeaderLease` protects records with acks=1.
+ * An adaptive failure detector for peers that stop responding while their connection stays open. It
+ * reacts sooner than the fixed timeouts. A suspicion only triggers what a timeout would trigger
+ * later, so a false positive costs a failover but no committed records. The broker's `LeaderLease`
+ * protects records with acks=1.
  */
 import type { NodeId } from '@trimaran/common'
 import { parkedFetchMaxMs } from './limits.ts'
 
-/** A leader and its followers hear each other once per parked fetch, so an idle link that is well is never probed. */
+/**
+ * A leader and its followers exchange messages once per parked fetch, so a healthy idle connection
+ * is never probed.
+ */
 const probeAfterMs = 1.5 * parkedFetchMaxMs
-/** A probe has as long again for its answer, which covers a long garbage collection and three lost packets. */
+/**
+ * Gives a probe another `probeAfterMs` to get a response, which covers a long GC pause and three
+ * lost packets.
+ */
 export const patienceMinMs = 2 * probeAfterMs
-/** Kafka's session time-out. A longer silence was an outage, and says nothing about a link that works. */
+/**
+ * Kafka's broker session timeout. A longer gap was an outage, and is not representative of a
+ * working connection.
+ */
 const outageMs = 9_000
-/** While a probe is under way the detector looks this often, so that it sees its own process stand still. */
+/**
+ * Check interval while a probe is outstanding. It is short so that the detector notices pauses of
+ * its own process.
+ */
 const lookEveryMs = 125
-/** A peer may be silent for this many times as long as it has been before. */
+/** A peer's timeout is this multiple of its typical longest gap between messages. */
 const margin = 2
 const halfLifeMs = 120_000
 const silencesMax = 8
 
 export interface Suspicion {
-  /** When the peer was last heard, in monotonic time. */
+  /** When the last message from the peer arrived, in monotonic time. */
   readonly sinceMs: number
-  /** The silence that the peer was allowed. */
+  /** The timeout that the peer exceeded. */
   readonly patienceMs: number
 }
 
-/** The longest of the recent silences that have ended. Each fades with its age. */
+/** The longest recent gaps between messages. Each decays exponentially with age. */
 class PastSilences {
   #silences: { readonly lengthMs: number; readonly endMs: number }[] = []
 
@@ -37,7 +50,10 @@ class PastSilences {
       .slice(0, silencesMax)
   }
 
-  /** One long silence is an accident, which must not slow the next fail-over. It counts when there is a second. */
+  /**
+   * Ignores a single long gap as an outlier, so that it does not slow the next failover. A second
+   * one counts.
+   */
   usualMs(nowMs: number): number {
     const at = (this.#silences[0]?.lengthMs ?? 0) >= patienceMinMs ? 1 : 0
     const silence = this.#silences[at]
@@ -50,27 +66,27 @@ const faded = (silence: { lengthMs: number; endMs: number }, nowMs: number): num
 
 interface Peer {
   heardMs: number
-  /** The start of the present silence, in running time. */
+  /** When the current gap started, in running time. */
   quietFromMs: number
-  /** `gone` is a peer whose link broke, which needs no suspicion. */
+  /** `gone` means that the connection broke, so there is nothing left to detect. */
   state: 'heard' | 'probed' | 'suspected' | 'gone'
   readonly past: PastSilences
 }
 
 export interface SilenceEffects {
-  /** These peers are to be asked something, so that they answer if they can. */
+  /** Peers to send a probe request to. */
   readonly probe: readonly NodeId[]
   readonly suspected: readonly NodeId[]
 }
 
 /**
- * A pure core, whose `look` is due at `deadlineMs`. It measures silences in running time, which stops while a look is
- * overdue: a process that stood still has not read what its peers have sent.
+ * A pure core: call `check` at `deadlineMs`. Gaps are measured in running time, which stops while a
+ * check is overdue, because a paused process has not read what its peers sent.
  */
 export class SilenceDetector {
   readonly #peers = new Map<NodeId, Peer>()
   readonly #suspects = new Map<NodeId, Suspicion>()
-  /** A machine on which this process stands still is likely to hold up others too. */
+  /** Pauses of this process. An overloaded machine is likely to pause other nodes too. */
   readonly #standstills = new PastSilences()
   #stoodMs = 0
   #deadlineMs = Infinity
@@ -81,12 +97,12 @@ export class SilenceDetector {
     return this.#deadlineMs
   }
 
-  /** A suspicion ends when the peer is heard, or is not watched any more. */
+  /** A suspicion ends when a message arrives from the peer, or the peer is no longer watched. */
   get suspects(): ReadonlyMap<NodeId, Suspicion> {
     return this.#suspects
   }
 
-  /** Anything that comes from a peer is a sign of life. Returns true if it ends a suspicion. */
+  /** Records a message from a peer. Returns true if that clears a suspicion. */
   heard(nodeId: NodeId, nowMs: number): boolean {
     const peer = this.#peers.get(nodeId)
     if (peer === undefined) return false
@@ -103,7 +119,7 @@ export class SilenceDetector {
     if (peer !== undefined) peer.state = 'gone'
   }
 
-  /** `watched` are the peers from which this node expects to hear. */
+  /** `watched` are the peers from which this node expects messages. */
   look(watched: ReadonlySet<NodeId>, nowMs: number): SilenceEffects {
     const lateMs = Math.max(0, nowMs - this.#deadlineMs)
     this.#stoodMs += lateMs
@@ -116,7 +132,8 @@ export class SilenceDetector {
       peer.state = 'probed'
       probe.push(nodeId)
     }
-    // A node that misses most of the cluster is probably cut off itself. When that ends, its links return one by one.
+    // If most peers are unresponsive, this node is probably the one that is partitioned. Allow time
+    // for its connections to recover one by one.
     if (this.#missesMost()) this.#judgesFromMs = runningMs + patienceMinMs
     const suspected = runningMs >= this.#judgesFromMs ? this.#judge(nowMs, runningMs) : []
     this.#deadlineMs = nowMs + this.#nextLookInMs(runningMs)
@@ -166,7 +183,7 @@ export class SilenceDetector {
       else if (state === 'heard')
         inMs = Math.min(inMs, Math.ceil(quietFromMs + probeAfterMs - runningMs))
     }
-    // Rounding can leave a peer unprobed that is due now, and a look that is due at once would repeat for ever.
+    // Rounding can leave a peer due but unprobed, and a zero delay would then loop forever.
     return Math.max(1, inMs)
   }
 }

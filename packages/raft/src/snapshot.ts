@@ -7,16 +7,18 @@ import type { Quorum } from './quorum.ts'
 import { noteContact } from './replication.ts'
 
 /**
- * Followers fetch a snapshot from the leader in chunks, by position (KIP-630). The transferred bytes are the length of
- * the voter set as a 32-bit big-endian number, the voter set, and the state machine's bytes.
+ * Followers fetch a snapshot from the leader in chunks, by position (KIP-630). The transferred
+ * bytes are the length of the voter set as a 32-bit big-endian number, the voter set, and the state
+ * machine's bytes.
  */
 
 type FetchSnapshotRequest = Extract<Message, { kind: 'fetchSnapshotRequest' }>
 type FetchSnapshotResponse = Extract<Message, { kind: 'fetchSnapshotResponse' }>
 
 /**
- * Takes a snapshot of committed and applied entries, if it is newer than the present one. While a replica fetches the
- * present one, nothing happens: a snapshot that is replaced faster than it can be fetched would never arrive.
+ * Saves a snapshot of committed and applied entries, if it is newer than the current one. It is
+ * skipped while a replica is downloading the current one, because a download would never finish if
+ * snapshots were replaced faster.
  */
 export function saveSnapshot(q: Quorum, state: Uint8Array, endOffset: Offset): void {
   if (endOffset > q.highWatermark || endOffset <= q.log.startOffset) return
@@ -67,7 +69,7 @@ export function onFetchSnapshotResponse(
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId || response.epoch !== q.epoch) return
   const { download } = role
-  // Late and repeated chunks carry an older fetch id.
+  // Stale and duplicate chunks carry an older fetch id.
   if (download === null || response.fetchId !== role.fetchId) return
   noteLeaderAlive(q, role)
   const { chunk, position, sizeBytes } = response
@@ -79,7 +81,7 @@ export function onFetchSnapshotResponse(
     position + chunk.length <= sizeBytes &&
     (chunk.length > 0 || position === sizeBytes)
   if (!fits) {
-    // The leader has a newer snapshot or does not lead any more. Its response to the next fetch says which.
+    // The leader has a newer snapshot or has stepped down. The next fetch response will show which.
     role.download = null
     return
   }
@@ -99,7 +101,7 @@ const lengthBytes = 4
 const transferBytes = ({ voters, state }: Snapshot): number =>
   lengthBytes + voters.length + state.length
 
-/** The state, which may be large, is never copied whole. */
+/** Returns one chunk without copying the entire state, which may be large. */
 function chunkAt(snapshot: Snapshot, position: number, bytesMax: number): Uint8Array {
   const { voters, state } = snapshot
   const headBytes = lengthBytes + voters.length

@@ -4,7 +4,7 @@ import type { Quorum } from './quorum.ts'
 import { newProgress } from './roles.ts'
 import { encodeLeaderChange } from './voters.ts'
 
-/** These functions change a node's role, and do what the new role begins with. */
+/** Role transitions, with the actions taken on entering each role. */
 
 export function becomeUnattached(q: Quorum, standsInMs: number = q.electionTimeoutMs()): void {
   const stands = q.mayStand && !q.leaving
@@ -16,14 +16,18 @@ export function becomeUnattached(q: Quorum, standsInMs: number = q.electionTimeo
   })
 }
 
-/** The follower fetches at the end of this step, since a leader sends entries only in response to a fetch. */
+/**
+ * The follower fetches at the end of this step, since a leader sends entries only in response to a
+ * fetch.
+ */
 export function becomeFollower(q: Quorum, leaderId: NodeId): void {
   assert(leaderId !== q.nodeId, 'a node never follows itself')
   assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, 'one leader per epoch')
   q.leaderOfEpoch = leaderId
   const { fetchTimeoutMs } = q.config
   const patienceMs = fetchTimeoutMs + q.random.between(0, Math.floor(fetchTimeoutMs / 8))
-  // The link to the leader is broken, but others may still hear it: ask them again soon, and less often each time.
+  // The connection to the leader is down, but other voters may still reach it. Retry the pre-vote
+  // soon, with backoff.
   const linkIsBroken = q.unreachable.has(leaderId)
   const timesOutInMs = linkIsBroken ? q.backoffMs() : patienceMs
   if (linkIsBroken) q.losses++
@@ -39,7 +43,10 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
   })
 }
 
-/** Pre-vote (KIP-996): nothing is persisted and no epoch grows until a majority says that it would vote for this node. */
+/**
+ * Pre-vote (KIP-996): nothing is persisted and the epoch is not incremented until a majority grants
+ * the pre-vote.
+ */
 export function becomeProspective(q: Quorum): void {
   if (!q.mayStand || q.leaving) {
     becomeUnattached(q)
@@ -101,7 +108,8 @@ export function becomeLeader(q: Quorum): void {
     checksQuorumAtMs: q.nowMs + checkQuorumFactor * q.config.fetchTimeoutMs,
     remindsVotersAtMs: q.nowMs + q.config.fetchTimeoutMs / 2,
   })
-  // Entries of older epochs commit only together with one of this epoch, so the leader writes one at once.
+  // Entries of older epochs commit only together with one of this epoch, so the leader appends one
+  // immediately.
   const { nodeId: leaderId, incarnationId, newHistory } = q.config
   const history = q.history ?? q.log.proposedHistory ?? newHistory
   const payload = encodeLeaderChange({ leaderId, history, incarnationId })
@@ -109,7 +117,10 @@ export function becomeLeader(q: Quorum): void {
   for (const peer of q.peers) q.send(peer, { kind: 'beginQuorumEpoch', epoch: q.epoch })
 }
 
-/** The voters with the longest logs are named first as successors, because they are the most likely to win. */
+/**
+ * The voters with the longest logs are named first as successors, because they are the most likely
+ * to win.
+ */
 export function becomeResigned(q: Quorum): void {
   const { role } = q
   assert(role.kind === 'leader', 'only a leader resigns')
@@ -124,7 +135,10 @@ export function becomeResigned(q: Quorum): void {
   })
 }
 
-/** The leader has resigned, so its first successor stands at once, without a pre-vote. The others wait by their rank. */
+/**
+ * The leader has resigned, so its first preferred successor becomes a candidate immediately,
+ * without a pre-vote. The others wait according to their rank.
+ */
 export function standAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
   const at = preferredSuccessors.indexOf(q.nodeId)
   if (at === 0 && q.isVoter && !q.leaving) {

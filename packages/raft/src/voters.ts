@@ -3,13 +3,13 @@ import type { HistoryName } from './history-name.ts'
 import type { VoterSet } from './messages.ts'
 
 /**
- * The voters, as the log names them: a `voters` entry takes effect when it is appended, and loses it when it is
- * truncated (KIP-853). A voter is a node id with a directory id; while its directory id is unknown, any directory
- * matches.
+ * The voter sets recorded in the log. A `voters` entry takes effect when it is appended, and is
+ * reverted if it is truncated (KIP-853). A voter is a node id with a directory id. While the
+ * directory id is unknown, any directory matches.
  */
 export class VoterHistory {
   #base: VoterSet
-  /** Changes after the snapshot, by rising offset. */
+  /** Changes after the snapshot, in offset order. */
   #changes: { readonly offset: Offset; readonly set: VoterSet }[] = []
 
   constructor(base: VoterSet) {
@@ -29,7 +29,10 @@ export class VoterHistory {
     return this.#changes.at(-2)?.set ?? this.#base
   }
 
-  /** The offset of the latest `voters` entry, or −1 if the voters have not changed since the snapshot. */
+  /**
+   * The offset of the latest `voters` entry, or −1 if the voters have not changed since the
+   * snapshot.
+   */
   get lastChangeOffset(): Offset {
     return this.#changes.at(-1)?.offset ?? -1
   }
@@ -68,8 +71,8 @@ export class VoterHistory {
 export const noVoters: VoterSet = Object.freeze({ voters: [], lost: [] })
 
 /**
- * Writes ASCII JSON. Equal sets have equal bytes, since keys and voters are written in one order, and people can read a
- * dump of the store. `lost` is written only if it is not empty.
+ * Encodes the set as ASCII JSON, so that dumps of the store are readable. Keys and voters are
+ * written in a fixed order, so equal sets have equal bytes. `lost` is omitted if it is empty.
  */
 export function encodeVoters(
   { voters, lost }: VoterSet,
@@ -82,7 +85,10 @@ export function encodeVoters(
   })
 }
 
-/** Returns the process that led the epoch in which a snapshot ends, which the snapshot has beside its voters. */
+/**
+ * Returns the incarnation id of the leader of a snapshot's last epoch, which is stored with the
+ * snapshot's voters.
+ */
 export function incarnationIn(snapshot: { readonly voters: Uint8Array } | null): Uuid | null {
   const decoded = snapshot === null ? null : decodeJson(snapshot.voters)
   const incarnationId = isObject(decoded) ? decoded['incarnationId'] : null
@@ -107,7 +113,7 @@ export function decodeVoters(bytes: Uint8Array): VoterSet {
 const isVoters = (value: unknown): value is readonly Voter[] =>
   Array.isArray(value) && value.every(isVoter)
 
-/** The first entry of an epoch. One of format 1 has only the leader's id. */
+/** The first entry of an epoch. In metadata format 1 it has only the leader's id. */
 export interface LeaderChange {
   readonly leaderId: NodeId
   readonly history?: HistoryName

@@ -23,7 +23,7 @@ function watched(options = {}) {
   return { lab, untold, founding, resignations }
 }
 
-test('the first leader has founded the quorum, and a proposal leaves nothing untold', () => {
+test('the first leader bootstraps the quorum, and a proposal leaves no change unreported', () => {
   const { founding, untold } = watched({ knowsDirectories: false })
   expect(founding).toMatchObject([
     { leader: 1, epoch: 1, isFirst: true, election: { former: null, lostAtMs: null } },
@@ -42,7 +42,7 @@ test('a leader whose link breaks is lost from that moment', () => {
   ])
 })
 
-test('a leader that is cut off is silent for the others, and resigns for want of a majority', () => {
+test('a partitioned leader is unresponsive to the others, and resigns for lack of a majority', () => {
   const { lab, untold, resignations } = watched()
   lab.passes = ({ from, to }) => from !== 1 && to !== 1
   lab.run(3 * fetchTimeoutMs)
@@ -52,7 +52,7 @@ test('a leader that is cut off is silent for the others, and resigns for want of
   expect(resignations).toEqual([{ epoch: 1, reason: 'noMajority', silent: [2, 3] }])
 })
 
-test('a leader that stops has resigned, and one that takes itself out was removed', () => {
+test('a leader that shuts down has resigned, and one that removes itself was removed', () => {
   const { lab, untold, resignations } = watched()
   lab.step(1, { kind: 'resign' })
   lab.run(100)

@@ -17,7 +17,10 @@ interface Rig {
   driver: RaftDriver
 }
 
-/** One driver, with what its listener was told and what it has sent. The disk is instant unless a store is given. */
+/**
+ * One driver, with the notices its listener received and the messages it sent. Writes complete
+ * immediately unless a store is given.
+ */
 function rig(
   options: {
     voters?: readonly number[]
@@ -141,7 +144,7 @@ test('a large commit reaches the listener in bounded parts, and no notice overta
   ])
 })
 
-test('a stopped driver drops the notices that it had put off', () => {
+test('a stopped driver drops its deferred notices', () => {
   const { clock, told, driver } = rig({ committedBytesPerTurn: 1 })
   clock.advance(150)
   driver.propose(['a', 'b', 'c'].map(encode))
@@ -256,11 +259,11 @@ test('resigning resolves after the election timeout when no node takes over, and
   const stopped = other.driver.resign()
   other.driver.stop()
   await expect(stopped).resolves.toBeUndefined()
-  // A node that does not lead has nothing to hand over.
+  // A node that is not the leader has no leadership to transfer.
   await expect(rig({ voters: [1, 2, 3] }).driver.resign()).resolves.toBeUndefined()
 })
 
-test('a stopped driver does and says nothing', () => {
+test('a stopped driver calls neither its ports nor its listener', () => {
   const made = rig()
   made.driver.stop()
   made.clock.advance(10_000)
@@ -302,13 +305,13 @@ test('an idle leader’s status shows every replica and when it was caught up', 
   ])
 })
 
-test('a log that does not start where its snapshot ends is refused', () => {
+test('a log that does not start where its snapshot ends is rejected', () => {
   const durable: DurableState = { ...new DurableLog().load(), logStartOffset: 4 }
   const disk = Object.assign(new DurableLog(), { load: () => durable })
   expect(() => rig({ disk })).toThrow('the log starts where the snapshot ends')
 })
 
-test('a follower tells which uncommitted entries it drops, and for which leader', () => {
+test('a follower reports which uncommitted entries it truncates, and for which leader', () => {
   const { driver, sent, told } = rig({ voters: [1, 2, 3] })
   const fromLeader = (leaderId, epoch, response) => {
     const signed = { epoch, history: '', knowsReceiver: true }

@@ -8,7 +8,10 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 const seeds = 200
 const voters = [1, 2, 3]
 
-/** Three nodes on a good network and ordinary disks; connections break and come up as a kernel tells them. */
+/**
+ * Three nodes on a healthy network with ordinary disks. Connection changes are reported as the
+ * kernel would report them.
+ */
 class Cluster {
   readonly clock = new SimClock()
   readonly up = new Map<number, RaftDriver>()
@@ -148,7 +151,7 @@ test('two of three new nodes wait five seconds for the third, and then elect a l
   expect(at(times, 95)).toBeLessThan(7000)
 })
 
-test('a leader that is killed and back at once does not hold up the next election', () => {
+test('a leader that is killed and restarts immediately does not delay the next election', () => {
   const times = sample(seed => {
     const cluster = new Cluster(seed)
     for (const nodeId of voters) cluster.start(nodeId)

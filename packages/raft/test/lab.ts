@@ -24,19 +24,19 @@ export interface Parcel {
 }
 
 /**
- * Runs several cores and leaves time, disks and every single message to the test. Random numbers depend on the node
- * alone, so that lower ids are quicker.
+ * Runs several Raft cores, with the test controlling time, disks and every message. Random numbers
+ * depend only on the node, so that lower ids time out first.
  */
 export class Lab {
   readonly nodes = new Map<NodeId, LabNode>()
   nowMs = 0
-  /** Messages on their way, in the order of sending. */
+  /** In-flight messages, in send order. */
   mail: Parcel[] = []
   /** Every message that was delivered and every notice to a listener, one per line. */
   readonly trace: string[] = []
-  /** The network delivers the parcels that pass this test, and loses the rest. */
+  /** The network delivers the messages that pass this filter, and drops the rest. */
   passes: (parcel: Parcel) => boolean = () => true
-  /** What each node finds recorded beside its store when it starts. */
+  /** The checkpoint that each node finds at startup. */
   readonly recorded = new Map<NodeId, QuorumCheckpoint>()
   #starts = 0
   readonly #voters: readonly NodeId[]
@@ -51,7 +51,7 @@ export class Lab {
     /** Nodes whose configuration names other voters. */
     readonly configuredVoters?: ReadonlyMap<NodeId, readonly NodeId[]>
     readonly limits?: Partial<Limits>
-    /** False if the leader still has to note which disk each voter has. */
+    /** False if the leader has yet to record the directory id of each voter. */
     readonly knowsDirectories?: boolean
   }) {
     this.#voters = options.voters
@@ -90,7 +90,9 @@ export class Lab {
     this.step(nodeId, { kind: 'propose', payloads: texts.map(encode) })
   }
 
-  /** An operator asks a leader for this change; returns null if it has begun. */
+  /**
+   * Requests a voter change from a leader, as an operator would. Returns null if it has started.
+   */
   changeVoters(nodeId: NodeId, change: VoterChange): VoterRefusal | null {
     const refusal = this.node(nodeId).raft.refusalOf(change, this.nowMs)
     if (refusal === null) this.step(nodeId, { kind: 'changeVoters', change })
@@ -111,7 +113,7 @@ export class Lab {
     })
   }
 
-  /** The oldest write under way becomes durable. */
+  /** Makes the oldest pending write durable. */
   persistOne(nodeId: NodeId): boolean {
     const node = this.node(nodeId)
     const write = node.up ? node.pending.shift() : undefined
@@ -179,7 +181,7 @@ export class Lab {
     this.restart(nodeId)
   }
 
-  /** Makes the node stand now, whatever it waits for. */
+  /** Makes the node start an election now, regardless of its timers. */
   stand(nodeId: NodeId): void {
     const { role } = this.state(nodeId)
     if (role.kind === 'unattached') role.standsAtMs = this.nowMs
@@ -196,12 +198,12 @@ export class Lab {
     const party = new Set([nodeId, ...by])
     this.passes = ({ from, to, message }) =>
       party.has(from) && party.has(to) && message.kind.startsWith('vote')
-    // A voter that follows a leader refuses its vote until its link to the leader breaks.
+    // A follower rejects vote requests until its connection to the leader breaks.
     for (const voter of by) {
       const { leaderId } = this.state(voter)
       if (leaderId !== null) this.step(voter, { kind: 'peerGone', nodeId: leaderId })
     }
-    // The first round may do no more than tell the node the current epoch.
+    // The first round may only inform the node of the current epoch.
     for (let round = 0; round < 3 && this.state(nodeId).role.kind !== 'leader'; round++) {
       this.stand(nodeId)
       this.settle()

@@ -31,8 +31,8 @@ function histories(length: number, epochMax: number): readonly (readonly number[
 }
 
 /**
- * True if both logs can exist in one cluster. An epoch has one leader, which only appends, so an epoch starts at the
- * same offset after the same entries in every log.
+ * True if both logs can exist in one cluster. An epoch has one leader, which only appends, so an
+ * epoch starts at the same offset after the same entries in every log.
  */
 const couldMeet = (a: readonly number[], b: readonly number[]): boolean =>
   a.every((epoch, at) => {
@@ -40,7 +40,7 @@ const couldMeet = (a: readonly number[], b: readonly number[]): boolean =>
     return b.indexOf(epoch) === at && a.slice(0, at).every((each, i) => each === b[i])
   })
 
-test('divergence leads every follower to a prefix of its leader’s log and cuts nothing they share', () => {
+test('divergence leads every follower to a prefix of its leader’s log and truncates nothing they share', () => {
   let pairs = 0
   for (const leaderEpochs of histories(5, 4)) {
     for (const followerEpochs of histories(5, 4)) {
@@ -67,7 +67,7 @@ test('divergence leads every follower to a prefix of its leader’s log and cuts
   expect(pairs).toBeGreaterThan(1000)
 })
 
-test('a log after truncations, dropped prefixes and appends answers as a plain array does', () => {
+test('a log after truncations, dropped prefixes and appends behaves like a plain array', () => {
   for (let seed = 1; seed <= 100; seed++) {
     const prng = new Prng(seed)
     const log = new LogView(null, [])
@@ -117,7 +117,7 @@ test('a read stops at its byte limit, but returns at least one entry', () => {
   expect(log.read(3, 3, 10_000)).toHaveLength(0)
 })
 
-test('an entry of an older epoch than the last is refused', () => {
+test('an entry of an older epoch than the last is rejected', () => {
   expect(() => logOf(2, 1)).toThrow('epochs never decrease')
 })
 

@@ -22,7 +22,10 @@ const cutOff =
   ({ from, to }: { from: NodeId; to: NodeId }): boolean =>
     !nodeIds.includes(from) && !nodeIds.includes(to)
 
-/** Node 2 has lost its disk. The leader has taken it out of the voters, and cannot hear it to put it back. */
+/**
+ * Node 2 has lost its disk. The leader has removed it from the voters, and cannot reach it to add
+ * it back.
+ */
 function betweenTheChanges(): Lab {
   const lab = cluster()
   const isOut = (): boolean => lab.state(1).voters.current.length === 2
@@ -32,7 +35,7 @@ function betweenTheChanges(): Lab {
   return lab
 }
 
-test('the leader writes down the disk of each voter, once', () => {
+test('the leader records the directory id of each voter, once', () => {
   const lab = cluster()
   const end = lab.state(1).log.endOffset
   lab.run(3 * fetchTimeoutMs)
@@ -77,8 +80,8 @@ test('the vote of a voter with a lost disk does not count (R16)', () => {
   lab.passes = () => true
   lab.wipe(2)
   lab.run(10 * fetchTimeoutMs)
-  // Node 3 lacks what 1 and 2 had committed. With the vote of node 2, which has lost its disk, it would lead, and "a"
-  // would be lost.
+  // Node 3 lacks what 1 and 2 had committed. With the vote of node 2, which has lost its disk, it
+  // would lead, and "a" would be lost.
   expect(lab.leaders()).toEqual([])
   lab.restart(1)
   lab.run(5 * fetchTimeoutMs)
@@ -86,7 +89,7 @@ test('the vote of a voter with a lost disk does not count (R16)', () => {
   expect(lab.drawLog(3)).toContain('1:a')
 })
 
-test('a voter with a new disk is taken out and in again when it has everything, one committed change at a time', () => {
+test('a voter with a new disk is removed and added back once it has caught up, one committed change at a time', () => {
   const lab = cluster()
   lab.propose(1, 'a')
   lab.run(100)
@@ -157,7 +160,7 @@ test('the log and its snapshots name the voters that may come back by themselves
   expect(directories(lab, 3)).toEqual(['directory-1', 'new-directory-2', 'directory-3'])
 })
 
-test('a voter on its way back that is removed does not come back', () => {
+test('a lost voter that is removed does not rejoin', () => {
   const lab = betweenTheChanges()
   expect(lab.remove(1, 2)).toBe(null)
   lab.run(100)
@@ -203,7 +206,7 @@ test('a voter that was added and loses its disk comes back by itself, though no 
   expect(lab.state(4).isVoter).toBe(true)
 })
 
-test('a refused change of the voters has a reason', () => {
+test('a rejected voter change has a reason', () => {
   const lab = new Lab({ voters: [1, 2, 3], observers: [4, 5] })
   expect(lab.add(1, 4)).toBe('notLeading')
   lab.run(500)
@@ -246,7 +249,7 @@ test('an observer that fetches and never catches up is not added', () => {
   expect(lab.add(1, 4)).toBe('lagging')
 })
 
-test('a removal that would leave no majority is refused', () => {
+test('a removal that would leave no majority is rejected', () => {
   const lab = cluster()
   lab.crash(3)
   lab.run(2 * fetchTimeoutMs)
@@ -289,13 +292,14 @@ test('a leader that dies with its own removal uncommitted may lead again, since 
   lab.crash(1)
   lab.passes = () => true
   lab.restart(1)
-  // Node 2 does not know that it is the only voter, and its log is too short for the vote of node 1.
+  // Node 2 does not know that it is the only voter, and its log is too short for the vote of node
+  // 1.
   lab.run(10 * fetchTimeoutMs)
   expect(lab.leaders()).toEqual([2])
   expect(voterIds(lab, 2)).toEqual([2])
 })
 
-test('a change that is not committed is taken back with its entry', () => {
+test('an uncommitted change is reverted when its entry is truncated', () => {
   const lab = new Lab({ voters: [1, 2, 3], observers: [4] })
   lab.run(500)
   lab.passes = ({ from }) => from !== 1

@@ -18,7 +18,10 @@ const isolate =
   ({ from, to }: Parcel): boolean =>
     alone.includes(from) === alone.includes(to)
 
-/** Plays figure 8 of the Raft paper up to step (c), where an entry of epoch 1 is on a majority but not committed. */
+/**
+ * Plays figure 8 of the Raft paper up to step (c), where an entry of epoch 1 is on a majority but
+ * not committed.
+ */
 function figure8(lab: Lab): void {
   const only =
     (...pairs: string[]) =>
@@ -42,7 +45,7 @@ function figure8(lab: Lab): void {
   let fetched = 0
   lab.passes = parcel => {
     if (parcel.message.kind === 'fetchRequest' && parcel.from === 3) fetched++
-    // The second fetch acknowledges the old entry; its answer, the new one, is lost.
+    // The second fetch acknowledges the old entry. Its response, with the new entry, is lost.
     return only('1>2', '2>1', '1>3', '3>1')(parcel) && !isNewEntry(parcel) && fetched < 3
   }
   lab.run(1500)
@@ -81,7 +84,7 @@ test('an older epoch commits together with the first entry of the new one', () =
   lab.passes = () => false
   lab.propose(1, 'a')
   lab.settle()
-  // Node 2 gets the entry, and node 3 hears nothing of it.
+  // Node 2 receives the entry, and node 3 does not.
   lab.passes = ({ from, to }) => from + to === 3
   lab.run(1100)
   lab.crash(1)
@@ -130,7 +133,7 @@ test('a follower acknowledges only what is durable', () => {
   expect(lab.mail).toMatchObject([{ from: 2, message: { kind: 'fetchRequest', fetchOffset: 3 } }])
 })
 
-test('a vote leaves only once it is durable, and a restart does not forget it', () => {
+test('a vote is sent only once it is durable, and survives a restart', () => {
   const lab = new Lab({ voters: [1, 2, 3] })
   lab.settle()
   const request = (from: number): Parcel => ({
@@ -184,7 +187,7 @@ test('a candidate gets no vote if the voter set names another disk for it', () =
   expect(lab.mail.at(-1)).toMatchObject({ to: 2, message: { granted: false } })
 })
 
-test('a voter with the longer log wins at once when another has asked in vain', () => {
+test('a voter with the longer log wins immediately after rejecting another’s pre-vote', () => {
   const lab = quietCluster()
   lab.passes = isolate(3)
   lab.propose(1, 'a')
@@ -198,7 +201,7 @@ test('a voter with the longer log wins at once when another has asked in vain', 
   expect(lab.leaders()).toEqual([2])
 })
 
-test('a follower whose own link broke does not disturb a leader that the others hear', () => {
+test('a follower whose own connection broke does not disrupt a leader that the others can reach', () => {
   const lab = quietCluster()
   lab.passes = ({ from, to }) => !(from + to === 4 && from !== to)
   lab.step(3, { kind: 'peerGone', nodeId: 1 })
@@ -215,7 +218,8 @@ test('a follower whose own link broke does not disturb a leader that the others 
 test('logs that diverge over several epochs become the leader’s', () => {
   const lab = new Lab({ voters: [1, 2, 3, 4, 5], limits: { foundingPatienceMs: 0 } })
   lab.settle()
-  // Each epoch's leader writes its first entry for itself alone; node 1 leads 1, 3, 5, node 2 leads 2, 4.
+  // Each epoch's leader writes its first entry for itself alone; node 1 leads 1, 3, 5, node 2 leads
+  // 2, 4.
   for (const [leader, voters] of [
     [1, [3, 4]],
     [2, [3, 4]],
@@ -239,7 +243,7 @@ test('logs that diverge over several epochs become the leader’s', () => {
   expect(lab.state(2).highWatermark).toBe(lab.state(1).highWatermark)
 })
 
-test('a refused vote says where the leader is, which a former voter may never have heard of', () => {
+test('a rejected vote includes the leader’s address, which a former voter may not know', () => {
   const lab = quietCluster()
   const request = {
     epoch: 1,
@@ -255,7 +259,7 @@ test('a refused vote says where the leader is, which a former voter may never ha
   expect(lab.mail).toMatchObject([{ to: 3, message: refusal }])
 })
 
-/** Node 2 has committed entries a and b, and then gets a response that tells it to cut them. */
+/** Node 2 has committed entries a and b, and then receives a response that would truncate them. */
 function deliverDivergence(
   responses: 'an old fetch' | 'the awaited fetch',
   changed: Partial<FetchResponse> = {},
@@ -282,18 +286,18 @@ function deliverDivergence(
   return lab
 }
 
-test('a late, repeated answer about divergence cuts nothing that was fetched since', () => {
+test('a stale, duplicate divergence response truncates nothing that was fetched since', () => {
   const { aside, log } = deliverDivergence('an old fetch').state(2)
   expect({ aside, endOffset: log.endOffset }).toEqual({ aside: null, endOffset: 4 })
 })
 
-test('a follower that is told to cut what is committed stands aside instead', () => {
+test('a follower withdraws instead of truncating committed entries', () => {
   const { aside, log } = deliverDivergence('the awaited fetch').state(2)
   expect(aside).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
   expect(log.endOffset).toBe(4)
 })
 
-test('a follower stands aside if the snapshot of its leader has other entries where it has committed ones', () => {
+test('a follower withdraws if its leader’s snapshot conflicts with its committed entries', () => {
   const asideAt = (epoch: number) =>
     deliverDivergence('the awaited fetch', {
       outcome: 'snapshot',
@@ -303,7 +307,7 @@ test('a follower stands aside if the snapshot of its leader has other entries wh
   expect(asideAt(1)).toBeNull()
 })
 
-test('a node stands aside if its epoch has a second leader, as after voters came back from backups', () => {
+test('a node withdraws if its epoch has a second leader, as after voters were restored from backups', () => {
   const lab = quietCluster({ observers: [9] })
   lab.run(100)
   lab.step(9, { kind: 'peerGone', nodeId: 1 })
@@ -405,7 +409,7 @@ test('a snapshot is made only of what is committed, and never goes back', () => 
   expect(lab.state(1).snapshot?.id).toEqual({ endOffset: 4, epoch: 1 })
 })
 
-test('followers repeat a fetch whose answer is lost, before they give their leader up (B66)', () => {
+test('followers retry a fetch whose response is lost before giving up on their leader (B66)', () => {
   const lab = quietCluster()
   lab.passes = ({ message }) => message.kind !== 'fetchResponse'
   lab.propose(1, 'a')
@@ -444,7 +448,7 @@ test('an observer whose leader is gone finds the next one', () => {
   expect(lab.state(9).leaderId).toBe(leader)
 })
 
-test('a leader without a majority resigns after one and a half fetch timeouts, and says so', () => {
+test('a leader without a majority resigns after one and a half fetch timeouts, and reports it', () => {
   const lab = quietCluster()
   lab.passes = isolate(1)
   lab.run(1.5 * fetchTimeoutMs - 600)
@@ -456,7 +460,7 @@ test('a leader without a majority resigns after one and a half fetch timeouts, a
   expect(lab.drawLog(1)).not.toContain('too late')
 })
 
-test('a message of a newer epoch deposes a leader, which answers its parked fetches', () => {
+test('a message of a newer epoch deposes a leader, which responds to its parked fetches', () => {
   const lab = quietCluster()
   lab.deliver({ from: 3, to: 1, message: { kind: 'beginQuorumEpoch', epoch: 9 } })
   expect(lab.state(1).leaderId).toBe(3)
@@ -470,7 +474,7 @@ test('a message of a newer epoch deposes a leader, which answers its parked fetc
   )
 })
 
-test('a deposed leader that still announces itself is told the new epoch', () => {
+test('a deposed leader that still announces itself receives the new epoch', () => {
   const lab = quietCluster()
   lab.passes = isolate(1)
   lab.elect(2, [3])
@@ -507,7 +511,7 @@ test('a fetch response keeps to its byte limit, but holds at least one entry', (
   expect(lab.state(3).log.endOffset).toBe(5)
 })
 
-test('at its limit of replicas a leader forgets the observer that was silent longest', () => {
+test('at its replica limit a leader evicts the least recently active observer', () => {
   const lab = quietCluster({ observers: [7, 8, 9], limits: { replicasMax: 3 } })
   lab.run(4000)
   const { role } = lab.state(1)

@@ -14,7 +14,10 @@ test.each(readdirSync(directory))('the script %s has its recorded outcome', asyn
 const numbers = (text: string | undefined): readonly number[] =>
   text === undefined || text === '' ? [] : text.split(',').map(Number)
 
-/** Each script has a `Lab` of its own. Each command prints the messages and notices since the last one. */
+/**
+ * Each script has a `Lab` of its own. Each command prints the messages and notices since the last
+ * one.
+ */
 function interpreter(): (directive: Directive) => string {
   let lab = new Lab({ voters: [] })
   return ({ command, args }) => {

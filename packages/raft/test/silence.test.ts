@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import { SilenceDetector } from '../src/silence.ts'
 
-/** A node that hears each of its peers every 500 ms, as a leader does, unless that peer is `silent`. */
+/**
+ * A node that receives a message from each peer every 500 ms, as a leader does, unless that peer is
+ * `silent`.
+ */
 class Watcher {
   detector = new SilenceDetector()
   nowMs = 0
@@ -35,7 +38,9 @@ class Watcher {
     this.run(5)
   }
 
-  /** Returns how long the peer has to be silent until it is suspected, to the next look. */
+  /**
+   * Returns how long the peer must be unresponsive to be suspected, rounded up to the next check.
+   */
   patienceFor(id) {
     const fromMs = this.nowMs
     this.silent = new Set([id])
@@ -44,13 +49,13 @@ class Watcher {
   }
 }
 
-test('peers that are well are neither probed nor suspected', () => {
+test('healthy peers are neither probed nor suspected', () => {
   const node = new Watcher(2, 3)
   node.run(60_000)
   expect([node.probed, node.suspected]).toEqual([[], []])
 })
 
-test('a silent peer is probed once, suspected after 1.5 s, and cleared by its next word', () => {
+test('an unresponsive peer is probed once, suspected after 1.5 s, and cleared by its next message', () => {
   const node = new Watcher(2, 3)
   expect(node.patienceFor(2)).toBe(1500)
   node.run(5000)
@@ -61,7 +66,7 @@ test('a silent peer is probed once, suspected after 1.5 s, and cleared by its ne
 })
 
 test.each([0, 800, 1100])(
-  'a process that stands still %i ms into a silence suspects nobody for it',
+  'a process that pauses %i ms into a gap suspects nobody because of it',
   intoMs => {
     const node = new Watcher(2)
     node.silent.add(2)
@@ -74,7 +79,7 @@ test.each([0, 800, 1100])(
   },
 )
 
-test('a link that has been slow gets twice its longest silence, and only for a while', () => {
+test('a slow connection temporarily gets a timeout of twice its longest gap', () => {
   const patienceAfter = (calmMs, id) => {
     const node = new Watcher(2, 3)
     node.hush([2], 1000)
@@ -87,7 +92,7 @@ test('a link that has been slow gets twice its longest silence, and only for a w
   expect(patienceAfter(60_000, 2)).toBe(1500)
 })
 
-test('a peer that stands still again and again is suspected twice, and then no more', () => {
+test('a peer that pauses repeatedly is suspected only twice', () => {
   const node = new Watcher(2, 3)
   for (let round = 0; round < 20; round++) {
     node.hush([2], 3000)
@@ -96,7 +101,7 @@ test('a peer that stands still again and again is suspected twice, and then no m
   expect(node.suspected).toEqual([2, 2])
 })
 
-test('outages, broken links and a single accident do not slow the next fail-over', () => {
+test('outages, broken connections and a single outlier do not slow the next failover', () => {
   const node = new Watcher(2, 3)
   node.hush([2], 5000)
   for (let round = 0; round < 3; round++) {
@@ -107,7 +112,7 @@ test('outages, broken links and a single accident do not slow the next fail-over
   expect(node.patienceFor(2)).toBe(1500)
 })
 
-test('a machine on which the own process often stands still makes it patient with all peers', () => {
+test('frequent pauses of the local process raise the timeout for all peers', () => {
   const node = new Watcher(2, 3)
   for (let round = 0; round < 2; round++) {
     node.nowMs += 2500
@@ -116,7 +121,7 @@ test('a machine on which the own process often stands still makes it patient wit
   expect(node.patienceFor(2)).toBeGreaterThan(3000)
 })
 
-test('a node that misses most of its peers suspects none, also while they return one by one', () => {
+test('a node that has lost most of its peers suspects none, even while they return one by one', () => {
   const node = new Watcher(2, 3)
   node.silent = new Set([2, 3])
   node.run(2500)
@@ -124,13 +129,13 @@ test('a node that misses most of its peers suspects none, also while they return
   expect(node.suspected).toEqual([])
 })
 
-test('two of four peers that fall silent are suspected side by side', () => {
+test('two of four peers that become unresponsive are both suspected', () => {
   const node = new Watcher(2, 3, 4, 5)
   node.hush([2, 3], 2000)
   expect(node.suspected).toEqual([2, 3])
 })
 
-test('a peer that is not watched any more is not suspected, and no look is due without peers', () => {
+test('an unwatched peer is not suspected, and no check is due without peers', () => {
   const node = new Watcher(2)
   node.patienceFor(2)
   node.peers.clear()
@@ -138,7 +143,7 @@ test('a peer that is not watched any more is not suspected, and no look is due w
   expect([node.detector.suspects.size, node.detector.deadlineMs]).toEqual([0, Infinity])
 })
 
-test('the next look lies in the future, also where times are rounded', () => {
+test('the next check is always in the future, despite rounding', () => {
   const detector = new SilenceDetector()
   // The sum of this time and 750 ms, less this time, is a little under 750.
   detector.look(new Set([2]), 7442.014)

@@ -23,7 +23,7 @@ test(`${seeds} clusters keep every invariant and recover once their faults are g
     total.snapshotsLoaded += outcome.snapshotsLoaded
     total.simulatedMs += outcome.simulatedMs
   }
-  // The campaign is worth something only if much happens in it.
+  // The runs are useful only if they exercise enough activity.
   expect(total.committed).toBeGreaterThan(50_000)
   expect(total.elections).toBeGreaterThan(1_000)
   expect(total.crashes).toBeGreaterThan(5_000)

@@ -28,7 +28,7 @@ test.each(quorumStoreSuite(make))('simulated store: $name', async each => {
   await expect(each.run()).resolves.toBeUndefined()
 })
 
-test('a crash keeps a prefix of the writes under way and reports none of them as done', () => {
+test('a crash keeps a prefix of the pending writes and reports none of them as done', () => {
   const kept = new Set<number>()
   for (let seed = 1; seed <= 50; seed++) {
     const clock = new SimClock()

@@ -29,7 +29,7 @@ test('equal sets have equal bytes in any order of voters', () => {
   expect(encodeVoters(set(voter(2), voter(1)))).toEqual(encodeVoters(set(voter(1), voter(2))))
 })
 
-test('bytes that are no voter set are corrupt', () => {
+test('bytes that are not a voter set are corrupt', () => {
   for (const text of [
     '',
     '{',

@@ -1,6 +1,7 @@
 /**
- * The work of compaction that grows with the bytes, as jobs that any thread can do. The table of keys stays with the
- * pass: one job tells it the keys of batches, and the other writes batches without the records that it has dropped.
+ * The CPU-intensive parts of compaction, as jobs that can run on any thread. The key table stays on
+ * the thread of the compaction pass: one job hashes the keys of batches, and the other re-encodes
+ * batches without the dropped records.
  */
 import { ClusterError, type Job } from '@trimaran/common'
 import {
@@ -13,14 +14,17 @@ import { forEachStoredRecord, storedRecords } from '../segment/stored-records.ts
 import { SipHash } from './sip-hash.ts'
 
 /**
- * A stored batch may unpack to this size. Its leader accepted it within 32 times `max.message.bytes`, but that setting
- * may have been much larger then.
+ * Maximum decompressed size of a stored batch. The leader limited it to 32 times
+ * `max.message.bytes`, but that setting may have been much larger at the time.
  */
 const unpackedBytesMax = 1024 ** 3
-/** A job begins no further batch after this many records. They make 1.5 MB, and cost the pass some milliseconds. */
+/**
+ * A job starts no new batch after this many records. Their digests take 1.5 MB, and the pass needs
+ * a few milliseconds to process them.
+ */
 const recordsPerJobMax = 64 * 1024
 
-/** The records of a batch, each as the four words of its key's digest, its offset delta and its kind. */
+/** Six words per record of a batch: the key digest (four words), the offset delta and the kind. */
 export type BatchKeys = Int32Array
 export const keyWords = 6
 export const offsetDeltaWord = 4
@@ -28,14 +32,14 @@ export const kindWord = 5
 export const recordKinds = { value: 0, tombstone: 1, keyless: 2 } as const
 
 export interface DigestedKeys {
-  /** The `BatchKeys` of the first batches, one after the other. There is at least one batch. */
+  /** The concatenated `BatchKeys` of the first `batchCount` batches (at least one). */
   readonly words: Int32Array
   readonly batchCount: number
 }
 
 /**
- * Hashes the keys of batches under a secret. It ends before a batch that cannot be unpacked, which the pass may never
- * reach, and throws CORRUPT only if that is the first one.
+ * Hashes the keys of batches with a secret. Stops before a batch that cannot be decompressed,
+ * because the pass may never reach it, and throws CORRUPT only if that is the first batch.
  */
 export const digestKeys: Job<{ readonly secret: Uint8Array }, DigestedKeys> = {
   name: 'digest-keys',
@@ -59,7 +63,7 @@ export const digestKeys: Job<{ readonly secret: Uint8Array }, DigestedKeys> = {
 }
 
 class KeyWriter {
-  /** It grows with the records that are there, not with what a header claims. */
+  /** Grows with the actual records, because the record count in a header is untrusted. */
   words = new Int32Array(256 * keyWords)
   length = 0
   readonly #hash: SipHash
@@ -92,14 +96,16 @@ class KeyWriter {
   }
 }
 
-/** How a batch changes. It loses records, or gets a horizon for its tombstones, or both. */
+/**
+ * A change to a batch: records are removed, a delete horizon is set for its tombstones, or both.
+ */
 export interface Rewrite {
-  /** It has a 1 for each record that stays, and a 0 for the others. */
+  /** One byte per record: 1 to retain it, 0 to drop it. */
   readonly stays: Uint8Array
   readonly horizonMs: number | null
 }
 
-/** Encodes each batch anew, as the rewrite at its place says. */
+/** Re-encodes each batch according to the `Rewrite` at the same index. */
 export const rewriteBatches: Job<readonly Rewrite[], null> = {
   name: 'rewrite-batches',
   run: ({ data, bytes }) => ({

@@ -8,22 +8,25 @@ export interface WholeBatch {
   readonly bytes: Uint8Array
 }
 
-/** Runs the jobs of one pass. The pass waits for a job as it does for a read, so other work may run meanwhile. */
+/**
+ * Runs the jobs of one compaction pass. The pass yields while a job runs, as it does for a disk
+ * read, so the event loop stays free.
+ */
 export class BatchWork {
   readonly #threads: Threads
   readonly #secret: Uint8Array
 
-  /** `secret` has 16 random bytes. */
+  /** `secret` is 16 random bytes. */
   constructor(threads: Threads, secret: Uint8Array) {
     this.#threads = threads
-    // A view would take its whole buffer to the thread.
+    // Copy it: sending a view would clone its entire underlying buffer to the worker thread.
     this.#secret = Uint8Array.from(secret)
   }
 
   /**
-   * Visits the batches in their order, those that are `wanted` with their keys, until `visit` returns false. Returns
-   * false if it has.
-   * @throws ClusterError CORRUPT when it reaches a wanted batch that cannot be unpacked
+   * Visits the batches in order, passing the keys of those that are `wanted`. Returns false if
+   * `visit` stopped the iteration by returning false.
+   * @throws ClusterError CORRUPT on reaching a wanted batch that cannot be decompressed
    */
   *withKeys(
     batches: readonly WholeBatch[],

@@ -15,7 +15,10 @@ import {
 } from './batch-jobs.ts'
 import type { NewestByKey } from './newest-by-key.ts'
 
-/** The aborted transactions of a log. Those of one producer do not overlap, and are added in their order. */
+/**
+ * The aborted transactions of a log. A producer's transactions do not overlap and must be added in
+ * offset order.
+ */
 export class AbortedData {
   readonly #byProducer = new Map<ProducerId, AbortedTransaction[]>()
 
@@ -29,11 +32,14 @@ export class AbortedData {
     return header.isTransactional && !header.isControl && this.of(header) !== null
   }
 
-  /** Returns the aborted transaction that a transactional batch or a marker belongs to, if there is one. */
+  /**
+   * Returns the aborted transaction that a transactional batch or a marker belongs to, if there is
+   * one.
+   */
   of(header: BatchHeader): AbortedTransaction | null {
     const list = this.#byProducer.get(header.producerId)
     if (list === undefined) return null
-    // The search finds the first transaction whose marker lies behind the batch.
+    // Binary search for the first transaction whose marker is at or after the batch.
     let low = 0
     let high = list.length
     while (low < high) {
@@ -46,13 +52,18 @@ export class AbortedData {
   }
 }
 
-/** What a pass has learnt of the dirty records. */
+/** The result of scanning the keys of the dirty records (Kafka's offset map). */
 export interface NotedKeys {
   readonly newest: NewestByKey
-  /** The keys of the records from `fromOffset` up to `endOffset` are noted. Either may lie inside a batch. */
+  /**
+   * The table covers the records from `fromOffset` up to `endOffset`. Either offset may be inside a
+   * batch.
+   */
   readonly fromOffset: Offset
   readonly endOffset: Offset
-  /** The noted records below this offset have a key and a value, and are the newest of their keys. */
+  /**
+   * Every covered record below this offset has a key and a value, and is the newest for its key.
+   */
   readonly liveEndOffset: Offset
 }
 
@@ -64,21 +75,27 @@ export interface FilterRules {
   readonly nowWallMs: number
   readonly deletionsMayGo: boolean
   readonly deleteRetentionMs: number
-  /** Producers with a transaction of which this pass has kept a batch, if only an emptied one. */
+  /** Producers whose current transaction has a batch retained by this pass, even an empty one. */
   readonly withData: Set<ProducerId>
 }
 
 /** The rules for the batches that go into one compacted segment. */
 export interface SegmentRules extends FilterRules {
-  /** The producers with a transaction that was open at the segment's start, and whose marker is still to come. */
+  /**
+   * Producers with a transaction that was open at the start of the segment and whose marker has not
+   * been reached yet.
+   */
   readonly openAtStart: Set<ProducerId>
 }
 
-/** Returns whether readers have had the time to see the tombstones or the marker in the batch. */
+/**
+ * Returns whether the batch's delete horizon has passed, so that its tombstones or marker can be
+ * removed.
+ */
 const isPast = (header: BatchHeader, rules: FilterRules): boolean =>
   rules.deletionsMayGo && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
-/** Returns false if the header alone tells what is left of a batch. */
+/** Returns false if the batch can be filtered from its header alone. */
 export function needsKeys(header: BatchHeader, { aborted, noted }: FilterRules): boolean {
   if (header.isControl || aborted.has(header)) return false
   if (header.recordCount === 0) return true
@@ -87,8 +104,8 @@ export function needsKeys(header: BatchHeader, { aborted, noted }: FilterRules):
 }
 
 /**
- * Returns what is left of a batch: itself, a smaller one with the same offsets, the way to make that, or nothing.
- * `keys` is null unless the batch `needsKeys`.
+ * Filters one batch. Returns the batch itself, a smaller batch with the same offsets, a `Rewrite`
+ * to apply, or null to drop it. `keys` is null unless `needsKeys` is true for the batch.
  */
 export function filterBatch(
   bytes: Uint8Array,
@@ -111,7 +128,8 @@ function changeOf(
 ): Rewrite | 'none' | 'emptied' {
   const { newest, endOffset } = rules.noted
   const isPastHorizon = isPast(header, rules)
-  // A tombstone that is not noted has deleted nothing yet, and the horizon is one for the whole batch.
+  // A tombstone beyond the key table has not deleted anything yet, and the delete horizon applies
+  // to the entire batch.
   const isNoted = header.lastOffset < endOffset
   const stays = new Uint8Array(keys.length / keyWords)
   let keptCount = 0
@@ -132,14 +150,18 @@ function changeOf(
   return { stays, horizonMs: needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null }
 }
 
-/** A marker goes when all batches of its transaction are gone, and readers have had the time to pass it (KIP-534). */
+/**
+ * A marker is removed once all batches of its transaction are gone and its delete horizon has
+ * passed (KIP-534).
+ */
 function filterMarker(
   bytes: Uint8Array,
   header: BatchHeader,
   rules: SegmentRules,
 ): Uint8Array | null {
   if (header.producerId < 0) return bytes
-  // A replay from the snapshot at the segment's start would leave this transaction open for ever without its marker.
+  // Without the marker, a replay from the snapshot at the start of the segment would leave this
+  // transaction open forever.
   const isOpenInSnapshot = rules.openAtStart.delete(header.producerId)
   if (rules.withData.delete(header.producerId)) return bytes
   if (!header.hasDeleteHorizon) {
@@ -150,9 +172,9 @@ function filterMarker(
 }
 
 /**
- * The marker that is a producer's last batch stays until the producer expires: a replica that is built from the log
- * learns from it which epochs of the producer and of its coordinator are fenced. Snapshots do not have the offset of
- * that marker, but they have its timestamp.
+ * A marker that is a producer's last batch is retained until the producer expires, because a
+ * replica rebuilt from the log needs it to fence old producer and coordinator epochs. Snapshots
+ * store the marker's timestamp but not its offset.
  */
 function isLastOfProducer(header: BatchHeader, rules: FilterRules): boolean {
   const producer = rules.producers.get(header.producerId)
@@ -163,21 +185,22 @@ function isLastOfProducer(header: BatchHeader, rules: FilterRules): boolean {
 }
 
 /**
- * Returns what is left of a batch without records. The last five batches of a producer stay as empty ones, because any
- * of them may be sent again, and because the producer's expiration counts from their time.
+ * Returns the replacement for a batch whose records were all removed. A producer's last five
+ * batches are retained as empty batches, because any of them may be retried and because producer
+ * expiration is based on their timestamps.
  */
 function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {
   const producer = header.producerId < 0 ? undefined : rules.producers.get(header.producerId)
   const mayReturn = producer?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset)
   if (mayReturn !== true) return endOfEpoch(header, rules)
-  // A replay opens the transaction at this batch, so its marker has to stay.
+  // A replay opens the transaction at this batch, so its marker must be retained.
   if (header.isTransactional) rules.withData.add(header.producerId)
   return rewritten(header, [], null)
 }
 
 /**
- * The last batch of a leader epoch leaves an empty one. A log whose file of epochs is lost has nothing but its batches
- * to tell replicas and consumers where the epoch ended.
+ * Replaces the last batch of a leader epoch with an empty batch. If the leader epoch checkpoint is
+ * lost, the batches are the only record of where the epoch ended.
  */
 function endOfEpoch(
   { lastOffset, partitionLeaderEpoch, maxTimestampMs }: BatchHeader,
@@ -188,10 +211,10 @@ function endOfEpoch(
 }
 
 /**
- * Returns an empty batch at the last offset of a leader epoch, or of a compacted segment, whose own last batch is gone.
- * With it a segment always ends where the next one begins, so that a log tells by itself whether a part of it is
- * missing, and a follower that copies it reaches its end. It has the time of the batch that is gone, since retention
- * counts from it.
+ * Returns an empty batch at the last offset of a leader epoch or compacted segment whose last batch
+ * was removed. This way a segment always ends where the next one starts, so a gap always indicates
+ * data loss, and a follower can reach the end of the segment. The batch keeps the timestamp of the
+ * removed one, because retention depends on it.
  */
 export const closingBatch = (
   lastOffset: Offset,

@@ -36,29 +36,38 @@ import {
 } from './compaction-filter.ts'
 import { NewestByKey } from './newest-by-key.ts'
 
-/** Log bytes that one step reads. At some 100 MB/s of decoding that holds a thread for ten milliseconds. */
+/** Log bytes read per step. At about 100 MB/s, decoding them occupies a thread for 10 ms. */
 const stepBytesMax = 1024 * 1024
 
 export interface CompactionPass {
   /** The bytes that the pass has read and written so far. */
   readonly movedBytes: number
-  /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
+  /**
+   * Processes about a megabyte. Returns true if work remains.
+   * @throws ClusterError under the same conditions as other log operations
+   */
   step(): boolean
-  /** Works like `step`, with reads and jobs off the event loop. It resolves when the disk has also written what the step has copied. */
+  /**
+   * Like `step`, but runs reads and jobs off the event loop. Resolves once the step's output has
+   * been written to disk.
+   */
   stepAsync(): Promise<boolean>
-  /** Ends the pass between two steps, and removes its unfinished copy. */
+  /** Aborts the pass between steps and removes its unfinished segment. */
   abandon(): void
 }
 
-/** Work that yields its reads and jobs, and nothing at the end of each step. */
+/** A generator that yields disk reads and jobs, and `undefined` at the end of each step. */
 type Steps<T> = Generator<DiskRead | undefined, T, unknown>
 
 interface CompactionLimits {
   readonly config: LogConfig
-  /** Only records below this offset are compacted: they are replicated, and every transaction there is decided. */
+  /**
+   * Only records below this offset are compacted. They are replicated, and their transactions are
+   * complete.
+   */
   readonly stableOffset: Offset
   readonly nowWallMs: number
-  /** This is true if every replica has the tombstones and markers, so that old ones may go. */
+  /** True if every replica has the tombstones and markers, so that expired ones can be removed. */
   readonly deletionsMayGo: boolean
 }
 
@@ -67,18 +76,24 @@ export function compactionLimits(
   highWatermark: Offset,
   terms: Omit<CompactionLimits, 'stableOffset'>,
 ): CompactionLimits {
-  // An open transaction counts below the log's start too, because a power loss may move the start back.
+  // Open transactions below the log start offset count too, because a power loss can move the start
+  // offset back.
   const firstUnstable = producers.firstUnstableOffset(highWatermark)
   return { ...terms, stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark) }
 }
 
-/** The first `count` segments are compacted. The records below `dirtyFrom` have been compacted before. */
+/**
+ * The first `count` segments are compacted. The records below `dirtyFrom` have been compacted
+ * before.
+ */
 interface CompactionPlan {
   readonly count: number
   readonly dirtyFrom: Offset
 }
 
-/** Plans a pass over the sealed segments that may be compacted. Returns null if it would gain too little. */
+/**
+ * Plans a pass over the cleanable sealed segments. Returns null if too little of the log is dirty.
+ */
 export function* planCompaction(
   state: LogState,
   limits: CompactionLimits,
@@ -125,10 +140,11 @@ function* isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): R
 }
 
 /**
- * One pass over a log. It notes the newest offset of each key in the dirty part, then copies the segments without
- * superseded records, in groups that make one segment each. Offsets stay. Short steps keep the event loop free.
+ * One compaction pass over a log. It records the newest offset of each key in the dirty section,
+ * then copies the segments without superseded records, merging each group of segments into one.
+ * Offsets are preserved. The work is split into short steps to keep the event loop responsive.
  *
- * A full table of keys ends the pass at that record, and the next pass goes on from there.
+ * If the key table fills up, the pass ends at that record and the next pass resumes there.
  */
 export class Compaction implements CompactionPass {
   movedBytes = 0
@@ -159,7 +175,8 @@ export class Compaction implements CompactionPass {
     const { context, segments } = this.#state
     let next = this.#goOn({ value: undefined })
     while (typeof next !== 'boolean') next = this.#goOn(await outcomeAsync(next, segments))
-    // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
+    // Apply backpressure: on a slow disk the output would accumulate in memory and delay appends to
+    // the log.
     await context.disk.settled(segments.directory)
     return next
   }
@@ -168,10 +185,10 @@ export class Compaction implements CompactionPass {
     guarded(this.#state, () => this.#steps.return())
   }
 
-  /** Returns the next read, or at the end of a step whether there is more to do. */
+  /** Resumes the pass. Returns the next read or, at the end of a step, whether work remains. */
   #goOn(outcome: Outcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
-    // If the log was cut or shortened since the pass began, what the pass has read may be gone.
+    // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null
     return guarded(this.#state, () => {
       const next = isCurrent ? resume(this.#steps, outcome) : this.#steps.return()
@@ -207,10 +224,11 @@ export class Compaction implements CompactionPass {
     for (let done = 0; done < reached.sources.length; yield) {
       const group = groupFrom(done, reached, segmentBytes)
       const first = group[0] as Segment
-      // Small neighbours are not worth a copy of a larger segment, until they have grown to its size.
+      // Merging small neighbors does not justify copying a larger segment until they add up to its
+      // size.
       const mayStay = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
       if (mayStay && (yield* this.#staysWhole(first, ends[done] as Offset, rules))) {
-        // Recovery takes a segment below the checkpoint of compaction for a durable one.
+        // Recovery assumes that segments below the cleaner checkpoint are durable.
         if ((ends[done] as Offset) > state.flusher.recoveryPoint) first.file.queueSync()
         done++
         continue
@@ -235,12 +253,13 @@ export class Compaction implements CompactionPass {
     return step
   }
 
-  /** Puts a segment that is ready and durable in the place of its sources. */
+  /** Replaces the source segments with the cleaned segment, which must be complete and durable. */
   #replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
     const state = this.#state
     const { segments } = state
-    // During the replacement no snapshot vouches for the sources: one that lost its end in a power loss would pass for
-    // one that compaction has shortened. So they must be durable, which they nearly always are already.
+    // No snapshot records the sizes of the sources during the swap, so one that lost its tail in a
+    // power loss would be mistaken for a compacted one. They must therefore be durable, which they
+    // almost always are already.
     const last = segments.all.indexOf(sources.at(-1) as Segment)
     if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) {
       for (const source of sources) source.file.queueSync()
@@ -255,10 +274,11 @@ export class Compaction implements CompactionPass {
     })
   }
 
-  /** Notes the keys from `fromOffset` on, until the sources end or the table is full. */
+  /** Builds the key table from `fromOffset` until the sources end or the table is full. */
   *#noteKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<NotedKeys> {
     const newest = new NewestByKey(this.#state.context.compactionKeyBytesMax())
-    // Every further pass would copy the log again. A log that has grown this much has mostly new keys, which need no slot.
+    // Each additional pass would copy the log again. A log that has grown this much has mostly
+    // unique keys, which need no slot when the Bloom filter is used.
     const mayFilter = isMostlyDirty(all.sources, fromOffset)
     const plain = { readFrom: fromOffset, fromOffset, endsForFilter: mayFilter }
     const noted = yield* this.#fill(newest, all, plain, aborted)
@@ -288,7 +308,7 @@ export class Compaction implements CompactionPass {
       }
       if (kind !== recordKinds.value) firstDeletion = Math.min(firstDeletion, offset)
       if (kind === recordKinds.keyless || newest.set(keys, at, offset)) return true
-      // Each pass gets further, even in a batch that gives all its records one offset.
+      // Guarantee progress, even if all records of a batch have the same offset.
       endOffset = Math.max(offset, fromOffset + 1)
       return false
     }
@@ -319,7 +339,10 @@ export class Compaction implements CompactionPass {
     return { newest, fromOffset, endOffset, liveEndOffset }
   }
 
-  /** Returns true if a copy of the segment would be the same. Only then `rulesOfPass` learns of its transactions. */
+  /**
+   * Returns true if compaction would leave the segment unchanged. Only in that case is the
+   * transaction state in `rulesOfPass` updated.
+   */
   *#staysWhole(segment: Segment, endOffset: Offset, rulesOfPass: FilterRules): Steps<boolean> {
     const withData = new Set(rulesOfPass.withData)
     const rules = { ...rulesOfPass, withData, openAtStart: new Set<ProducerId>() }
@@ -349,8 +372,8 @@ export class Compaction implements CompactionPass {
   }
 
   /**
-   * Fills `openAtStart` and returns true, if the batches have a marker. So the snapshot is never read in a log without
-   * transactions.
+   * If the batches include a marker, fills `openAtStart` and returns true. Loading it lazily avoids
+   * reading snapshots for logs without transactions.
    */
   *#learnOpen(
     baseOffset: Offset,
@@ -363,7 +386,10 @@ export class Compaction implements CompactionPass {
     return true
   }
 
-  /** Copies a group of segments into one, with its indexes. `endOffset` is where the next segment begins. */
+  /**
+   * Copies a group of segments into one, with its indexes. `endOffset` is the base offset of the
+   * next segment.
+   */
   *#copy(group: readonly Segment[], endOffset: Offset, rulesOfPass: FilterRules): Steps<Segment> {
     const { segments, epochs } = this.#state
     const { config } = this.#limits
@@ -396,7 +422,8 @@ export class Compaction implements CompactionPass {
       }
       if (nextOffset < endOffset) {
         const lastOffset = endOffset - 1
-        // The epochs below the log's start are forgotten, but a power loss may move the start back.
+        // Epochs below the log start offset have been dropped, but a power loss can move the start
+        // offset back.
         const epoch = Math.max(last.partitionLeaderEpoch, epochs.epochAt(lastOffset))
         append([closingBatch(lastOffset, epoch, last.maxTimestampMs)])
       }
@@ -408,7 +435,7 @@ export class Compaction implements CompactionPass {
     return cleaned
   }
 
-  /** Returns what stays of the batches, and enters the aborted transactions among them into `aborted`. */
+  /** Returns the filtered batches, and adds the aborted transactions among them to `aborted`. */
   *#filter(
     batches: readonly WholeBatch[],
     rules: SegmentRules,
@@ -418,8 +445,8 @@ export class Compaction implements CompactionPass {
     const changed: Uint8Array[] = []
     const rewrites: Rewrite[] = []
     const filter = ({ bytes, header }: WholeBatch, keys: BatchKeys | null): boolean => {
-      // An entry goes with the last batch of its transaction. If it outlived the marker, consumers would skip the
-      // producer's later records.
+      // An index entry is removed with the last batch of its transaction. If it outlived the
+      // marker, consumers would skip the producer's later records.
       const endsData = header.isControl && rules.withData.has(header.producerId)
       const entry = endsData ? rules.aborted.of(header) : null
       if (entry !== null) appendAborted(aborted, entry)
@@ -442,15 +469,24 @@ export class Compaction implements CompactionPass {
 const isRewrite = (kept: Uint8Array | Rewrite | null): kept is Rewrite =>
   kept !== null && !ArrayBuffer.isView(kept)
 
-/** The table only meets the keys from `readFrom` up to `fromOffset`, and notes those after them. */
+/**
+ * Keys from `readFrom` up to `fromOffset` go into the Bloom filter only. Later keys also go into
+ * the table.
+ */
 interface Filling {
   readonly readFrom: Offset
   readonly fromOffset: Offset
-  /** With this the filling ends as soon as it is likely that the keys will not fit. */
+  /**
+   * Stop as soon as the keys are unlikely to fit, so that the caller can retry with the Bloom
+   * filter.
+   */
   readonly endsForFilter: boolean
 }
 
-/** Returns true if at least two thirds of the bytes are in segments that begin at `dirtyFrom` or later. */
+/**
+ * Returns true if at least two thirds of the bytes are in segments that begin at `dirtyFrom` or
+ * later.
+ */
 function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean {
   let cleanBytes = 0
   let dirtyBytes = 0
@@ -470,7 +506,7 @@ function* readStep(
   let endPosition = position
   yield* segment.scan({ from: position, wantsBytes: () => true }, batch => {
     const bytes = batch.bytes()
-    // A rewritten batch gets a new checksum, with which damage would look whole ever after.
+    // A rewritten batch gets a new checksum, which would hide existing corruption permanently.
     if (!verifyBatchCrc(bytes, 0, bytes.length)) {
       throw corrupt(segment.file.path, 'checksum mismatch', batch.position)
     }
@@ -487,7 +523,10 @@ interface Sources {
   readonly ends: readonly Offset[]
 }
 
-/** Returns the segment of number `first`, and those after it that fit into one segment with it. */
+/**
+ * Returns the segment at index `first` and the following segments that fit into one segment with
+ * it.
+ */
 function groupFrom(first: number, { sources, ends }: Sources, segmentBytes: number): Segment[] {
   const { baseOffset } = sources[first] as Segment
   let sizeBytes = 0

@@ -1,43 +1,61 @@
 import type { Offset } from '@trimaran/common'
 
-/** A slot has the four words of a digest, then the offset's distance from the base, plus one. Zero there means free. */
+/**
+ * A slot holds a digest (four words), then the offset relative to the base plus one. Zero in the
+ * last word marks a free slot.
+ */
 const slotWords = 5
 const slotBytes = 4 * slotWords
 const distanceMax = 2 ** 31 - 2
-/** At this load a search for a missing key looks at 13 slots. A key thus takes 20 B / 0.8 = 25 B. */
+/**
+ * At this load factor, a lookup of a missing key probes 13 slots. A key takes 20 B / 0.8 = 25 B.
+ */
 const loadMax = 0.8
-/** The table is made of shards that grow one by one, so that no growth holds the event loop or doubles the memory. */
+/**
+ * The table is sharded and each shard grows separately, so growth neither blocks the event loop nor
+ * doubles memory use.
+ */
 const shardBytesMax = 512 * 1024
-/** What a shard has outgrown waits for the garbage collector: a third of its size at most. */
+/**
+ * With this factor, the discarded arrays awaiting garbage collection add at most a third of a
+ * shard's size.
+ */
 const growthFactor = 4
 const firstSlotCountMin = 16
-/** With this share of a table for its filter, the keys of a load take 2.5 B each, the false matches included. */
+/**
+ * The fraction of the table given to the Bloom filter. A key then takes 2.5 B, including false
+ * positives.
+ */
 const filterShare = 1 / 4
-/** Below this share of its keys a table makes no forecast: the first records of any log have new keys. */
+/**
+ * Do not predict overflow below this fill level, because the first records of any log have new
+ * keys.
+ */
 const forecastShareMin = 1 / 8
 
 interface Shard {
   slots: Int32Array
   keyCount: number
-  /** A Bloom filter of the keys that were met, if the table holds only those that were met again. */
+  /** A Bloom filter of the keys seen so far. Set only when the table stores just repeated keys. */
   filter: Int32Array | null
 }
 
 /**
- * The newest offset of each key in the dirty part of a log, in hash tables with linear probing that grow up to a bound.
+ * Maps each key in the dirty section of a log to its newest offset, using bounded hash tables with
+ * linear probing.
  *
- * A key is known by a digest of 128 bits under a secret of the pass, so a producer cannot choose keys that collide.
- * By chance, one of 10^9 records meets one of 10^7 other keys in fewer than one of 10^22 passes.
- * Each method takes a digest as the four words at `from`.
+ * Keys are identified by a 128-bit digest with a per-pass secret, so a producer cannot choose
+ * colliding keys. With 10^9 records and 10^7 keys, an accidental collision occurs in fewer than one
+ * in 10^22 passes. Each method takes a digest as the four words starting at `from`.
  */
 export class NewestByKey {
-  /** No record that `set` has got is superseded below this offset. */
+  /** No record passed to `set` is superseded below this offset. */
   firstSuperseded: Offset = Infinity
   readonly #shards: readonly Shard[]
   #slotCountMax: number
   #baseOffset: Offset | null = null
 
-  /** The table takes one key, however low `bytesMax` is. */
+  /** The table holds at least one key, however low `bytesMax` is. */
   constructor(bytesMax: number) {
     const shardCount = Math.max(1, Math.ceil(bytesMax / shardBytesMax))
     this.#slotCountMax = Math.max(2, Math.floor(bytesMax / shardCount / slotBytes))
@@ -53,7 +71,10 @@ export class NewestByKey {
     return this.#shards.reduce((sum, { slots }) => sum + slots.buffer.byteLength, 0)
   }
 
-  /** Returns true if a filter is possible, and keys that go on as in the `readShare` of the records will not fit without. */
+  /**
+   * Returns true if a Bloom filter fits and, extrapolating from the `readShare` of records read so
+   * far, the keys will overflow the table without one.
+   */
   needsFilter(readShare: number): boolean {
     if (this.#slotCountMax * filterShare < 1) return false
     const keyCount = this.#shards.reduce((sum, shard) => sum + shard.keyCount, 0)
@@ -62,9 +83,10 @@ export class NewestByKey {
   }
 
   /**
-   * Empties the table and gives a part of its memory to a filter. From then on a key takes a slot only if it was met
-   * before, since otherwise it supersedes nothing. So `meet` must get every record below those that `set` gets.
-   * Returns false, and changes nothing, if the table is too small for that.
+   * Clears the table and gives part of its memory to a Bloom filter. From then on a key takes a
+   * slot only if it was seen before, since otherwise it supersedes nothing. Every record below
+   * those passed to `set` must therefore be passed to `markSeen`. Returns false without changing
+   * anything if the table is too small.
    */
   keepOnlyRepeated(): boolean {
     const wordCount = this.#slotCountMax * slotWords
@@ -81,22 +103,25 @@ export class NewestByKey {
     return true
   }
 
-  /** Enters the key of a record that is not noted, but that a noted one may supersede. */
+  /**
+   * Adds a key to the Bloom filter only, for an earlier record that a record passed to `set` may
+   * supersede.
+   */
   meet(words: Int32Array, from: number): void {
     const { filter } = this.#shardOf(words, from)
     if (filter !== null) enter(filter, words, from)
   }
 
-  /** Notes a key. Returns false if the table has no room for it. */
+  /** Records the offset of a key. Returns false if the table is full. */
   set(words: Int32Array, from: number, offset: Offset): boolean {
     const baseOffset = (this.#baseOffset ??= offset)
     if (offset - baseOffset > distanceMax) return false
-    // Only a compressed batch that nobody has checked can have its offsets out of order.
+    // Offsets can be out of order only in a compressed batch that was never validated.
     if (offset < baseOffset) return true
     const shard = this.#shardOf(words, from)
     if (shard.filter !== null) {
       if (enter(shard.filter, words, from)) return true
-      // The filter does not know where the key was met.
+      // The filter does not store the offset of the earlier occurrence.
       this.firstSuperseded = baseOffset
     }
     const hasRoom = hasRoomIn(shard) || this.#grow(shard)
@@ -127,7 +152,10 @@ export class NewestByKey {
     return this.#shards[((words[from + 1] as number) >>> 1) % this.#shards.length] as Shard
   }
 
-  /** Returns false if the shard has its full size. The sizes are counted down from that one, so the last step is whole. */
+  /**
+   * Returns false if the shard is at its maximum size. Sizes are derived by dividing that maximum,
+   * so the last growth step is a full one.
+   */
   #grow(shard: Shard): boolean {
     const old = shard.slots
     if (old.length === this.#slotCountMax * slotWords) return false
@@ -148,7 +176,10 @@ export class NewestByKey {
 const hasRoomIn = ({ slots, keyCount }: Shard): boolean =>
   (keyCount + 1) * slotWords <= slots.length * loadMax
 
-/** Returns true if the key was surely not in the filter. Its four bits are in one word, which costs one cache miss. */
+/**
+ * Adds a key, and returns true if it was definitely absent. Its four bits are in one word, so this
+ * costs one cache miss.
+ */
 function enter(filter: Int32Array, words: Int32Array, from: number): boolean {
   const at = ((words[from + 2] as number) >>> 1) % filter.length
   const pick = words[from + 3] as number
@@ -158,7 +189,10 @@ function enter(filter: Int32Array, words: Int32Array, from: number): boolean {
   return (former & bits) !== bits
 }
 
-/** Returns the slot that has the digest at `from` in `words`, or else the free one where it belongs. */
+/**
+ * Returns the slot that holds the digest at `from` in `words`, or else the free slot where it
+ * belongs.
+ */
 function find(slots: Int32Array, words: Int32Array, from: number): number {
   const first = words[from] as number
   let at = ((first >>> 1) % (slots.length / slotWords)) * slotWords

@@ -1,15 +1,18 @@
-/** SipHash-1-3 with 128 bits of output. Without the secret, nobody can choose inputs that collide. */
+/** SipHash-1-3 with 128-bit output. Collisions cannot be constructed without the secret. */
 export class SipHash {
   /** The digest of the last input, as four little-endian words. */
   readonly digest = new Int32Array(4)
   readonly #secret: Int32Array
 
-  /** `secret` has 16 bytes. */
+  /** `secret` is 16 bytes. */
   constructor(secret: Uint8Array) {
     this.#secret = Int32Array.from([0, 4, 8, 12], at => wordAt(secret, at, 16))
   }
 
-  /** The four 64-bit words of the state are kept as halves, because a BigInt would be allocated at each step. */
+  /**
+   * The four 64-bit state words are stored as 32-bit halves, because BigInt would allocate at each
+   * step.
+   */
   hash(bytes: Uint8Array, from: number, length: number): void {
     const secret = this.#secret
     let low0 = (secret[0] as number) ^ 0x70736575
@@ -43,7 +46,7 @@ export class SipHash {
       high3 = shifted(high3, low3, 16) ^ high2
       low3 = turned ^ low2
 
-      // The halves of words 0 and 2 change places, which rotates them by 32 bits.
+      // Swapping the halves of words 0 and 2 rotates them by 32 bits.
       turned = (low0 + high3 + carry(high0, low3)) | 0
       low0 = (high0 + low3) | 0
       high0 = turned
@@ -70,11 +73,11 @@ export class SipHash {
 
 const carry = (a: number, b: number): number => ((a & b) | ((a | b) & ~(a + b))) >>> 31
 
-/** Returns one half of a 64-bit word that is rotated to the left. */
+/** Returns one half of a 64-bit word rotated left by `bits`. */
 const shifted = (half: number, other: number, bits: number): number =>
   (half << bits) | (other >>> (32 - bits))
 
-/** Reads a little-endian word. Bytes from `end` on count as zeros. */
+/** Reads a little-endian word. Bytes at or after `end` are read as zero. */
 function wordAt(bytes: Uint8Array, at: number, end: number): number {
   let word = 0
   for (let next = Math.min(at + 4, end) - 1; next >= at; next--)

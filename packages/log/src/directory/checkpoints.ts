@@ -2,8 +2,8 @@ import type { Offset } from '@trimaran/common'
 import type { EpochStart } from '../leader-epochs.ts'
 
 /**
- * An entry of Kafka's text checkpoints: a version line "0", a count, then one entry a line. They are written whole,
- * through `replaceFile`, and a damaged one is ignored as a whole.
+ * An entry in Kafka's text checkpoint format: a version line "0", a count, then one entry per line.
+ * Checkpoints are replaced atomically with `replaceFile`, and a corrupt one is ignored entirely.
  */
 export interface CheckpointEntry {
   readonly topicName: string
@@ -21,7 +21,7 @@ function format(lines: readonly string[]): Uint8Array {
   return bytesOf(`0\n${lines.length}\n${lines.map(line => `${line}\n`).join('')}`)
 }
 
-/** Returns null if this is not a whole checkpoint of version 0. */
+/** Returns null unless this is a complete version 0 checkpoint. */
 function linesOf(bytes: Uint8Array): string[] | null {
   const lines = textOf(bytes).split('\n')
   const [version, count, ...entries] = lines
@@ -42,7 +42,7 @@ export function formatOffsets(entries: Iterable<CheckpointEntry>): Uint8Array {
   return format(lines)
 }
 
-/** Returns null if the file is damaged. It is always safe to go without a checkpoint. */
+/** Returns null if the file is corrupt. Ignoring a checkpoint is always safe. */
 export function parseOffsets(bytes: Uint8Array): CheckpointEntry[] | null {
   const lines = linesOf(bytes)
   if (lines === null) return null
@@ -61,7 +61,7 @@ export function formatEpochs(starts: readonly EpochStart[]): Uint8Array {
   return format(starts.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`))
 }
 
-/** Returns null if the file is damaged or its entries do not ascend. */
+/** Returns null if the file is corrupt or its entries are not in ascending order. */
 export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
   const lines = linesOf(bytes)
   if (lines === null) return null
@@ -78,10 +78,10 @@ export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
   return starts
 }
 
-/** What the marker of a clean stop, or the life marker, says of the last process. */
+/** What the clean shutdown marker or the incarnation marker records about the previous process. */
 export interface Farewell {
   readonly brokerEpoch: number
-  /** This is false for Kafka and for earlier releases, which keep no inventory. */
+  /** False for Kafka and for older Trimaran releases, which keep no inventory. */
   readonly hasInventory: boolean
 }
 
@@ -89,7 +89,10 @@ export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
   return bytesOf(JSON.stringify({ version: 0, brokerEpoch, hasInventory: true }))
 }
 
-/** Returns null if this is no marker. The epoch is −1 in one without an epoch, such as the empty file of old brokers. */
+/**
+ * Returns null for an invalid marker. The epoch is −1 if the marker has none, as in the empty file
+ * that old brokers write.
+ */
 export function parseCleanShutdown(bytes: Uint8Array): Farewell | null {
   if (bytes.length === 0) return { brokerEpoch: -1, hasInventory: false }
   try {

@@ -24,20 +24,29 @@ import { TailBudget } from '../tail-cache.ts'
 import { DirectoryNames } from './directory-names.ts'
 import { parentOf } from './file-names.ts'
 
-/** Open segment files of one directory: half of the 1,024 descriptors that small systems grant a process. */
+/** Maximum open segment files per data directory: half of the common limit of 1,024 descriptors. */
 const openFileCountMax = 512
-/** The newest bytes of a log that are taken to be in the page cache: a second of one log at full speed. */
+/**
+ * How much of a log's tail is assumed to be in the page cache: about a second of writes at full
+ * speed.
+ */
 const warmBytes = 64 * 1024 * 1024
 /**
- * Indexes of sealed segments in memory, and as much again for those of active ones. The offset index of a full 1 GiB
- * segment takes 2 MiB, with an entry every 4 KiB.
+ * Memory budget for the indexes of sealed segments. Active segments have a separate budget of the
+ * same size. The offset index of a full 1 GiB segment takes 2 MiB, with an entry every 4 KiB.
  */
 const indexBytesMax = 64 * 1024 * 1024
-/** Recently appended batches in memory: 64 logs with tails of 1 MiB, or fewer if some are read from further back. */
+/**
+ * Memory budget for the tail caches: 1 MiB each for 64 logs, or fewer logs if some have lagging
+ * readers.
+ */
 const tailBytesMax = 64 * 1024 * 1024
 /** The default of `log.cleaner.dedupe.buffer.size`: 5.3 million keys of 25 B. */
 const compactionKeyBytesMax = 128 * 1024 * 1024
-/** Syncs of names get a quarter of a node's file system threads, because each may wait a second for the device. */
+/**
+ * Directory fsyncs may use only a quarter of the file system thread pool, because each can block
+ * for a second.
+ */
 const nameSyncsAtOnce = 4
 
 const roomCheckMs = 1000
@@ -46,19 +55,25 @@ export interface LogDirectoryOptions {
   readonly disk: ServingDisk
   readonly directory: string
   readonly clock: Clock
-  /** Each pass of compaction draws the secret of its hash from it. */
+  /** Source of the hash secret for each compaction pass. */
   readonly random: Random
-  /** Returns the bound of the table in which a pass of compaction notes keys. Each pass asks anew. */
+  /** Returns the size limit of the compaction key table. Called for each pass. */
   readonly compactionKeyBytesMax?: () => number
-  /** Compaction unpacks, hashes and encodes in them. Without them it does so on the event loop. */
+  /**
+   * Worker threads for decompression, hashing and encoding during compaction. If omitted, that work
+   * runs on the event loop.
+   */
   readonly threads?: Threads
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
   readonly room?: DiskRoom
   readonly openFileCountMax?: number
-  /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
+  /**
+   * How many logs may create their files per event loop iteration. The simulator has few logs, so
+   * it sets this low.
+   */
   readonly newLogsPerTurn?: number
-  /** See LogContext. A simulation sets these low in order to meet cold reads and unloaded indexes. */
+  /** See LogContext. The simulator sets these low to exercise cold reads and index unloading. */
   readonly warmBytes?: number
   readonly indexBytesMax?: number
   readonly tailBytesMax?: number
@@ -76,7 +91,10 @@ export interface NewLog extends LogIdentity {
   readonly config: LogConfig
 }
 
-/** What the parts of a log see of their PartitionLog. The values change, so the parts keep no copies. */
+/**
+ * The view of a PartitionLog that its components get. The values change, so components must not
+ * cache them.
+ */
 export interface LogOwner extends NewLog {
   readonly isClosed: boolean
   readonly recoveryPoint: Offset
@@ -87,20 +105,28 @@ export interface LogOwner extends NewLog {
 }
 
 interface DirectoryEvents {
-  /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
+  /**
+   * The log is about to create its first file, and needs its directory with `partition.metadata`.
+   */
   directoryNeeded(path: string, log: LogIdentity): void
   damaged(log: LogIdentity, error: ClusterError): void
   grew(log: LogOwner): void
-  /** Recovery is about to cut bytes that may have been acknowledged. */
+  /** Recovery is about to truncate bytes that may have been acknowledged. */
   tailTorn(): void
-  /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
+  /**
+   * The log may have been truncated below its checkpointed offsets, which must be corrected before
+   * the next append.
+   */
   recoveryPointFell(log: LogOwner): void
-  /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
+  /**
+   * The log start offset moved into the middle of a segment. Only a checkpoint preserves that
+   * across a restart, so one must be scheduled.
+   */
   startMoved(): void
   flushed(elapsedMs: number): void
 }
 
-/** What all logs of one data directory share: its ports, its budgets and its health. */
+/** State shared by all logs of a data directory: ports, resource budgets and failure status. */
 export class LogContext {
   readonly disk: ServingDisk
   readonly clock: Clock
@@ -110,26 +136,35 @@ export class LogContext {
   readonly compactionKeyBytesMax: () => number
   readonly events: DirectoryEvents
   readonly room: DiskRoom
-  /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
+  /**
+   * This many bytes at the end of a log are assumed to be in the page cache. Older bytes may need a
+   * device read.
+   */
   readonly warmBytes: number
   readonly files: FilePool
   readonly pendingFiles: PendingFiles
   readonly tails: TailBudget
-  /** The indexes of sealed segments. Unloading one writes what its files do not hold yet. */
+  /** The loaded indexes of sealed segments. Unloading an index writes its pending entries. */
   readonly indexes: LoadedIndexes<Segment>
-  /** An append cannot wait for the indexes of the active segment, so a log that has to give them up is rolled. */
+  /**
+   * The indexes of active segments. An append cannot wait for them to be reloaded, so a log is
+   * rolled when its indexes are evicted.
+   */
   readonly activeIndexes: LoadedIndexes<Segments>
-  /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
+  /** Limits concurrent directory fsyncs, each of which holds two descriptors and a pool thread. */
   readonly nameSyncs = new Slots(nameSyncsAtOnce)
-  /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
+  /**
+   * Fsyncs the data directory off the event loop, making new partition directories durable.
+   * Concurrent callers share one fsync.
+   */
   readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
   readonly strays: StrayFolders
   readonly directory: string
   readonly names: DirectoryNames
-  /** The segments of each log that has any, for its salvage. */
+  /** The segments of each log that has files, for use by salvage. */
   readonly segmentsOf = new WeakMap<LogOwner, Segments>()
   readonly #waiting = new Set<() => void>()
-  /** Removals that wait for `file.delete.delay.ms`. */
+  /** Removals that are waiting for `file.delete.delay.ms`. */
   readonly #removals = new Set<() => void>()
   #trashCount = 0
   #isStopped = false
@@ -164,12 +199,15 @@ export class LogContext {
     return this.#isStopped
   }
 
-  /** The first failed write or fsync sets this. No log of the directory takes an append after that. */
+  /** The first failed write or fsync. Once it is set, all logs of the directory reject appends. */
   get failed(): ClusterError | null {
     return this.#failed
   }
 
-  /** After a failed write nothing is known about what the disk holds, so the first failure is kept for good. */
+  /**
+   * Marks the directory as failed. This is permanent, because the on-disk state is unknown after a
+   * failed write.
+   */
   fail(error: unknown, path: string): ClusterError {
     if (this.#failed !== null) return this.#failed
     const isOperational = error instanceof ClusterError
@@ -195,12 +233,14 @@ export class LogContext {
     }
   }
 
-  /** Removes renamed files off the event loop: unlinking a large file takes a tenth of a second. */
+  /**
+   * Removes renamed files off the event loop, because unlinking a large file takes about 100 ms.
+   */
   removeLater(paths: readonly string[], delayMs: number): void {
     if (paths.length > 0) this.afterDeleteDelay(delayMs, () => this.#remove(paths))
   }
 
-  /** Calls `remove` after the delay, or sooner if room is short. */
+  /** Calls `remove` after the delay, or sooner if disk space is low. */
   afterDeleteDelay(delayMs: number, remove: () => void): void {
     this.#removals.add(remove)
     this.later(this.room.isLow ? 0 : delayMs, () => {
@@ -208,7 +248,7 @@ export class LogContext {
     })
   }
 
-  /** Removes now what would be removed later anyway. */
+  /** Frees disk space by running the scheduled removals immediately. */
   makeRoom(): void {
     for (const remove of this.#removals) {
       this.#removals.delete(remove)
@@ -217,14 +257,14 @@ export class LogContext {
     if (this.room.state !== 'hasRoom') this.strays.expire({ isRoomShort: true })
   }
 
-  /** Resolves when there is room for a copy of this size, or it is not wanted any more. */
+  /** Resolves when there is free space for a copy of this size, or `isWanted` returns false. */
   async untilRoomFor(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
     const mustWait = (): boolean => isWanted() && this.room.spareBytes('repair') < sizeBytes
-    if (mustWait()) this.logEvent('error', 'no room to salvage a log', { path, sizeBytes })
+    if (mustWait()) this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
     while (mustWait()) await new Promise<void>(resolve => this.later(roomCheckMs, resolve))
   }
 
-  /** Calls `work` after the delay, unless `stop` is called before. */
+  /** Calls `work` after the delay, unless `stop` is called first. */
   later(delayMs: number, work: () => void): void {
     const cancel = this.clock.wakeAt(this.clock.monotonicMs() + delayMs, () => {
       this.#waiting.delete(cancel)
@@ -233,7 +273,10 @@ export class LogContext {
     this.#waiting.add(cancel)
   }
 
-  /** Moves the files into a directory that the disk removes off the event loop. Some may be gone with their log. */
+  /**
+   * Moves the files into a directory that is then removed off the event loop. Some files may
+   * already have been deleted with their log.
+   */
   #remove(paths: readonly string[]): void {
     try {
       const present = paths.filter(path => this.disk.exists(path))
@@ -257,14 +300,14 @@ export class LogContext {
     return name
   }
 
-  /** What cannot be removed now is removed at the next start. */
+  /** If the removal fails, it is retried at the next startup. */
   removeDirectory(path: string): void {
     this.disk.removeDirectory(path).catch((error: unknown) => {
       this.logEvent('warn', 'directory not removed', { path, err: error })
     })
   }
 
-  /** Cancels everything that waits. Renamed files are found and removed at the next start. */
+  /** Cancels all timers. Files renamed for deletion are removed at the next startup. */
   stop(): void {
     this.#isStopped = true
     this.pendingFiles.stop()

@@ -10,16 +10,19 @@ import {
   recoveryPointsFileName,
 } from './file-names.ts'
 
-/** One checkpoint file with an offset per partition, and its content in memory. */
+/** A checkpoint file with one offset per partition, cached in memory. */
 class OffsetsFile {
   readonly #disk: ServingDisk
   readonly #path: string
   /** The keys are "topic partition", as in the file. */
   #offsets = new Map<string, Offset>()
   #isDirty = false
-  /** Partitions that were forgotten since the last write. */
+  /** Partitions deleted since the last write. */
   #deletedKeys = new Set<string>()
-  /** The partitions that each write under way removes. The file names them until the disk has done that write. */
+  /**
+   * The partitions removed by each in-flight write. The file on disk lists them until that write
+   * completes.
+   */
   readonly #deletionsUnderWay = new Set<ReadonlySet<string>>()
 
   constructor(disk: ServingDisk, path: string, logEvent: LogEvent) {
@@ -28,7 +31,7 @@ class OffsetsFile {
     if (!disk.exists(path)) return
     const entries = parseOffsets(disk.readFile(path))
     if (entries === null) {
-      // This is safe: recovery scans more, and the high watermark and the log start begin lower.
+      // This is safe: recovery scans more, and the high watermark and log start offset start lower.
       logEvent('warn', 'checkpoint unreadable', { path })
       return
     }
@@ -40,7 +43,7 @@ class OffsetsFile {
     return this.#offsets.get(keyOf(topicName, partition)) ?? 0
   }
 
-  /** A partition that the file does not name has offset 0, so that a log without records takes no room. */
+  /** A missing entry means offset 0, so empty logs need no entry. */
   set(topicName: string, partition: number, offset: Offset): void {
     const key = keyOf(topicName, partition)
     if ((this.#offsets.get(key) ?? 0) === offset) return
@@ -57,7 +60,8 @@ class OffsetsFile {
 
   write(): void {
     if (!this.#isDirty) return
-    // Recovery trusts a checkpoint, so it must not overtake the compaction or the deletion that it tells of.
+    // Recovery trusts the checkpoint, so it must not reach the disk before the compaction or
+    // deletion that it records.
     this.#disk.inOrder(this.#path)
     this.#disk.replaceFile(this.#path, formatOffsets(this.entries()))
     this.#isDirty = false
@@ -68,7 +72,10 @@ class OffsetsFile {
     void this.#disk.settled(this.#path).then(() => this.#deletionsUnderWay.delete(keys))
   }
 
-  /** Queues a write of the file without a partition. Returns whether the file on the disk may still name it. */
+  /**
+   * Queues a write that removes the partition from the file. Returns whether the file on disk may
+   * still list it.
+   */
   deleteDurably(topicName: string, partition: number): boolean {
     this.delete(topicName, partition)
     const key = keyOf(topicName, partition)
@@ -88,8 +95,8 @@ class OffsetsFile {
 const keyOf = (topicName: string, partition: number): string => `${topicName} ${partition}`
 
 /**
- * The checkpoint files of a data directory. A recovery point in a file never covers bytes that are not durable: it
- * grows after a flush, and after a truncation below it, it is lowered before the next append.
+ * The checkpoint files of a data directory. A checkpointed recovery point covers only durable
+ * bytes: it advances after a flush, and after a truncation it is lowered before the next append.
  */
 export class DirectoryCheckpoints {
   readonly #recoveryPoints: OffsetsFile
@@ -133,15 +140,19 @@ export class DirectoryCheckpoints {
       if (this.highWatermark(topicName, partition) === 0) yield { topicName, partition }
   }
 
-  /** After a loss of power, a checkpoint beyond a log that was truncated would pass for a sign of lost records. */
+  /**
+   * After a power loss, a checkpoint beyond the end of a truncated log would be mistaken for data
+   * loss.
+   */
   lowerHighWatermark({ topicName, partition, logEndOffset }: LogOwner): void {
     if (this.highWatermark(topicName, partition) <= logEndOffset) return
     this.writeHighWatermarks([{ topicName, partition, offset: logEndOffset }])
   }
 
   /**
-   * Brings the high watermarks into their logs. The file is written if one has fallen. A log that `mayBeOlder` may have
-   * come from a backup, with records that were cut later, so none of its records is known to be committed.
+   * Clamps each high watermark to its log's offset range, and writes the file if any decreased. A
+   * log for which `mayBeOlder` is true may have been restored from a backup and contain records
+   * that were later truncated, so none of its records count as committed.
    */
   clampHighWatermarks(
     logs: Iterable<PartitionLog>,
@@ -192,7 +203,10 @@ export class DirectoryCheckpoints {
     else this.#logStartOffsets.delete(topicName, partition)
   }
 
-  /** Recovery trusts the checkpoints of both offsets, so neither may stay ahead of a log that was truncated. */
+  /**
+   * Recovery trusts the checkpointed recovery point and first dirty offset, so neither may stay
+   * ahead of a truncated log.
+   */
   lowerRecoveryPoint(log: LogOwner, logs: Iterable<PartitionLog>): void {
     const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)
     const isAhead = recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset
@@ -200,8 +214,8 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * Forgets a log before a new one takes its name, which must not seem to begin or end where the old one did after a
-   * crash. Returns whether the new log has to wait for the disk to write that down.
+   * Removes a log's checkpoints before a new log reuses its name, so that the new log does not
+   * inherit the old offsets after a crash. Returns whether the new log must wait for that write.
    */
   forgetDurably(topicName: string, partition: number): boolean {
     const files = [

@@ -4,18 +4,19 @@ import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'
 import type { FormerLife } from './former-life.ts'
 
-/** The directory of a log, as a start finds it. */
+/** A partition directory found at startup. */
 export interface FoundLog {
   readonly topicName: string
   readonly partition: number
-  /** This is null if neither `partition.metadata` nor the inventory tells. */
+  /** Null if neither `partition.metadata` nor the inventory has the topic id. */
   readonly topicId: TopicId | null
   readonly isAlias: boolean
 }
 
 /**
- * Says which log an entry of the data directory holds; null if it is no directory of a log. If records have lost their
- * `partition.metadata`, the file is written anew from the inventory.
+ * Identifies the log in an entry of the data directory. Returns null if the entry is not a
+ * partition directory. If a non-empty log has lost its `partition.metadata`, the file is recreated
+ * from the inventory.
  */
 export function identify(context: LogContext, name: string, former: FormerLife): FoundLog | null {
   const { disk } = context
@@ -52,7 +53,7 @@ export function hasRecords(disk: ServingDisk, directory: string): boolean {
   })
 }
 
-/** The Disk port has no call that tells this, but it fails to open anything else than a file. */
+/** The Disk port has no stat call, but `open` fails on anything other than a file. */
 function isFile(disk: ServingDisk, path: string): boolean {
   try {
     disk.open(path).close()

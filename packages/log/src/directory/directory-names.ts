@@ -4,14 +4,15 @@ import { aliasDirectoryName, partitionDirectoryName } from './file-names.ts'
 import { keyOf } from './inventory-file.ts'
 
 /**
- * Gives each log the name of its directory. The usual file systems of macOS and Windows ignore letter case, so topics
- * `Orders` and `orders` would share one. The log that comes second gets an alias. It does so on every file system,
- * because a data directory may be copied to another one.
+ * Assigns directory names to logs. The default file systems of macOS and Windows are
+ * case-insensitive, so the topics `Orders` and `orders` would share a directory. The second log
+ * therefore gets an alias. This applies on every file system, because a data directory may be
+ * copied to another one.
  */
 export class DirectoryNames {
   readonly #disk: ServingDisk
   readonly #directory: string
-  /** The spellings that are in use of each usual name, by that name in lower case. */
+  /** The standard directory names in use, grouped by their lowercase form. */
   readonly #spellings = new Map<string, readonly string[]>()
   /** The logs that have an alias. */
   readonly #aliased = new Set<string>()
@@ -21,7 +22,7 @@ export class DirectoryNames {
     this.#directory = directory
   }
 
-  /** Returns the path that the log's directory has, or would get now. */
+  /** Returns the path of the log's directory, or the path it would get if created now. */
   pathOf(log: LogIdentity): string {
     return `${this.#directory}/${this.needsAlias(log) ? aliasDirectoryName(log) : usualName(log)}`
   }
@@ -38,16 +39,19 @@ export class DirectoryNames {
     return this.pathOf(log)
   }
 
-  /** The log has this kind of name already. */
+  /** Registers a log whose directory name is already decided. */
   found(log: LogIdentity, { isAlias }: { readonly isAlias: boolean }): void {
     if (isAlias) return void this.#aliased.add(keyOf(log))
     const name = usualName(log)
     const others = this.#spellings.get(name.toLowerCase())?.filter(each => each !== name) ?? []
-    // The array is a new one each time, by which `release` knows that the name has been taken again.
+    // Always create a new array: `release` compares identity to detect that the name was reused.
     this.#spellings.set(name.toLowerCase(), [...others, name])
   }
 
-  /** Frees the name once the disk has renamed the directory. It does not order changes under different spellings. */
+  /**
+   * Frees the name once the directory's rename has completed, because the disk does not order
+   * operations on paths that differ in case.
+   */
   release(log: LogIdentity): void {
     if (this.#aliased.delete(keyOf(log))) return
     const name = usualName(log)

@@ -1,32 +1,41 @@
 import type { Offset, TopicId } from '@trimaran/common'
 
-/** These names of files and directories are Kafka's. */
+/** These file names are the same as Kafka's. */
 export const epochsFileName = 'leader-epoch-checkpoint'
 export const metadataFileName = 'partition.metadata'
 export const recoveryPointsFileName = 'recovery-point-offset-checkpoint'
 export const highWatermarksFileName = 'replication-offset-checkpoint'
 export const logStartOffsetsFileName = 'log-start-offset-checkpoint'
-/** This file says where the next pass of compaction goes on. */
+/** Records where the next compaction pass resumes. */
 export const firstDirtyOffsetsFileName = 'cleaner-offset-checkpoint'
 export const cleanShutdownFileName = '.kafka_cleanshutdown'
-/** This file says which broker epoch writes here, and into which page cache: see life-marker.ts. */
+/**
+ * The incarnation marker, which records the broker epoch and the page cache id. See life-marker.ts.
+ */
 export const lifeFileName = '.trimaran_life'
-/** This empty file is in a log's directory while the log is cut: see truncation-marker.ts. */
+/** An empty file that exists in a log's directory during truncation. See truncation-marker.ts. */
 export const truncatingFileName = '.trimaran_truncating'
-/** This file lists the logs and their ends: see inventory.ts. */
+/** Lists the logs and their end offsets. See inventory.ts. */
 export const inventoryFileName = '.trimaran_logs'
-/** The name of this empty file ends with the base offset of a log's first segment: see start-marker.ts. */
+/**
+ * An empty file whose name ends with the base offset of a log's first segment. See start-marker.ts.
+ */
 export const startMarkerPrefix = '.trimaran_start_'
-/** This empty file is in a log whose sealed segments an earlier release may have compacted. */
+/**
+ * An empty file that marks a log whose sealed segments may have been compacted by an older release.
+ */
 export const upgradedFileName = '.trimaran_upgraded'
-/** This file lists the copies of partition folders that a start has found: see folder-copies.ts. */
+/** Lists the copies of partition directories found at startup. See folder-copies.ts. */
 export const copiesFileName = '.trimaran_copies'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
 export const swapSuffix = '.swap'
 
 export type SegmentFileKind = 'log' | 'index' | 'timeindex' | 'txnindex' | 'snapshot'
-/** The order in which files are renamed away. The log comes last: once its name is free, the others are too. */
+/**
+ * The order in which a segment's files are renamed for deletion. The log file is last, so once its
+ * name is free, the others are too.
+ */
 export const segmentFileKinds: readonly SegmentFileKind[] = [
   'index',
   'timeindex',
@@ -35,7 +44,7 @@ export const segmentFileKinds: readonly SegmentFileKind[] = [
   'log',
 ]
 
-/** A name has twenty digits, so that names sort as offsets do. */
+/** Offsets are padded to 20 digits, so that names sort in offset order. */
 export function segmentFileName(baseOffset: Offset, kind: SegmentFileKind): string {
   return `${String(baseOffset).padStart(20, '0')}.${kind}`
 }
@@ -46,7 +55,10 @@ export function segmentFilePath(directory: string, offset: Offset, kind: Segment
 
 const segmentFilePattern = /^(\d{20})\.(log|index|timeindex|txnindex|snapshot)$/
 
-/** Returns null if this is no segment file. No broker has ever written offsets past 2^53. */
+/**
+ * Returns null if the name is not that of a segment file. No broker has ever written offsets past
+ * 2^53.
+ */
 export function parseSegmentFileName(
   name: string,
 ): { baseOffset: Offset; kind: SegmentFileKind } | null {
@@ -61,7 +73,10 @@ export function partitionDirectoryName(topicName: string, partition: number): st
   return `${topicName}-${partition}`
 }
 
-/** Returns null for other names. A topic name has no `/` and is not `.` or `..`, so no path leaves the directory. */
+/**
+ * Returns null if the name is not that of a partition directory. Topic names cannot contain `/` or
+ * be `.` or `..`, which rules out path traversal.
+ */
 export function parsePartitionDirectoryName(
   name: string,
 ): { topicName: string; partition: number } | null {
@@ -72,7 +87,9 @@ export function parsePartitionDirectoryName(
   return { topicName, partition: Number(match[2]) }
 }
 
-/** Names the directory of a log whose usual name differs from that of another log in letter case only. */
+/**
+ * Returns the directory name for a log whose standard name differs from another log's only in case.
+ */
 export function aliasDirectoryName(log: {
   readonly topicName: string
   readonly partition: number
@@ -81,10 +98,13 @@ export function aliasDirectoryName(log: {
   return retiredDirectoryName({ ...log, unique: log.topicId, suffix: 'alias' })
 }
 
-/** An alias has only the beginning of a very long topic name, and `partition.metadata` has all of it. */
+/** An alias truncates a very long topic name. The full name is in `partition.metadata`. */
 export const isAliasDirectoryName = (name: string): boolean => name.endsWith('-alias')
 
-/** Names a deleted or set-aside directory. File systems take 255 bytes, so long topic names are cut, as in Kafka. */
+/**
+ * Returns the name for a deleted or stray directory. File names are limited to 255 bytes, so long
+ * topic names are truncated, as in Kafka.
+ */
 export function retiredDirectoryName(options: {
   readonly topicName: string
   readonly partition: number
@@ -99,7 +119,7 @@ export function isRetiredForDeletion(name: string): boolean {
   return /^\S+-\d+\.\S+-delete$/.test(name)
 }
 
-/** Only a directory with an alias has the topic's name in this file. */
+/** The topic name is included only for aliased directories. */
 export function formatPartitionMetadata(topicId: TopicId, topicName: string | null = null): string {
   return `version: 0\ntopic_id: ${topicId}\n${topicName === null ? '' : `topic_name: ${topicName}\n`}`
 }

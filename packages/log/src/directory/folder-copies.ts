@@ -1,6 +1,6 @@
 /**
- * Tells the folder of a partition from copies that an operator has made of it. A copy has the same
- * topic id, so the name in the inventory decides. Copies are never opened or changed.
+ * Distinguishes a partition's directory from copies that an operator made of it. A copy has the
+ * same topic id, so the name in the inventory decides. Copies are never opened or modified.
  */
 import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
@@ -19,13 +19,16 @@ interface Folder {
   readonly named: { readonly topicName: string; readonly partition: number } | null
 }
 
-/** Gives renamed originals their names back, and returns the entries that are not copies. */
+/**
+ * Restores the names of renamed partition directories, and returns the entries that are not copies.
+ */
 export function entriesWithoutCopies(context: LogContext, former: FormerLife): string[] {
   const { disk, directory } = context
   repairMistakenFolders(context, former)
   const listed = Map.groupBy(former.listed(), log => log.topicId)
   const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
-  // Once the topic has left this node, only this file tells that the remaining folder is a copy.
+  // Once the topic is removed from this node, only this file identifies the remaining folder as a
+  // copy.
   const knownPath = `${directory}/${names.copiesFileName}`
   const knownText = disk.exists(knownPath) ? textOf(disk.readFile(knownPath)) : ''
   const known = new Set(knownText.split('\n'))
@@ -79,7 +82,7 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
 const usualName = (log: NonNullable<Folder['named']>): string =>
   names.partitionDirectoryName(log.topicName, log.partition)
 
-/** All folders with one topic id. Segments are read only if the names leave a doubt. */
+/** All folders with the same topic id. Segments are read only if the names are ambiguous. */
 class TopicFolders {
   readonly #context: LogContext
   readonly #former: FormerLife
@@ -116,7 +119,9 @@ class TopicFolders {
     )
   }
 
-  /** Without an inventory, a checkpointed name wins, then the longest log, then the shortest name. */
+  /**
+   * Without an inventory, a checkpointed name wins, then the longest log, then the shortest name.
+   */
   #likeliestTopicName(knownCopies: ReadonlySet<string>): string | null {
     const all = this.#folders
       .filter(folder => !knownCopies.has(lineOf(folder)))
@@ -134,7 +139,8 @@ class TopicFolders {
     const { disk, directory, logEvent } = this.#context
     const path = `${directory}/${usualName(log)}`
     if (disk.exists(path)) return
-    // No file records the partition number, so the name must show it if there is a choice.
+    // No file records the partition number, so the folder name must include it if the topic has
+    // several partitions here.
     const partitionInName = ({ name, named }: Folder): number | null => {
       const number = /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? named?.partition
       return number === undefined ? null : Number(number)
@@ -157,7 +163,8 @@ class TopicFolders {
     unlisted.delete(folder)
     disk.rename(`${directory}/${folder.name}`, path)
     disk.queueDirectorySync(directory)
-    // An up-to-date copy cannot be told from the original, and may lack the very last writes.
+    // An up-to-date copy is indistinguishable from the original, but may be missing the last
+    // writes.
     this.#former.distrust(log)
     logEvent('warn', 'renamed partition folder restored', {
       from: `${directory}/${folder.name}`,

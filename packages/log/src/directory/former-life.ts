@@ -23,22 +23,26 @@ const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =
   `${topicName} ${partition}`
 
 /**
- * What the last process has recorded of its logs. A start takes one log after the other from it, and what is left at
- * the end is missing.
+ * The state of the logs as recorded by the previous process. Startup calls `take` for each log that
+ * it finds, and any logs left over are missing.
  *
- * The inventory is complete if it has the broker epoch of the marker of a clean stop, or of the life marker. Otherwise
- * the machine has stopped, an earlier release has run, or files have come from a backup, and the checkpoints count too.
+ * The inventory is complete if its broker epoch matches that of the clean shutdown marker or the
+ * incarnation marker. Otherwise the machine crashed, an older release ran, or files were restored
+ * from a backup, and the checkpoints are consulted too.
  */
 export class FormerLife {
   readonly wasCleanShutdown: boolean
-  /** The logs that are listed without an end. Null if unlisted logs may have been written too. */
+  /** The logs listed with end offset 0. Null if unlisted logs may also have been written to. */
   readonly possiblyWritten: readonly ListedLog[] | null
-  /** The broker epoch of the last process, if all that it wrote was there when it ended; −1 otherwise. */
+  /**
+   * The broker epoch of the previous process if none of its writes can have been lost, otherwise
+   * −1.
+   */
   readonly brokerEpoch: BrokerEpoch
   readonly isInventoryComplete: boolean
-  /** True if the last process was a release without an inventory and without start markers. */
+  /** True if the previous process was a release without an inventory or start markers. */
   readonly wasEarlierRelease: boolean
-  /** Logs whose folder was replaced at this start, and which must therefore leave the ISR. */
+  /** Logs whose folder was replaced during this startup, and which must therefore leave the ISR. */
   readonly distrusted: ListedName[] = []
   readonly #checkpoints: DirectoryCheckpoints
   readonly #listed: Map<string, ListedLog>
@@ -46,12 +50,15 @@ export class FormerLife {
   readonly #losses = new Map<string, KnownLoss>()
   readonly #takenNames = new Set<string>()
 
-  /** Removes the marker of a clean stop durably, so that a crash from here on counts as an unclean stop. */
+  /**
+   * Durably removes the clean shutdown marker, so that any later crash counts as an unclean
+   * shutdown.
+   */
   constructor(disk: ServingDisk, directory: string, checkpoints: DirectoryCheckpoints) {
     const marker = takeMarker(disk, directory)
     const farewell = marker ?? readLife(disk, directory)
     const path = `${directory}/${inventoryFileName}`
-    // An earlier release leaves the inventory of a later one as it is.
+    // An older release does not update the inventory written by a newer one.
     const isKept = farewell?.hasInventory !== false
     const { stamp, logs, tracksFirstWrites } = parseInventory(
       isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
@@ -81,7 +88,7 @@ export class FormerLife {
     }
   }
 
-  /** Returns the logs that have not been taken yet. */
+  /** Returns the logs that have not been passed to `take` yet. */
   listed(): Iterable<ListedLog> {
     return this.#listed.values()
   }
@@ -102,7 +109,7 @@ export class FormerLife {
     this.#checkpoints.forgetDurably(log.topicName, log.partition)
   }
 
-  /** Replaces all that is recorded under the name of `log`. */
+  /** Replaces everything recorded under the name of `log`. */
   replace(log: ListedLog): void {
     this.forget(log)
     this.#listed.set(keyOf(log), log)
@@ -114,17 +121,20 @@ export class FormerLife {
     this.distrusted.push(log)
   }
 
-  /** Returns the loss that the log had already when the last process started, unless that has accepted it. */
+  /**
+   * Returns the data loss that was detected when the previous process started, unless it was
+   * accepted since.
+   */
   lossOf(log: ListedName): KnownLoss | undefined {
     return this.#losses.get(keyOf(log))
   }
 
-  /** Returns the topic id that the directory of this name had; null if that is not known. */
+  /** Returns the recorded topic id for this partition name, or null if it is unknown. */
   topicIdOf(log: Omit<ListedName, 'topicId'>): TopicId | null {
     return this.#idsByName.get(nameOf(log)) ?? null
   }
 
-  /** Returns what is recorded of a log whose directory is there. */
+  /** Returns the recorded offsets of a log whose directory exists, and marks the log as found. */
   take(log: LogIdentity): LogCheckpoints {
     const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
     this.#takenNames.add(nameOf(log))
@@ -140,7 +150,7 @@ export class FormerLife {
     }
   }
 
-  /** Returns the logs that had records and were not taken. */
+  /** Returns the logs that had records but were not found. */
   *missing(): Generator<ListedLog> {
     for (const log of this.#listed.values()) {
       const isNameFree = !this.#takenNames.has(nameOf(log))
@@ -149,7 +159,8 @@ export class FormerLife {
     }
     for (const log of this.isInventoryComplete ? [] : this.#checkpoints.partitions()) {
       if (this.#takenNames.has(nameOf(log)) || this.#idsByName.has(nameOf(log))) continue
-      // The recovery point of a deleted topic stays for a minute, in which a new topic may have taken the name.
+      // A deleted topic's recovery point stays checkpointed for up to a minute, during which a new
+      // topic may reuse the name.
       const { highWatermark } = this.#checkpoints.offsetsOf(log)
       const endOffset = this.wasCleanShutdown ? this.#checkpointedEnd(log) : highWatermark
       if (endOffset > 0) yield { ...log, topicId: null, startOffset: 0, endOffset }

@@ -3,7 +3,8 @@ import { crc32c } from '@trimaran/protocol'
 import { bytesOf, textOf } from './checkpoints.ts'
 
 /**
- * The text of the inventory: blocks of lines, each closed by `= CHECKSUM`. A later line replaces an earlier one.
+ * The text of the inventory: blocks of lines, each closed by `= CHECKSUM`. A later line replaces an
+ * earlier one.
  *
  *     open BROKER_EPOCH | closed BROKER_EPOCH
  *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET [unsynced|lost FROM_OFFSET]
@@ -12,13 +13,16 @@ import { bytesOf, textOf } from './checkpoints.ts'
  */
 
 export interface ListedName {
-  /** This is null if only a checkpoint tells of the log. */
+  /** Null if the log is known only from a checkpoint. */
   readonly topicId: TopicId | null
   readonly topicName: string
   readonly partition: number
 }
 
-/** What a start has found of a log that ends too early. Only that start knows how the process before it ended. */
+/**
+ * Data loss at the end of a log, as classified at startup. It is stored because only that startup
+ * knows how the previous process terminated.
+ */
 export interface KnownLoss {
   readonly fromOffset: Offset
   readonly isOfUnsyncedTail: boolean
@@ -30,14 +34,14 @@ export interface ListedLog extends ListedName {
   readonly loss?: KnownLoss | undefined
 }
 
-/** Says which incarnation of the broker has written the inventory, and whether it has stopped cleanly. */
+/** Which broker incarnation wrote the inventory, and whether it shut down cleanly. */
 export interface Stamp {
   readonly brokerEpoch: BrokerEpoch
   readonly isClosed: boolean
 }
 
 export interface InventoryContent {
-  /** This is null if the file is missing, or has a block that is damaged. */
+  /** Null if the file is missing or has a corrupt block. */
   readonly stamp: Stamp | null
   readonly logs: Map<string, ListedLog>
   /** Every log was listed durably before its first write, so an unlisted log is empty. */
@@ -65,7 +69,7 @@ export function formatBlock(lines: readonly string[]): Uint8Array {
   return bytesOf(`${body}\n${lastLineOf(body)}\n`)
 }
 
-/** Reads the blocks up to the first one that is damaged. */
+/** Parses the blocks up to the first corrupt one. */
 export function parseInventory(bytes: Uint8Array): InventoryContent {
   const logs = new Map<string, ListedLog>()
   let stamp: Stamp | null = null
@@ -84,7 +88,10 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
   return { stamp: block.length === 0 ? stamp : null, logs, tracksFirstWrites }
 }
 
-/** Returns the stamp if the line is one. A line of an unknown kind is skipped. */
+/**
+ * Applies one line to `logs`. Returns the stamp if it is a stamp line. Unknown line types are
+ * skipped.
+ */
 function applyLine(line: string, logs: Map<string, ListedLog>): Stamp | null {
   const [kind, first = '', partition, topicName = '', start, end, verdict, from] = line.split(' ')
   if (kind === 'open' || kind === 'closed')

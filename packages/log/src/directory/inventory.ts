@@ -12,19 +12,24 @@ import {
   trackingLine,
 } from './inventory-file.ts'
 
-/** The ends of logs that have grown are noted after this delay, in one write. */
+/** New log end offsets are collected for this long and then recorded in one write. */
 const noteDelayMinMs = 100
-/** A note takes some 2 µs per log. With many logs it waits longer, and so takes 2 % of the time at most. */
+/**
+ * Recording an end offset takes about 2 µs per log. The delay grows with the number of logs to keep
+ * that under 2% of CPU time.
+ */
 const noteDelayPerLogMs = 0.1
-/** The file is written anew when it has this much more than four times its first size. */
+/** The file is rewritten when it exceeds four times its initial size plus this many bytes. */
 const slackBytes = 1024 * 1024
 
 /**
- * Lists the logs that have a directory, and how far each has reached. The next start holds the files against it.
- * Checkpoints cannot serve for that: they are up to a minute old, and know no topic ids.
+ * Lists the logs that have a directory, with their end offsets, so that the next startup can detect
+ * missing data. Checkpoints cannot serve this purpose: they are up to a minute old and have no
+ * topic ids.
  *
- * Notes are appended and not synced, so the list is complete after a kill, and may be behind after a loss of power. An
- * end in it is one that the log's files have had. It falls only with a truncation, or when a loss is accepted.
+ * Entries are appended without fsync, so the list is complete after a process kill but may be stale
+ * after a power loss. A recorded end offset has always been written to the log's files. It
+ * decreases only on truncation or when data loss is accepted.
  *
  * The exception is a log's first entry, which is synced before the log's first write. That lets a
  * recovery election distinguish a log that never had records from one that lost them all.
@@ -35,10 +40,13 @@ export class Inventory {
   readonly #logs = new Map<string, ListedLog>()
   readonly #grown = new Set<LogOwner>()
   #tracksFirstWrites = false
-  /** Logs that the last process listed without an end. They may have lost their first records. */
+  /**
+   * Logs that the previous process listed with end offset 0. They may have lost their first
+   * records.
+   */
   #possiblyWritten: readonly ListedLog[] = []
   #stamp: Stamp = { brokerEpoch: noEpoch, isClosed: false }
-  /** This is null until this process has written the file. */
+  /** Null until this process has written the file. */
   #sizeBytes: number | null = null
   #sizeBytesMax = 0
   #noteDelayMs = noteDelayMinMs
@@ -57,7 +65,9 @@ export class Inventory {
     this.#rewrite()
   }
 
-  /** Continues the tracking of the last process. Call it before the first `replace`. */
+  /**
+   * Continues the previous process's tracking of first writes. Call it before the first `replace`.
+   */
   resumeTracking(possiblyWritten: readonly ListedLog[]): void {
     this.#tracksFirstWrites = true
     this.#possiblyWritten = possiblyWritten
@@ -96,7 +106,7 @@ export class Inventory {
     this.#append([stampLine(this.#stamp)])
   }
 
-  /** Notes that the log has reached `endOffset`, unless more is noted. */
+  /** Records that the log has reached `endOffset`, unless a higher offset is already recorded. */
   raise(log: LogIdentity, endOffset: Offset): void {
     const line = this.#raised(log, endOffset)
     if (line !== null) this.#append([line])
@@ -110,7 +120,7 @@ export class Inventory {
     return logLine(listed)
   }
 
-  /** Notes that the log ends at `endOffset` on purpose. */
+  /** Records that the log was intentionally shortened to `endOffset`. */
   lower(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
     const listed = this.#logs.get(keyOf(log))
     if (listed === undefined || (listed.endOffset <= endOffset && listed.loss === undefined)) return
@@ -123,7 +133,7 @@ export class Inventory {
     if (this.#logs.delete(keyOf(log))) this.#append([goneLine(log)])
   }
 
-  /** Every append calls this, so it does next to nothing. */
+  /** Called on every append, so it must stay cheap. */
   grew(log: LogOwner): void {
     if (this.#grown.size === 0) this.#noteLater()
     this.#grown.add(log)

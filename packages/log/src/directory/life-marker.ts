@@ -3,11 +3,11 @@ import { bytesOf, type Farewell, textOf } from './checkpoints.ts'
 import { lifeFileName } from './file-names.ts'
 
 /**
- * Notes the broker's epoch and the identity of the page cache that it writes into. A killed process loses nothing that
- * it wrote, because the page cache has it; only a machine that stops loses something. If the next process finds the
- * same page cache, its replicas have everything, as after a clean stop.
+ * Writes the incarnation marker: the broker epoch and the id of the page cache in use. Writes
+ * survive a process kill in the page cache, and are lost only if the machine goes down. If the next
+ * process finds the same page cache, its replicas are complete, as after a clean shutdown.
  *
- * The file is never synced, because it is of use only as long as the page cache is there.
+ * The file is never synced, because it is useful only while that page cache exists.
  */
 export function writeLife(disk: ServingDisk, directory: string, brokerEpoch: BrokerEpoch): void {
   const path = `${directory}/${lifeFileName}`
@@ -34,7 +34,9 @@ function ignoreFailure(error: unknown): void {
   if (!(error instanceof ClusterError)) throw error
 }
 
-/** Returns what the last process has noted if nothing that it wrote can be lost, or else null. */
+/**
+ * Returns the previous process's marker if none of its writes can have been lost, otherwise null.
+ */
 export function readLife(disk: ServingDisk, directory: string): Farewell | null {
   const path = `${directory}/${lifeFileName}`
   if (!disk.exists(path)) return null
@@ -43,7 +45,10 @@ export function readLife(disk: ServingDisk, directory: string): Farewell | null 
   return isIntact ? life : null
 }
 
-/** True if a release without an inventory has written the marker, even before a reboot. */
+/**
+ * True if the marker was written by a release without an inventory, even if the machine has
+ * rebooted since.
+ */
 export function isLifeOfEarlierRelease(disk: ServingDisk, directory: string): boolean {
   const path = `${directory}/${lifeFileName}`
   return disk.exists(path) && parseLife(textOf(disk.readFile(path)))?.hasInventory === false
@@ -55,7 +60,7 @@ function forgetLife(disk: ServingDisk, directory: string): void {
   if (disk.exists(path)) disk.removeFile(path)
 }
 
-/** Works like `forgetLife`, but accepts that a failing disk may refuse this, too. */
+/** Removes the marker, ignoring errors from a failing disk. */
 export function forgetLifeIfPossible(disk: ServingDisk, directory: string): void {
   try {
     forgetLife(disk, directory)

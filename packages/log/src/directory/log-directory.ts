@@ -53,26 +53,30 @@ import { MissingPrefixes } from './missing-prefixes.ts'
 export type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void
 
 /**
- * Delay of the checkpoint after a log start has moved. It is short, because records that a client has deleted must not
- * return after a crash. Deletions within it share one write.
+ * Delay before checkpointing a new log start offset. It is short, because records that a client
+ * deleted must not reappear after a crash. Deletions within the delay share one write.
  */
 const startCheckpointDelayMs = 1000
-/** Logs closed at a time: enough to keep the device busy, few enough for the file pool. */
+/** Logs closed concurrently: enough to keep the device busy, few enough for the file pool. */
 const closesAtOnce = 16
-/** Logs that are salvaged at a time. Each holds two descriptors and some megabytes. */
+/** Logs salvaged concurrently. Each holds two descriptors and a few megabytes. */
 const salvagesAtOnce = 4
 
-/** One data directory of a broker: its partition logs, their inventory and checkpoints, and the marker of a clean stop. */
+/**
+ * A broker's data directory: its partition logs, their inventory and checkpoints, and the clean
+ * shutdown marker.
+ */
 export class LogDirectory {
   readonly directory: string
-  /** This is true if the last process left the marker of a clean stop. */
+  /** True if the previous process left a clean shutdown marker. */
   readonly wasCleanShutdown: boolean
   /**
-   * The broker epoch of the last process that wrote here, if all that it wrote is there: it stopped cleanly (KIP-966) or
-   * was killed while its machine ran on, and the files are as it has recorded them. −1 if something may be lost.
+   * The broker epoch of the previous process if all its writes are present: it shut down cleanly
+   * (KIP-966) or was killed without a machine restart, and the files match its inventory. −1 if
+   * data may have been lost.
    */
   readonly previousBrokerEpoch: BrokerEpoch
-  /** This is null unless only single partitions keep `previousBrokerEpoch` at −1. */
+  /** Set only when `previousBrokerEpoch` is −1 solely because of specific partitions. */
   readonly namedLosses: NamedLosses | null
   readonly missingPrefixes: MissingPrefixes
   readonly #disk: ServingDisk
@@ -101,7 +105,8 @@ export class LogDirectory {
       grew: log => this.#inventory.grew(log),
       tailTorn: () => {
         this.#hasTornTail = true
-        // The next process finds nothing to cut, and must know of the loss if this one dies before it is registered.
+        // The next process will find nothing to truncate, but must still assume data loss if this
+        // one dies before it registers.
         this.distrustPageCache()
       },
       recoveryPointFell: log => {
@@ -125,22 +130,27 @@ export class LogDirectory {
     const brokerEpoch = this.#hasTornTail && !former.wasCleanShutdown ? noEpoch : former.brokerEpoch
     this.previousBrokerEpoch = lacking.length === 0 ? brokerEpoch : noEpoch
     this.namedLosses = nameLosses(brokerEpoch, lacking)
-    // The next start would believe the life marker of an earlier release, and with it not read the inventory.
+    // Otherwise the next startup would trust an older release's incarnation marker and ignore the
+    // inventory.
     if (lacking.length > 0 && !former.isInventoryComplete) this.distrustPageCache()
     if (former.possiblyWritten !== null) this.#inventory.resumeTracking(former.possiblyWritten)
     this.#recordOpening(brokerEpoch)
   }
 
   /**
-   * Opens every log in the directory, recovers them after an unclean stop, and holds them against what the last process
-   * has recorded.
-   * @throws ClusterError DISK_FAILED or DISK_FULL. A log that is damaged does not keep the others from opening.
+   * Opens every log in the directory, recovers them after an unclean shutdown, and checks them
+   * against the previous process's inventory. A corrupt log does not prevent the others from
+   * opening.
+   * @throws ClusterError DISK_FAILED or DISK_FULL
    */
   static open(options: LogDirectoryOptions): LogDirectory {
     return new LogDirectory(options)
   }
 
-  /** The inventory keeps what is known of losses, before the checkpoints are brought back into the logs. */
+  /**
+   * Records known data loss in the inventory first, because clamping the checkpoints to the logs
+   * erases the evidence.
+   */
   #recordOpening(brokerEpoch: BrokerEpoch): void {
     const listed = [...this.#listed()]
     if (listed.length > 0 || this.#disk.exists(this.#path(names.inventoryFileName)))
@@ -154,7 +164,10 @@ export class LogDirectory {
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
   }
 
-  /** Returns every log that has or had a directory. The end of one with a loss stays what it was. */
+  /**
+   * Returns every log that has or had a directory. A log with data loss keeps its previous end
+   * offset.
+   */
   *#listed(): Generator<ListedLog> {
     for (const log of this.#logs.values()) {
       const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
@@ -184,7 +197,7 @@ export class LogDirectory {
     }
   }
 
-  /** Returns the volume that holds this directory; null if the disk cannot tell its size. */
+  /** Returns the size of the volume that holds this directory, or null if it is unknown. */
   async volume(): Promise<VolumeSize | null> {
     return this.#disk.volume()
   }
@@ -193,7 +206,10 @@ export class LogDirectory {
     return this.#context.room
   }
 
-  /** Removes deleted files without their delay, and on a full disk the folders `…-stray` that may go early. */
+  /**
+   * Frees disk space: removes deleted files without waiting for their delay and, if the disk is
+   * full, the stray folders that may expire early.
+   */
   makeRoom(): void {
     this.#context.makeRoom()
   }
@@ -202,7 +218,7 @@ export class LogDirectory {
     return this.#context.failed
   }
 
-  /** Call it when the broker is registered: everything written from here on belongs to this broker epoch. */
+  /** Call this once the broker is registered. All later writes belong to this broker epoch. */
   beginLife(brokerEpoch: BrokerEpoch): void {
     this.#guarded(this.directory, () => {
       this.missingPrefixes.markReported()
@@ -235,7 +251,10 @@ export class LogDirectory {
       : this.#damaged.get(partitionKey(topicId, partition))
   }
 
-  /** Returns the logs that the start has found shorter than they were, or not at all, and whose loss is not accepted. */
+  /**
+   * Returns the logs that were missing or too short at startup, and whose loss has not been
+   * accepted.
+   */
   losses(): Iterable<Loss> {
     return this.#losses.values()
   }
@@ -256,7 +275,10 @@ export class LogDirectory {
     return this.#inventory.isKnownEmpty(log) && this.lossOf(log) === undefined
   }
 
-  /** Forgets a loss, because the partition has a leader again or is not on this broker. Until then it outlasts restarts. */
+  /**
+   * Clears a recorded loss, because the partition has a leader again or is no longer on this
+   * broker. Until then the loss persists across restarts.
+   */
   acceptLoss(loss: Loss): void {
     this.#losses.delete(keyOf(loss))
     const log = loss.topicId === null ? undefined : this.log(loss.topicId, loss.partition)
@@ -271,7 +293,10 @@ export class LogDirectory {
       this.#checkpoints.forget(loss.topicName, loss.partition)
   }
 
-  /** Accepts the loss of a log that is to lead, and moves its end to where it was. */
+  /**
+   * Accepts the loss of a log that is about to become the leader, and advances it to its previous
+   * end offset.
+   */
   resumeAfterLoss(log: PartitionLog, terms: Resumption): void {
     const loss = this.lossOf(log)
     if (loss === undefined) return
@@ -280,9 +305,10 @@ export class LogDirectory {
   }
 
   /**
-   * Makes a log whole by giving up its damaged records: one that could not be opened, or an open one, which is closed
-   * for it. The log counts as `damaged()` meanwhile. Resolves to false if it is set aside or the directory is closed
-   * before, or if another salvage of it is under way.
+   * Repairs a corrupt log by dropping its corrupt records. If the log is open, it is closed first.
+   * It is listed in `damaged()` until the salvage completes. Resolves to false if the log is
+   * quarantined or the directory is closed in the meantime, or if the log is already being
+   * salvaged.
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
@@ -329,17 +355,20 @@ export class LogDirectory {
     return damaged
   }
 
-  /** Returns the folders `…-stray` that have records. */
+  /** Returns the stray folders that contain records. */
   strayFolders(): Iterable<Stray> {
     return this.#context.strays.all()
   }
 
-  /** `listener` is called each time a read of an open log meets damage. It must not change logs before it returns. */
+  /**
+   * `listener` is called whenever a read of an open log fails or finds corruption. It must not
+   * modify logs synchronously.
+   */
   onDamage(listener: DamageListener): void {
     this.#onDamage = listener
   }
 
-  /** @throws ClusterError CORRUPT if this partition's log is here and damaged */
+  /** @throws ClusterError CORRUPT if a corrupt log exists for this partition */
   create(log: NewLog): PartitionLog {
     const { topicId, topicName, partition } = log
     const isThere = this.#logs.get(topicId, partition) !== undefined
@@ -359,7 +388,8 @@ export class LogDirectory {
   }
 
   #makeDirectory(path: string, log: LogIdentity): void {
-    // The directory is left from an earlier topic of this name that was never deleted here.
+    // The directory is left over from an earlier topic of the same name that was never deleted on
+    // this node.
     if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')
     if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#inventory.beforeFirstWrite(log, path)
@@ -371,7 +401,10 @@ export class LogDirectory {
     metadata.close()
   }
 
-  /** Frees the name at once. The files are removed after `file.delete.delay.ms`, off the event loop. */
+  /**
+   * Frees the name immediately. The files are removed off the event loop after
+   * `file.delete.delay.ms`.
+   */
   delete(topicId: TopicId, partition: number): void {
     const log = this.log(topicId, partition)
     if (log === undefined) return
@@ -382,7 +415,10 @@ export class LogDirectory {
     )
   }
 
-  /** Renames a log aside, open or not, so that `create` can begin a fresh one to be fetched from the leader. */
+  /**
+   * Quarantines a log, open or not, in a stray folder, so that `create` can start an empty one to
+   * replicate from the leader.
+   */
   setAside(topicId: TopicId, partition: number, reason: StrayReason = 'damaged'): void {
     const open = this.log(topicId, partition)
     if (open !== undefined) {
@@ -403,17 +439,20 @@ export class LogDirectory {
     this.#checkpoints.forget(damaged.topicName, damaged.partition)
   }
 
-  /** Returns the last checkpointed high watermark, 0 if there is none. Opening a log moves it into the log's bounds. */
+  /**
+   * Returns the checkpointed high watermark, or 0 if there is none. It is clamped to the log's
+   * offset range when the log is opened.
+   */
   highWatermark(topicName: string, partition: number): Offset {
     return this.#checkpoints.highWatermark(topicName, partition)
   }
 
-  /** Partitions that `entries` does not name keep their checkpoints. */
+  /** Partitions not in `entries` keep their checkpoints. */
   checkpointHighWatermarks(entries: Iterable<CheckpointEntry>): void {
     this.#guarded(this.directory, () => this.#checkpoints.writeHighWatermarks(entries))
   }
 
-  /** Writes the checkpoints of recovery points, log start offsets and compaction, if any of them has changed. */
+  /** Writes the recovery point, log start offset and cleaner checkpoints, if they have changed. */
   checkpointRecoveryPoints(): void {
     this.#guarded(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
   }
@@ -433,8 +472,8 @@ export class LogDirectory {
   }
 
   /**
-   * Makes everything durable, then the checkpoints, then the marker. A directory that failed gets no marker: the next
-   * start will recover it.
+   * Flushes all logs, then writes the checkpoints and the clean shutdown marker. A failed directory
+   * gets no marker, so the next startup runs recovery.
    */
   async close({ brokerEpoch }: { readonly brokerEpoch: BrokerEpoch }): Promise<void> {
     for (const salvage of this.#salvages.values()) salvage.cancel()
@@ -446,7 +485,7 @@ export class LogDirectory {
       if (this.failed === null) {
         this.checkpointRecoveryPoints()
         this.#inventory.replace({ brokerEpoch, isClosed: true }, [...this.#listed()])
-        // The marker says that everything is durable, so the disk must have finished before.
+        // The marker asserts that everything is durable, so all queued writes must finish first.
         await this.#disk.settled()
         this.#disk.replaceFile(
           this.#path(names.cleanShutdownFileName),
@@ -500,7 +539,10 @@ export class LogDirectory {
     }
   }
 
-  /** Notes a loss if `log`, which is null without a directory, ends before it did. */
+  /**
+   * Records a loss if `log` ends before its previous end offset. `log` is null if its directory is
+   * missing.
+   */
   #noteLoss(
     listed: Omit<ListedLog, 'startOffset'>,
     log: PartitionLog | null,
@@ -522,14 +564,17 @@ export class LogDirectory {
     this.#losses.set(keyOf(loss), loss)
   }
 
-  /** A directory without a topic id is kept for an operator if it has records. Otherwise a crash left it half made. */
+  /**
+   * Handles a directory without a topic id. It is quarantined if it has records, and otherwise
+   * deleted as the leftover of a crash during its creation.
+   */
   #retireUnidentified(path: string, { topicName, partition }: Omit<LogIdentity, 'topicId'>): void {
     const reason = hasRecords(this.#disk, path) ? 'unidentified' : 'delete'
     const retired = this.#retire(path, { topicName, partition, topicId: 'unknown' }, reason)
     if (reason === 'delete') this.#context.removeDirectory(retired)
   }
 
-  /** Returns the new path of the log's directory, null if the log was never on the disk. */
+  /** Returns the new path of the log's directory, or null if the log never had one. */
   #removeLog(log: PartitionLog, reason: 'delete' | StrayReason): string | null {
     this.#logs.delete(log.topicId, log.partition)
     log.abandon()
@@ -555,7 +600,8 @@ export class LogDirectory {
       retired = this.#path(names.retiredDirectoryName({ ...log, unique, suffix }))
       attempt++
     } while (this.#disk.exists(retired))
-    // If the inventory still listed the log, a start after a kill would take the directory for lost.
+    // The inventory update must be written first, or a startup after a kill would report the
+    // directory as lost.
     this.#disk.inOrder(path)
     if (reason === 'delete') this.#disk.rename(path, retired)
     else this.#context.strays.moveAside({ from: path, to: retired }, log, reason)
@@ -575,7 +621,10 @@ export class LogDirectory {
   }
 }
 
-/** Creates the data directory and its missing parents, durably, so that a power loss cannot take it as a whole. */
+/**
+ * Creates the data directory and its missing parents durably, so that a power loss cannot remove
+ * the entire directory.
+ */
 function makeDurable(disk: ServingDisk, directory: string): void {
   const isThere = disk.exists(directory)
   const parent = names.parentOf(directory)

@@ -5,12 +5,15 @@ import type { Remains } from '../recovery/survey.ts'
 import type { LogIdentity, NewLog } from './context.ts'
 import type { KnownLoss, ListedName } from './inventory-file.ts'
 
-/** A log that ends before an offset that it had reached. What is left of it is whole. */
+/** A log that ends before an offset it had previously reached. The remaining records are intact. */
 export interface Loss extends ListedName {
   readonly formerEndOffset: Offset
-  /** This is null if the log's directory is missing. */
+  /** Null if the log's directory is missing. */
   readonly logEndOffset: Offset | null
-  /** The machine has stopped or the log's first record was on its way, and no synced record is known to be missing. */
+  /**
+   * True if only unsynced records are known to be missing, because the machine crashed or the log's
+   * first write was in flight.
+   */
   readonly isOfUnsyncedTail: boolean
 }
 
@@ -19,7 +22,10 @@ export const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss =
   isOfUnsyncedTail,
 })
 
-/** A log with damage before its end. It is not open: `setAside` makes room for a new copy, and `salvage` mends it. */
+/**
+ * A log that is corrupt before its end and therefore not open. `setAside` quarantines it so that it
+ * can be replicated again, and `salvage` repairs it.
+ */
 export interface DamagedLog extends NewLog {
   readonly directory: string
   readonly error: ClusterError
@@ -27,7 +33,7 @@ export interface DamagedLog extends NewLog {
   readonly remains: Remains
 }
 
-/** The broker epoch of a process whose writes are all there, apart from records of these partitions. */
+/** The broker epoch of a process whose writes are all present, except in these partitions. */
 export interface NamedLosses {
   readonly brokerEpoch: BrokerEpoch
   readonly partitions: readonly (Pick<ListedName, 'topicId' | 'partition'> & {
@@ -35,7 +41,10 @@ export interface NamedLosses {
   })[]
 }
 
-/** A registration names at most this many partitions, of 300 bytes at most. With more, all are in doubt. */
+/**
+ * A broker registration lists at most this many partitions, of up to 300 bytes each. Beyond that,
+ * all partitions are treated as possibly incomplete.
+ */
 const namedLossesMax = 10_000
 
 export function nameLosses(
@@ -51,10 +60,13 @@ export function nameLosses(
   return { brokerEpoch, partitions }
 }
 
-/** The inventory has this end for a log whose first record is on its way. The record may never have been written. */
+/**
+ * The end offset in the inventory while a log's first write is in flight. That record may never
+ * have been written.
+ */
 export const firstRecordEndOffset = 1
 
-/** How a leader goes on after a loss. */
+/** Parameters for resuming as leader after data loss. */
 export interface Resumption {
   readonly leaderEpoch: LeaderEpoch
   readonly nowWallMs: number
@@ -62,8 +74,9 @@ export interface Resumption {
 }
 
 /**
- * Moves the end of a log to where it was, so that no offset is given twice and no consumer skips new records. An empty
- * log just starts there, unless other replicas would take that for a deletion and remove the records that they have.
+ * Advances a log to its previous end offset, so that no offset is assigned twice and no consumer
+ * skips new records. An empty log simply starts there, unless it has other replicas, which would
+ * treat the new start offset as a deletion and remove their records.
  */
 export function skipLostOffsets(log: PartitionLog, endOffset: Offset, terms: Resumption): void {
   if (endOffset <= Math.max(log.logEndOffset, firstRecordEndOffset)) return

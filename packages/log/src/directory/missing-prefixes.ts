@@ -5,8 +5,8 @@ import type { LogContext } from './context.ts'
 import { missingMarkerPrefix } from './file-names.ts'
 
 /**
- * Offsets that a log lacks because its oldest segments were deleted by hand. Unlike offsets that
- * retention or DeleteRecords has removed, other replicas must keep them.
+ * Offsets missing from the start of a log because its oldest segments were deleted manually. Unlike
+ * offsets removed by retention or DeleteRecords, other replicas must keep them.
  */
 export interface MissingPrefix {
   readonly fromOffset: Offset
@@ -16,7 +16,10 @@ export interface MissingPrefix {
   readonly isNew: boolean
 }
 
-/** The range is the name of an empty file, so that one rename updates it, even on a full disk. */
+/**
+ * The range is encoded in the name of an empty file, so that one rename updates it, even on a full
+ * disk.
+ */
 const pathOf = (directory: string, { fromOffset, toOffset, isNew }: MissingPrefix): string =>
   `${directory}/${missingMarkerPrefix}${fromOffset}_${toOffset}${isNew ? '_new' : ''}`
 
@@ -54,7 +57,7 @@ export function markMissingPrefix(
   writeMarker(disk, directory, { fromOffset: lowest, toOffset, isNew: true })
 }
 
-/** Asks the file system, because `exists` uses cached names and an open file stays readable. */
+/** Queries the file system, because `exists` uses cached names and an open file stays readable. */
 async function isDeleted(disk: ServingDisk, path: string): Promise<boolean> {
   try {
     await disk.modifiedAtMsAsync(path)
@@ -117,7 +120,7 @@ export class MissingPrefixes {
   dropDeleted(log: PartitionLog, toOffset: Offset): void {
     if (toOffset <= log.logStartOffset) return
     const fromOffset = this.of(log)?.fromOffset ?? log.logStartOffset
-    // The marker comes first, or after a crash the deletion would pass for retention.
+    // Write the marker first, or after a crash the deletion would be mistaken for retention.
     this.#store(log, { fromOffset, toOffset, isNew: true })
     log.incrementLogStartOffset(toOffset)
     log.enforceRetention(toOffset, this.#context.clock.wallMs())

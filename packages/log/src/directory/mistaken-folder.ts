@@ -14,12 +14,14 @@ import type { FormerLife } from './former-life.ts'
 import type { ListedLog } from './inventory-file.ts'
 
 /**
- * Earlier releases served the first folder with a partition's topic id, even if it was a copy, and
- * quarantined the original. The original returns if the copy has received no records since.
- * Otherwise clients and replicas rely on the copy's offsets, so it takes the partition's name, and
- * what only the original has is reported as lost until `trimaran strays restore` appends it.
+ * Older releases served the first folder with a partition's topic id, even if it was a copy, and
+ * quarantined the original. This restores the original if the copy has received no records since.
+ * Otherwise clients and replicas depend on the copy's offsets, so the copy takes the partition's
+ * name, and records that only the original has are reported as lost until `trimaran strays restore`
+ * appends them.
  *
- * The inventory has only the copy's name by then. The true name is left in the checkpoints.
+ * At that point the inventory has only the copy's name. The correct name remains in the
+ * checkpoints.
  */
 export function repairMistakenFolders(context: LogContext, former: FormerLife): void {
   const { disk } = context
@@ -29,7 +31,7 @@ export function repairMistakenFolders(context: LogContext, former: FormerLife): 
   const strays = findReplaced(context)
   for (const name of orphans) {
     const path = pathOf(context, name)
-    // An operator, or a start that was interrupted, may have renamed a folder already.
+    // An operator or an interrupted startup may already have renamed a folder.
     const stray = disk.exists(path) ? undefined : strays.get(path)
     const metadata = `${stray?.directory ?? path}/${metadataFileName}`
     const topicId = disk.exists(metadata) && parsePartitionMetadata(textOf(disk.readFile(metadata)))
@@ -82,7 +84,7 @@ function restore(
   disk.queueDirectorySync(directory)
 }
 
-/** Returns the logs that were quarantined in favor of another, by their former paths. */
+/** Returns the logs that were quarantined in favor of another, keyed by their original paths. */
 function findReplaced(context: LogContext): Map<string, Replaced> {
   const { disk } = context
   const found = new Map<string, Replaced>()

@@ -18,19 +18,24 @@ import {
 } from './producer-state.ts'
 
 /**
- * A `.snapshot` file: producer state as of the offset in its name. First Kafka's own format (version 1):
+ * A `.snapshot` file holds the producer state as of the offset in its name. It starts with Kafka's
+ * format (version 1), which keeps one batch per producer:
  *
- *   version int16, CRC-32C of the rest uint32, count int32, entries of 46 bytes:
- *   producer id, epoch int16, last sequence, last offset int64, offset delta, timestamp int64, coordinator epoch int32,
- *   first offset of the open transaction int64
+ * - version int16, CRC-32C of the rest uint32, count int32
+ * - entries of 46 bytes: producer id, epoch int16, last sequence, last offset int64, offset delta,
+ *   timestamp int64, coordinator epoch int32, first offset of the open transaction int64
  *
- * which keeps one batch of each producer. Behind it, where Kafka's readers do not look but within the checksum:
+ * An extension follows, which Kafka ignores but the checksum covers:
  *
- *   mark int32, then per entry: older batches int8 × (last sequence, last offset int64, offset delta, timestamp int64);
- *   decided transactions int32 × (first offset int64, marker offset int64); flags int8: 1 the summary of the segment
- *   that ends here, 2 the CRC-32C of the leader-epoch checkpoint at a clean stop.
+ * - magic int32
+ * - per entry: older batch count int8 × (last sequence, last offset int64, offset delta, timestamp
+ *   int64)
+ * - completed transaction count int32 × (first offset int64, marker offset int64)
+ * - flags int8: 1 if the summary of the segment that ends here follows, 2 if the CRC-32C of the
+ *   leader epoch checkpoint at a clean shutdown follows
  *
- * So a reload answers retries of all five batches, and the other caches can be verified.
+ * The extension lets a restarted broker deduplicate all five batches and verify the indexes and the
+ * leader epoch checkpoint.
  */
 const snapshotVersion = 1
 const entriesAt = 6
@@ -46,9 +51,9 @@ const epochsFlag = 2
 export interface ProducerSnapshot {
   readonly entries: readonly ProducerEntry[]
   readonly undetermined: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[]
-  /** The summary is null if no segment ends here, or if Kafka wrote the file. */
+  /** Null if no segment ends here, or if Kafka wrote the file. */
   readonly summary: SegmentSummary | null
-  /** CRC-32C of `leader-epoch-checkpoint` at a clean stop; null at other times. */
+  /** CRC-32C of `leader-epoch-checkpoint`. Set only by a clean shutdown. */
   readonly epochsCrc: number | null
 }
 
@@ -138,7 +143,7 @@ function writeSummary(bytes: Uint8Array, at: number, summary: SegmentSummary): v
   setInt32(bytes, at + 52, summary.abortedCrc)
 }
 
-/** Returns null if the bytes are damaged. The checksum is verified first, so that no damaged length is believed. */
+/** Returns null if the snapshot is corrupt. The checksum is verified before any length is used. */
 export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | null {
   if (bytes.length < headBytes) return null
   if (int16At(bytes, 0) !== snapshotVersion) return null
@@ -178,7 +183,9 @@ function readEntry(bytes: Uint8Array, at: number): ProducerEntry {
   }
 }
 
-/** The checksum was right, but the lengths are checked all the same, since a read out of range would throw. */
+/**
+ * Lengths are checked even though the checksum matched, because an out-of-range read would throw.
+ */
 function readExtension(
   bytes: Uint8Array,
   start: number,

@@ -7,18 +7,30 @@ import {
   type TransactionGuard,
 } from '@trimaran/protocol'
 
-/** Batches per producer whose retry is answered with the original offset; clients have at most five in flight. */
+/** Batches kept per producer for deduplicating retries. Clients have at most five in flight. */
 export const batchesKeptMax = 5
-/** Beyond this count a partition forgets its longest silent producer. 50,000 × ~400 B = 20 MB at worst. */
+/**
+ * Beyond this count a partition evicts its least recently active producer. 50,000 × ~400 B = 20 MB
+ * at worst.
+ */
 export const producerCountMax = 50_000
-/** A leader opens no more transactions than this. Their producers cannot be forgotten, so it is below the count above. */
+/**
+ * Maximum open transactions per partition. Their producers cannot be evicted, so this is below
+ * `producerCountMax`.
+ */
 export const openTransactionCountMax = 10_000
-/** No client gets this epoch, and no marker can have a higher one. */
+/** The maximum producer epoch. It is never given to a client, and no marker can exceed it. */
 const exhaustedEpoch = 32_767
-/** Transactions whose marker may still be truncated. More of them are merged, which only delays their visibility. */
+/**
+ * Maximum tracked transactions whose marker is not yet replicated. Further ones are merged, which
+ * only delays their visibility.
+ */
 const undeterminedMax = 1000
 const sequenceCount = 2 ** 31
-/** A producer that has appended within this time may send a batch again. Kafka's clients give up after two minutes. */
+/**
+ * A producer that appended within this time may still retry a batch. Kafka clients give up after
+ * two minutes.
+ */
 const silenceMs = 5 * 60_000
 
 export interface ProducedBatch {
@@ -33,24 +45,30 @@ export interface ProducerEntry {
   producerEpoch: number
   /** Epoch of the coordinator that wrote the last marker; −1 if there was none. */
   coordinatorEpoch: number
-  /** Where the open transaction begins; −1 if none is open. */
+  /** First offset of the open transaction, or −1 if none is open. */
   currentTransactionFirstOffset: Offset
   lastTimestampMs: number
-  /** When `expire` first looked after the last batch; null until then. */
+  /** Time of the first `expire` call after the producer's last batch; null until then. */
   silentSinceWallMs: number | null
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
-  /** The markers that this replica has appended as a leader. Only guards need them, so no snapshot has them. */
+  /**
+   * Markers that this replica appended as leader. Only verification guards need them, so they are
+   * not in snapshots.
+   */
   markers?: {
     readonly lastOffset: Offset
-    /** Offset of the last one below transaction version 2, which may leave the epoch as it is; −1 if there is none. */
+    /**
+     * Offset of the last marker below transaction version 2, which may not bump the epoch; −1 if
+     * there is none.
+     */
     readonly lastUnfencedOffset: Offset
   }
 }
 
-/** What a leader knows of a batch beyond its bytes. */
+/** Additional context for an append as leader. */
 export interface AppendTerms {
-  /** The outcome of the verification of a transactional batch. Without one, the caller vouches for the batch. */
+  /** The verification guard of a transactional batch. If omitted, the batch is trusted. */
   readonly guard?: TransactionGuard
   /** The transaction version of a marker. The default is 0. */
   readonly markerVersion?: number
@@ -75,11 +93,11 @@ export type ProducerVerdict =
       readonly kind: 'rejected'
       readonly errorCode: ErrorCode
       readonly errorMessage: string
-      /** The phrase for the debug log, if the rejection is a rare one. */
+      /** Message for the debug log, set only for rare rejections. */
       readonly event?: string
     }
 
-/** All partitions without producers share these collections, so nothing may write to them. */
+/** Shared by all partitions without producers. Must not be modified. */
 const noEntries = new Map<ProducerId, ProducerEntry>()
 const noneOpen = new Map<ProducerId, Offset>()
 const noneUndetermined: OffsetSpan[] = []
@@ -87,23 +105,25 @@ const noneUndetermined: OffsetSpan[] = []
 const next: ProducerVerdict = { kind: 'next' }
 
 /**
- * What a partition remembers of its producers: the last five batches of each, and where open transactions begin. It is
- * a fold over the batches of the log; nothing here decides what is in the log except through `check`.
+ * The producer state of a partition: the last five batches of each producer and the first offsets
+ * of open transactions. It is derived entirely from the batches in the log, and affects appends
+ * only through `check`.
  */
 export class ProducerStates {
-  /** The producers are in order of their last append, so that the longest silent one is found first. */
+  /** Ordered by last append, so the least recently active producer is first. */
   #entries: Map<ProducerId, ProducerEntry> = noEntries
-  /** First offsets of open transactions; in the order they began, so the first is the smallest. */
+  /** First offsets of open transactions, in ascending order. */
   #open: Map<ProducerId, Offset> = noneOpen
   #firstOpenOffset: Offset | null = null
   /**
-   * Decided transactions whose marker is not known to be replicated. One that lies within a later one is left out, so
-   * both offsets ascend, and only the first entry can hold the last stable offset.
+   * Completed transactions whose marker is not known to be replicated. A transaction nested within
+   * a later one is omitted, so both offsets ascend and only the first entry can hold back the last
+   * stable offset.
    */
   #undetermined: OffsetSpan[] = noneUndetermined
-  /** End of the last batch that changed anything here. */
+  /** End offset of the last batch that changed this state. */
   #changedAt: Offset = 0
-  /** Offset of the newest marker whose producer has been forgotten. */
+  /** Offset of the newest marker whose producer has been expired or evicted. */
   #forgottenMarkerOffset: Offset = -1
 
   get count(): number {
@@ -132,8 +152,9 @@ export class ProducerStates {
   }
 
   /**
-   * Checks a batch before the leader writes it, and changes nothing. The order of the checks matters: a fenced producer
-   * can recover from INVALID_PRODUCER_EPOCH, but not from INVALID_TXN_STATE (KAFKA-19690).
+   * Validates a batch before the leader appends it, without changing state. The order of the checks
+   * matters: a fenced producer can recover from INVALID_PRODUCER_EPOCH, but not from
+   * INVALID_TXN_STATE (KAFKA-19690).
    */
   check(
     header: BatchHeader,
@@ -157,7 +178,10 @@ export class ProducerStates {
     )
   }
 
-  /** Checks a batch that would open a transaction. Every client sends a batch again after NOT_ENOUGH_REPLICAS. */
+  /**
+   * Validates a batch that would open a transaction. NOT_ENOUGH_REPLICAS is used because every
+   * client retries it.
+   */
   #checkOpening(
     entry: ProducerEntry | undefined,
     header: BatchHeader,
@@ -168,33 +192,36 @@ export class ProducerStates {
     if (this.#open.size >= openTransactionCountMax && !this.#open.has(header.producerId)) {
       return rejected(
         errorCodes.NOT_ENOUGH_REPLICAS,
-        `the partition has ${openTransactionCountMax} open transactions, which is the limit: try again when one has ended`,
+        `the partition has reached the limit of ${openTransactionCountMax} open transactions: retry after one completes`,
       )
     }
     if (guard === undefined) return null
     if (guard.leaderEpoch !== leaderEpoch || this.#forgottenMarkerOffset >= guard.logEndOffset) {
       return rejected(
         errorCodes.NOT_ENOUGH_REPLICAS,
-        'the partition has changed while the transaction was verified: try again',
+        'the partition changed during transaction verification: retry the request',
       )
     }
-    // A marker of version 2 needs no such check: if it ends this transaction, its epoch fences the batch.
+    // Version 2 markers need no such check, because they bump the epoch, which fences the batch.
     if ((entry?.markers?.lastUnfencedOffset ?? -1) >= guard.logEndOffset) {
       return rejected(
         errorCodes.INVALID_TXN_STATE,
-        `the transaction of producer ${header.producerId} has ended while the batch was verified`,
-        'batch refused: its marker came first',
+        `the transaction of producer ${header.producerId} ended while the batch was being verified`,
+        'batch rejected: its transaction has already ended',
       )
     }
     if (entry !== undefined || header.baseSequence <= guard.firstSequenceMax) return null
     return rejected(
       errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,
       `producer ${header.producerId} epoch ${header.producerEpoch}: sequence ${header.baseSequence}, expected ${guard.firstSequenceMax}`,
-      'batch refused: an earlier one is due',
+      'batch rejected: an earlier sequence is expected',
     )
   }
 
-  /** Notes a marker that the leader has just appended and applied, for the guards that are under way. */
+  /**
+   * Records a marker that the leader has just appended, so that in-flight verifications can detect
+   * it.
+   */
   noteMarker({ producerId, lastOffset }: BatchHeader, transactionVersion: number): void {
     const entry = this.#entries.get(producerId)
     if (entry === undefined) return
@@ -203,7 +230,10 @@ export class ProducerStates {
     entry.markers = { lastOffset, lastUnfencedOffset }
   }
 
-  /** Takes in a batch of the log, after its write or in a replay. Returns the transaction that a marker ended. */
+  /**
+   * Applies a batch after it is written or during replay. For a marker, returns the transaction
+   * that it completed.
+   */
   apply(header: BatchHeader, marker: StoredMarker | null): DecidedTransaction | null {
     const entry = this.#touch(header.producerId)
     this.#changedAt = header.lastOffset + 1
@@ -296,8 +326,9 @@ export class ProducerStates {
   }
 
   /**
-   * Returns the first offset of a transaction that is open, or whose marker is not below the high watermark; null if
-   * there is none. Until its marker is replicated, a transaction may still be truncated and decided otherwise.
+   * Returns the first offset of the earliest transaction that is open or whose marker is not below
+   * the high watermark, or null if there is none. Until a marker is replicated, it may still be
+   * truncated and the outcome may change.
    */
   firstUnstableOffset(highWatermark: Offset): Offset | null {
     const list = this.#undetermined
@@ -315,9 +346,10 @@ export class ProducerStates {
   }
 
   /**
-   * Forgets producers whose last record is older than `expirationMs`, but none with an open transaction, and none that
-   * has appended in the last minutes: its records may carry timestamps of years ago, and its last batch may be sent
-   * again. That time counts from the first call after the batch.
+   * Expires producers whose last record timestamp is older than `expirationMs`. Producers with an
+   * open transaction are kept. So are those that appended in the last few minutes, because their
+   * records may carry old timestamps and their last batch may be retried. Idle time is measured
+   * from the first call after that batch.
    */
   expire(nowWallMs: number, expirationMs: number): number {
     let expired = 0
@@ -332,7 +364,7 @@ export class ProducerStates {
     return expired
   }
 
-  /** Puts back what a snapshot as of `offset` holds, into an empty state. */
+  /** Loads a snapshot taken at `offset` into this state, which must be empty. */
   restore(
     entries: readonly ProducerEntry[],
     undetermined: readonly OffsetSpan[],
@@ -356,7 +388,10 @@ function rejected(errorCode: ErrorCode, errorMessage: string, event?: string): P
   return { kind: 'rejected', errorCode, errorMessage, ...(event && { event }) }
 }
 
-/** A duplicate has the same epoch and the same first and last sequence (KIP-98). Each epoch counts from 0 again. */
+/**
+ * A duplicate has the same epoch and the same first and last sequence (KIP-98). Sequences restart
+ * at 0 in each epoch.
+ */
 export function findDuplicate(
   entry: ProducerEntry,
   header: BatchHeader,
@@ -384,11 +419,13 @@ function checkSequence(
   header: BatchHeader,
   guard: TransactionGuard | undefined,
 ): ProducerVerdict | null {
-  // Only a coordinator's batch for a producer has no sequence. Validation refuses such batches of clients.
+  // Only batches written by a coordinator on behalf of a producer have no sequence. Validation
+  // rejects them from clients.
   if (header.baseSequence < 0) return null
   const isNewEpoch = header.producerEpoch !== entry.producerEpoch
   const last = isNewEpoch ? undefined : entry.batches.at(-1)
-  // A marker has no sequence. If it is all that is known, the batches before it may have gone with a deleted topic.
+  // A marker has no sequence. If only a marker is known, the earlier batches may have been lost
+  // with a deleted topic.
   const first = isNewEpoch ? 0 : (guard?.firstSequenceMax ?? 0)
   const expected = last === undefined ? first : (last.lastSequence + 1) % sequenceCount
   if (header.baseSequence === expected) return null
@@ -402,7 +439,7 @@ function checkTransaction(entry: ProducerEntry, header: BatchHeader): ProducerVe
   if (entry.currentTransactionFirstOffset < 0 || header.isTransactional) return next
   return rejected(
     errorCodes.INVALID_TXN_STATE,
-    `producer ${header.producerId} has an open transaction, the batch is not part of it`,
+    `producer ${header.producerId} sent a non-transactional batch while it has an open transaction`,
   )
 }
 
@@ -415,8 +452,9 @@ function checkMarker(
   if (entry === undefined) return next
   const stale = checkEpoch(entry, header)
   if (stale !== null) return stale
-  // A marker of version 2 has the epoch of the producer's next transaction. If that one is open, the marker is a late
-  // repeat that must not end it. If none is open, a repeat is harmless and has to succeed (KAFKA-19999).
+  // A version 2 marker has the epoch of the producer's next transaction. If that transaction is
+  // open, the marker is a late retry and must not end it. If none is open, a retry is harmless and
+  // must succeed (KAFKA-19999).
   if (
     transactionVersion >= 2 &&
     isInOpenTransaction(entry, header) &&

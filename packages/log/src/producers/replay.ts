@@ -8,7 +8,10 @@ import { appendAborted } from '../segment/transaction-index.ts'
 import { ProducerStates } from './producer-state.ts'
 import { readSnapshot, snapshotOffsets } from './snapshots.ts'
 
-/** Applies one batch of the log to the producer state and, if given, to the index of aborted transactions. */
+/**
+ * Applies one batch of the log to the producer state and, if given, to the index of aborted
+ * transactions.
+ */
 export function applyBatch(
   states: ProducerStates,
   header: BatchHeader,
@@ -35,7 +38,10 @@ export function applyScanned(
   applyBatch(states, batch.header, marker, indexes)
 }
 
-/** Returns the producer state at `endOffset`: the newest good snapshot up to there, and the batches after it. */
+/**
+ * Rebuilds the producer state at `endOffset` from the newest valid snapshot and the batches after
+ * it.
+ */
 export function* replayProducers(
   disk: ServingDisk,
   directory: string,

@@ -14,7 +14,7 @@ function pathOf(directory: string, offset: Offset): string {
   return segmentFilePath(directory, offset, 'snapshot')
 }
 
-/** Returns null if the snapshot is missing or damaged. */
+/** Returns null if the snapshot is missing or corrupt. */
 export function* readSnapshot(
   disk: ServingDisk,
   directory: string,
@@ -24,7 +24,9 @@ export function* readSnapshot(
   return bytes && decodeProducerSnapshot(bytes)
 }
 
-/** What stays of the snapshot at `offset` when it comes to vouch for another segment. */
+/**
+ * The parts of the snapshot at `offset` that are preserved when its segment summary is replaced.
+ */
 export interface KeptSnapshot {
   readonly directory: string
   readonly offset: Offset
@@ -32,7 +34,7 @@ export interface KeptSnapshot {
   readonly epochsCrc: number | null
 }
 
-/** Returns null if the snapshot is missing or damaged. */
+/** Returns null if the snapshot is missing or corrupt. */
 export function* keptOfSnapshot(
   disk: ServingDisk,
   directory: string,
@@ -60,7 +62,7 @@ export function writeSnapshot(
   }
 }
 
-/** Makes a snapshot vouch for no segment, durably. Its producers stay. */
+/** Durably removes the segment summary from a snapshot, keeping its producer state. */
 export function disclaimSegment(disk: ServingDisk, kept: KeptSnapshot): void {
   const path = pathOf(kept.directory, kept.offset)
   if (!disk.exists(path)) return
@@ -78,7 +80,10 @@ export function snapshotOffsets(disk: ServingDisk, directory: string): Offset[] 
   return offsets.reverse()
 }
 
-/** Removes snapshots durably, so that no power loss brings back one of a history that was cut off. */
+/**
+ * Removes snapshots durably, so that a power loss cannot bring back a snapshot of truncated
+ * records.
+ */
 export function removeSnapshots(
   disk: ServingDisk,
   directory: string,

@@ -7,7 +7,7 @@ import { formatStrayNote, type StrayNote, strayNoteFileName } from '../set-aside
 
 const chunkBytes = 1024 * 1024
 
-/** Bytes of a file, and the offset at which they stood in the log. */
+/** A byte range of a segment file, and the log offset at which it starts. */
 export interface Piece {
   readonly file: ReadableFile
   readonly from: number
@@ -15,14 +15,17 @@ export interface Piece {
   readonly offset: Offset
 }
 
-/** Appends a piece to `target`. A file that has shrunk behind the node's back gives what it has. */
+/**
+ * Appends a byte range to `target`. If the file was truncated externally, only the remaining bytes
+ * are copied.
+ */
 export function* copyPiece(
   { file, from, to }: Omit<Piece, 'offset'>,
   target: Pick<ServingFile, 'append' | 'written'>,
 ): Reading<void> {
   for (let at = from; at < to; at += chunkBytes) {
     target.append([yield* readBytes(file, at, Math.min(chunkBytes, to - at))])
-    // On a slow disk the copies would otherwise pile up in memory.
+    // Apply backpressure: on a slow disk the chunks would accumulate in memory.
     yield* fromDisk({
       now: () => undefined,
       later: async () => (await target.written) ?? undefined,
@@ -31,8 +34,8 @@ export function* copyPiece(
 }
 
 /**
- * Copies bytes that are about to be cut into a new folder `…-stray`, and returns its path. The folder is durable before
- * any later change of the log.
+ * Copies bytes that are about to be removed from a log into a new stray folder, and returns its
+ * path. The folder is durable before any later change to the log.
  */
 export function* keepAside(
   { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },

@@ -8,16 +8,22 @@ import { readNow } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 
 interface EpochRange {
-  /** Number of the first segment that recovery scans anyway. Only the epochs of the segments before it are needed. */
+  /**
+   * Index of the first segment that recovery scans anyway. Only the epochs of earlier segments are
+   * needed.
+   */
   readonly from: number
-  /** Offset of the snapshot by which a clean stop vouches for the file of epochs; null after an unclean stop. */
+  /**
+   * Offset of the clean shutdown snapshot, which has the checksum of the leader epoch checkpoint.
+   * Null after an unclean shutdown.
+   */
   readonly vouchedAt: Offset | null
   readonly logStartOffset: Offset
 }
 
 /**
- * Takes the epochs from their file if a clean stop vouches for it or the batches agree with it. Otherwise it takes them
- * from the batches.
+ * Loads the leader epoch checkpoint if it matches the checksum saved at clean shutdown or agrees
+ * with the batches. Otherwise rebuilds the epochs from the batches.
  */
 export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs {
   const { disk } = segments.context
@@ -27,7 +33,8 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
   const starts = parseEpochs(bytes)
   if (starts === null) return rebuildEpochs(segments, range.from)
   const epochs = new LeaderEpochs(starts, false)
-  // The file was written after a deletion whose checkpoint is lost. It lacks the epochs of the records that are back.
+  // The file was written after a deletion whose log start offset checkpoint was lost, so it lacks
+  // the epochs of the records that reappeared.
   if (isCutOff(epochs, segments, range.logStartOffset)) return rebuildEpochs(segments, range.from)
   if (range.vouchedAt !== null) {
     const snapshot = readNow(readSnapshot(disk, segments.directory, range.vouchedAt))
@@ -38,7 +45,10 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
     : rebuildEpochs(segments, range.from)
 }
 
-/** Returns whether there are records before the first epoch in the file. Compaction may have removed them. */
+/**
+ * Returns whether there are records before the first epoch in the file. Compaction may have removed
+ * them.
+ */
 function isCutOff(epochs: LeaderEpochs, segments: Segments, logStartOffset: Offset): boolean {
   const first = epochs.starts[0]?.startOffset ?? 0
   if (first <= logStartOffset) return false
@@ -47,8 +57,9 @@ function isCutOff(epochs: LeaderEpochs, segments: Segments, logStartOffset: Offs
 }
 
 /**
- * Compares the file with the first batch of each epoch and of each segment. If compaction has removed the first batch
- * of an epoch, the next batch must have the epoch that the file gives for its offset.
+ * Compares the file with the first batch of each epoch and of each segment. If compaction has
+ * removed the first batch of an epoch, the next batch must have the epoch that the file gives for
+ * its offset.
  */
 function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number): boolean {
   const endOffset = segments.all[from]?.baseOffset ?? Infinity
@@ -56,12 +67,12 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
   for (const start of epochs.starts) {
     if (start.startOffset >= endOffset) break
     const header = headerAt(segments, start.startOffset)
-    // The epoch begins after the last batch and has no records yet.
+    // The epoch starts after the last batch and has no records yet.
     if (header === null) continue
     const isCompacted = header.baseOffset > start.startOffset
     const epoch = isCompacted ? epochs.epochAt(header.baseOffset) : start.epoch
     if (header.partitionLeaderEpoch !== epoch) return false
-    // Only the first epoch may begin inside a batch, because it begins at the log's start.
+    // Only the first epoch may start inside a batch, because it starts at the log start offset.
     if (start !== head && header.baseOffset < start.startOffset) return false
   }
   for (const segment of segments.all.slice(0, from)) {
@@ -81,9 +92,9 @@ function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
 }
 
 /**
- * Reads the epochs from the batches of the first `count` segments. The scan of a segment stops at the epoch with which
- * the next segment begins. If compaction has left a gap before an epoch, the epoch begins at the gap's start, so that
- * no follower keeps too much.
+ * Rebuilds the epochs from the batches of the first `count` segments. The scan of a segment stops
+ * on reaching the first epoch of the next segment. If compaction left a gap before an epoch, the
+ * epoch starts where the gap starts, so that followers never truncate too little.
  */
 function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
   const epochs = new LeaderEpochs([], true)

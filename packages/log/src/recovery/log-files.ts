@@ -5,7 +5,10 @@ import { readSnapshot } from '../producers/snapshots.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import { readNow } from '../segment/reading.ts'
 
-/** Read-only view of a log directory that is not open. It blocks, so it is for startup only. */
+/**
+ * A read-only view of the directory of a log that is not open. It blocks, so use it only at
+ * startup.
+ */
 export class LogFiles {
   readonly directory: string
   /** The base offsets of the segments, ascending. */
@@ -62,7 +65,10 @@ export class LogFiles {
     return Math.max((this.lastBatch()?.lastOffset ?? -1) + 1, this.bases.at(-1) ?? 0)
   }
 
-  /** True if this log has the last batch of `other`, which is then an earlier state of it. */
+  /**
+   * True if this log contains the last batch of `other`, which is then an earlier state of this
+   * log.
+   */
   continues(other: LogFiles): boolean {
     const last = other.lastBatch()
     const base = this.bases.findLast(each => last !== null && each <= last.baseOffset)

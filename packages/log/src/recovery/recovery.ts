@@ -34,7 +34,7 @@ import {
 import { DamagedLogError, survey } from './survey.ts'
 import { syncInterruptedTruncation, whileMarked } from './truncation-marker.ts'
 
-/** What the checkpoints and the inventory of the data directory say about one log. An offset that they lack is 0. */
+/** What the checkpoints and the inventory record about one log. Missing offsets are 0. */
 export interface LogCheckpoints {
   readonly recoveryPoint: Offset
   readonly logStartOffset: Offset
@@ -42,11 +42,14 @@ export interface LogCheckpoints {
   readonly firstDirtyOffset: Offset
   /** The log has reached at least this offset. */
   readonly formerEndOffset: Offset
-  /** This is true if the last process has lost no write: it stopped cleanly, or its machine ran on. */
+  /**
+   * True if no write of the previous process was lost: it shut down cleanly, or the machine stayed
+   * up.
+   */
   readonly isAllWritten: boolean
-  /** This is true if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
+  /** True after a clean shutdown. Checkpoints and snapshots are then tried before a scan. */
   readonly isClean: boolean
-  /** This is true if a complete inventory lists the log. */
+  /** True if a complete inventory lists the log. */
   readonly isListed: boolean
 }
 
@@ -57,8 +60,9 @@ interface OpenLogOptions extends LogCheckpoints {
 }
 
 /**
- * Returns how far a log has reached, by `recorded` and by the names of its files: a segment, an index or a snapshot is
- * made only when the log is there. Returns 0 if a truncation was interrupted, which has moved the end on purpose.
+ * Returns the highest offset that the log is known to have reached, from `recorded` and its file
+ * names: a segment, index or snapshot is created only once the log reaches its offset. Returns 0
+ * after an interrupted truncation, which lowered the end offset intentionally.
  */
 export function formerEndOf(disk: ServingDisk, directory: string, recorded: Offset): Offset {
   let endOffset = recorded
@@ -70,10 +74,12 @@ export function formerEndOf(disk: ServingDisk, directory: string, recorded: Offs
 }
 
 /**
- * Opens one partition's log. After a clean stop the snapshot at the log's end vouches for the active segment, and
- * nothing is scanned. Otherwise every batch from the segment of the recovery point on is checked; a torn tail is cut.
- * @throws DamagedLogError if segments are missing, or bytes are bad that were durable or replicated: cutting there
- * would lose records that were acknowledged. ClusterError DISK_FAILED if the disk fails.
+ * Opens one partition's log. After a clean shutdown, the snapshot at the log end offset describes
+ * the active segment and nothing is scanned. Otherwise every batch from the segment of the recovery
+ * point onward is verified, and a torn tail is truncated.
+ * @throws DamagedLogError if segments are missing or durable or replicated data is corrupt, because
+ * truncating there would lose acknowledged records
+ * @throws ClusterError DISK_FAILED if the disk fails
  */
 export function openLogState(
   context: LogContext,
@@ -88,7 +94,7 @@ export function openLogState(
       if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
       throw new DamagedLogError(error.message, survey(segments, checkpoints))
     } finally {
-      // The directory may be set aside now, so no file of it stays open, and no index waits to be written into it.
+      // The directory may be quarantined next, so leave no open files and no pending index writes.
       segments.close()
     }
   }
@@ -105,7 +111,8 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
   const { epochs, report: recovery } = opened
   const logStartOffset = startOf(segments, options)
   if (logStartOffset > logEndOffset) {
-    // The records after the log's start are lost, and those that are left had been deleted.
+    // The records from the log start offset onward are lost, and the remaining ones were already
+    // deleted.
     segments.removeFrom(0, 0)
     segments.create(logStartOffset)
     logEndOffset = logStartOffset
@@ -122,12 +129,15 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
   const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)
   return logStateOf(
     { segments, epochs, producers, logStartOffset, logEndOffset, firstDirtyOffset, recovery },
-    // A process that was killed may have left names that no sync made durable.
+    // A killed process may have left directory entries that were never synced.
     { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
   )
 }
 
-/** Reads what an append must know of the active segment, because an append cannot wait for the disk. */
+/**
+ * Preloads the active segment's first timestamp and indexes, because appends cannot block on the
+ * disk.
+ */
 function prepareForAppends(segments: Segments): void {
   const { active } = segments
   active.firstTimestampMs()
@@ -135,7 +145,8 @@ function prepareForAppends(segments: Segments): void {
     if (active.isEmpty) segments.reset(active)
     else segments.indexesOf(active)
   } catch (error) {
-    // The other segments can still be read. Whoever uses this one meets the damage again and reports it.
+    // The other segments are still readable. The next use of this one hits the corruption again and
+    // reports it.
     if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
   }
   active.file.rest()
@@ -148,7 +159,10 @@ interface Opened {
   readonly report: RecoveryReport | null
 }
 
-/** Finds the segments by the names of their files. Removes leftovers of deletions, and index files without a log. */
+/**
+ * Discovers the segments from their file names. Removes leftovers of deletions, and orphaned index
+ * files.
+ */
 function adoptFiles(segments: Segments, options: OpenLogOptions): void {
   const { disk } = options.context
   const { directory } = options
@@ -163,7 +177,7 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
   }
   segments.startMarker.find()
   for (const base of [...bases].sort((a, b) => a - b)) segments.adopt(base)
-  // This comes before the indexes of missing segments are removed, which may be the only sign of them.
+  // Check before removing orphaned indexes, which may be the only evidence of missing segments.
   if (bases.size > 0) checkFirstSegment(segments, options)
   const leftovers: string[] = []
   for (const name of names) {
@@ -179,8 +193,9 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
 }
 
 /**
- * Finishes a replacement that a crash has interrupted: the compacted segment is durable, but does not have its name
- * yet. Sources within its offsets are removed. A source behind its last batch stays and is compacted again.
+ * Completes a segment swap that a crash interrupted: the compacted segment is durable but not yet
+ * renamed. Source segments within its offset range are removed. Any source after its last batch is
+ * kept and compacted again.
  */
 function completeSwap(disk: ServingDisk, directory: string, name: string): void {
   const target = name.slice(0, -swapSuffix.length)
@@ -198,7 +213,7 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
   for (const other of disk.list(directory)) {
     const parsed = parseSegmentFileName(other)
     if (parsed === null || parsed.baseOffset < base || parsed.baseOffset >= nextOffset) continue
-    // The snapshot at the segment's start vouches for the segment before.
+    // The snapshot at the segment's base offset has the summary of the previous segment.
     if (parsed.kind === 'snapshot' && parsed.baseOffset === base) continue
     if (other !== target) disk.removeFile(`${directory}/${other}`)
   }
@@ -208,13 +223,16 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
     const parsed = parseSegmentFileName(other)
     return parsed?.kind === 'log' && parsed.baseOffset > base ? [parsed.baseOffset] : []
   })
-  // The snapshot where the next segment begins may vouch for a source that is gone.
+  // The snapshot at the next segment's base offset may have the summary of a removed source.
   if (following.length === 0) return
   const kept = readNow(keptOfSnapshot(disk, directory, Math.min(...following)))
   if (kept !== null) disclaimSegment(disk, kept)
 }
 
-/** Restores the active segment from the snapshot at the log's end; false if it is not as the clean stop left it. */
+/**
+ * Restores the active segment from the snapshot at the log end offset. Returns false if the segment
+ * has changed since the clean shutdown.
+ */
 function restoreActive(segments: Segments, logEndOffset: Offset): boolean {
   const { active } = segments
   if (active.isEmpty) return active.baseOffset === logEndOffset
@@ -252,7 +270,7 @@ interface Damage {
   readonly problem: string
 }
 
-/** Checks and indexes everything from the recovery point's segment on. */
+/** Verifies and reindexes all segments from the one that contains the recovery point. */
 function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   const from = Math.max(0, segments.floor(options.recoveryPoint))
   checkSealed(segments, from, options)
@@ -276,7 +294,8 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
       }
       break
     }
-    // A crash during a roll or a compaction leaves no summary, without which a later loss would pass for compaction.
+    // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
+    // mistaken for compaction.
     if (number > from && !isVouchedFor(segments, number - 1)) {
       const kept = readNow(segments.keptAt(segment.baseOffset, producers))
       segments.vouchFor(segments.at(number - 1), kept)
@@ -303,7 +322,10 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   return { logEndOffset: nextOffset, producers, epochs, report }
 }
 
-/** A segment that ends before the next one begins has lost its end, whatever the topic's cleanup policy is by now. */
+/**
+ * A segment that ends before the next one starts has lost its tail, regardless of the topic's
+ * current cleanup policy.
+ */
 function orderProblem(
   segments: Segments,
   number: number,
@@ -312,7 +334,7 @@ function orderProblem(
 ): string | null {
   const segment = segments.at(number)
   if (segment.baseOffset < nextOffset) {
-    throw new ClusterError('CORRUPT', `${segment.file.path} overlaps the segment before it`)
+    throw new ClusterError('CORRUPT', `${segment.file.path} overlaps the previous segment`)
   }
   if (segment.baseOffset === nextOffset) return null
   if (isVouchedFor(segments, number - 1)) return null
@@ -349,13 +371,14 @@ function recoverSegment(
     return true
   })
   const scan = readNow(scanning)
-  const problem = wentBack ? 'leader epoch went back' : scan.problem
+  const problem = wentBack ? 'leader epoch decreased' : scan.problem
   return { position: scan.position, nextOffset, problem }
 }
 
 /**
- * Cuts the log at the damage and returns the bytes cut. They are kept aside, unless they are the torn end of a write
- * that nobody has relied on. Throws if the cut would take durable or replicated records.
+ * Truncates the log at the corruption and returns the number of bytes removed. They are
+ * quarantined, unless they are just a torn write that was never acknowledged. Throws if truncating
+ * would remove durable or replicated records.
  */
 function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions): number {
   const segment = segments.at(damage.number)
@@ -367,7 +390,7 @@ function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions):
       `${file.path} at byte ${damage.position} (offset ${damage.offset}): ${damage.problem}; ${why}`,
     )
   }
-  if (damage.offset < options.recoveryPoint) refuse('the damage lies below the recovery point')
+  if (damage.offset < options.recoveryPoint) refuse('the corruption is below the recovery point')
   const hasLater =
     later.some(other => !other.isEmpty) ||
     positionOfBatchAfter(file, {
@@ -375,10 +398,11 @@ function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions):
       to: file.sizeBytes,
       minOffset: damage.offset,
     }) !== null
-  // The checkpoint of the high watermark is seconds old. If no write was lost, the inventory tells more.
+  // The high watermark checkpoint is seconds old. If no write was lost, the inventory is more
+  // recent.
   const { highWatermark, formerEndOffset, isAllWritten } = options
   const mayBeCommitted = damage.offset < Math.max(highWatermark, isAllWritten ? formerEndOffset : 0)
-  if (hasLater && mayBeCommitted) refuse('good batches follow, which may be committed')
+  if (hasLater && mayBeCommitted) refuse('valid batches follow, which may be committed')
   const cutBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position
   options.context.events.tailTorn()

@@ -16,10 +16,10 @@ import { copyPiece, keepAside } from './cut-bytes.ts'
 import type { Remains, SegmentFile } from './survey.ts'
 import { type BadBytes, scanWhole } from './whole-batches.ts'
 
-/** A salvage logs this many of its gaps. */
+/** Maximum number of lost offset ranges that a salvage logs. */
 const loggedGapsMax = 20
 
-/** What the batches that were read so far add up to. */
+/** The state built from the batches read so far. */
 interface Replayed {
   readonly epochs: LeaderEpochs
   readonly producers: ProducerStates
@@ -27,11 +27,13 @@ interface Replayed {
 }
 
 /**
- * Makes a damaged log whole by giving up what cannot be read. It reads every batch, off the event loop, and trusts no
- * cache. A segment with damage is replaced by a copy of its whole batches, and its other bytes are kept aside. Offsets
- * stay, so the log then looks as if compaction had removed the records.
+ * Repairs a corrupt log by dropping what cannot be read. It scans every batch off the event loop,
+ * without relying on indexes. A corrupt segment is replaced by a copy of its valid batches, and the
+ * other bytes are quarantined. Offsets are preserved, so the log looks as if compaction had removed
+ * the records.
  *
- * Each segment is replaced by one rename. After a crash the next start finds the damage that is left.
+ * Each segment is replaced by one atomic rename. After a crash, the next startup detects the
+ * remaining corruption.
  */
 export class Salvage {
   readonly #segments: Segments
@@ -59,8 +61,8 @@ export class Salvage {
   }
 
   /**
-   * Resolves to a function that opens the log without a read.
-   * @throws ClusterError STOPPING if it was cancelled, DISK_FULL or DISK_FAILED
+   * Resolves to a function that opens the repaired log without further reads.
+   * @throws ClusterError STOPPING if it was canceled, DISK_FULL or DISK_FAILED
    */
   async run(): Promise<(log: LogOwner) => LogState> {
     try {
@@ -70,7 +72,7 @@ export class Salvage {
     }
   }
 
-  /** No file changes after this call. */
+  /** No file is modified after this call. */
   cancel(): void {
     this.#isCancelled = true
     this.#segments.close()
@@ -101,7 +103,7 @@ export class Salvage {
     }
     const bases = new Set(files.map(file => file.baseOffset))
     removeSnapshots(context.disk, directory, offset => !bases.has(offset))
-    context.logEvent('error', 'log goes on without its damaged records', {
+    context.logEvent('error', 'log salvaged, corrupt records were dropped', {
       directory,
       lostOffsets: this.#gaps.slice(0, loggedGapsMax).join(', '),
       gapCount: this.#gaps.length,
@@ -110,7 +112,7 @@ export class Salvage {
     return log => this.#open(log, files, must(last, 'a log has a segment'), replayed)
   }
 
-  /** Returns the indexes and the size that the segment has without its damage. */
+  /** Repairs one segment, and returns its rebuilt indexes and new size. */
   *#mend(
     source: Segment,
     endOffset: Offset,

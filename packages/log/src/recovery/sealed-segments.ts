@@ -9,20 +9,24 @@ import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
 import type { LogCheckpoints } from './recovery.ts'
 
-/** Checks by names, sizes and summaries that no sealed segment is missing or shorter than it was. */
+/**
+ * Uses file names, sizes and segment summaries to check that no sealed segment is missing or
+ * truncated.
+ */
 
-/** Returns where the records of the log should begin. */
+/** Returns the offset at which the log's first segment is expected to start. */
 export function expectedStartOffset(
   segments: Segments,
   { logStartOffset, isClean, isListed }: LogCheckpoints,
 ): Offset {
   const { context, directory, startMarker, first } = segments
-  // Deleting files by age also takes the marker, which every log with two segments has. After a
-  // kill this offset may be too low, which only makes other replicas keep more.
+  // Deleting files by age also removes the start marker, which every log with two segments has.
+  // After a kill this offset may be too low, which only makes other replicas retain more.
   if (startMarker.offset === null && isListed && (isClean || segments.all.length > 1))
     return logStartOffset
   let offset = startMarker.offset ?? first.baseOffset
-  // A log of an earlier release has no marker. Retention removes the indexes of a segment before its records.
+  // A log written by an older release has no marker. Retention removes a segment's indexes before
+  // its log file, so an orphaned index indicates a missing segment.
   for (const name of startMarker.offset === null ? context.disk.list(directory) : []) {
     const parsed = parseSegmentFileName(name)
     if (parsed !== null && parsed.kind !== 'snapshot') offset = Math.min(offset, parsed.baseOffset)
@@ -39,8 +43,8 @@ export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoint
 }
 
 /**
- * Checks that each of the first `count` segments ends where the next one begins. A segment is read only if no summary
- * vouches for its size, and gets one then.
+ * Checks that each of the first `count` segments ends where the next one starts. A segment is
+ * scanned only if no summary matches its size, and a summary is then written.
  * @throws ClusterError CORRUPT
  */
 export function checkSealed(segments: Segments, count: number, checkpoints: LogCheckpoints): void {
@@ -64,7 +68,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
     if (isShort || problem !== null) {
       throw new ClusterError(
         'CORRUPT',
-        `${path} at byte ${position}: ${problem ?? 'it ends'}; records are missing from offset ${nextOffset} on, and the next segment begins at ${endOffset}`,
+        `${path} at byte ${position}: ${problem ?? 'unexpected end of file'}; records are missing from offset ${nextOffset} on, and the next segment begins at ${endOffset}`,
       )
     }
     segments.indexesOf(segment)
@@ -73,7 +77,10 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
   }
 }
 
-/** Returns what the snapshot at the end of a sealed segment says of it; undefined if there is no good snapshot. */
+/**
+ * Returns the summary in the snapshot at the end of a sealed segment: null if the snapshot has
+ * none, undefined if there is no valid snapshot.
+ */
 function summaryOf(segments: Segments, number: number): SegmentSummary | null | undefined {
   const { baseOffset } = segments.at(number + 1)
   return readNow(readSnapshot(segments.context.disk, segments.directory, baseOffset))?.summary
@@ -87,17 +94,23 @@ export function isVouchedFor(segments: Segments, number: number): boolean {
   return summary !== null && matches(summary, segments.at(number))
 }
 
-/** Notes a log with sealed segments of an earlier release, before it gets the marker that it lacks as such. */
+/**
+ * Marks a log whose sealed segments were written by an older release. The missing start marker
+ * identifies such a log, so call this before creating it.
+ */
 export function markIfUpgraded({ context, directory, startMarker, all }: Segments): void {
   if (startMarker.offset === null && all.length > 1)
     context.disk.open(`${directory}/${upgradedFileName}`, { create: true }).close()
 }
 
 /**
- * The first build of 0.1.0 compacted without closing batches, so its segments may end before the next one begins. Such
- * a segment is whole if the snapshot at its end vouches for its size, or for no segment, because a compacted one was
- * about to take this one's place. The checkpoint of compaction counts where there is no snapshot, and against one only
- * until this release has opened the log. A log that this release has written never has such a segment.
+ * Returns whether compaction by the first build of 0.1.0, which wrote no closing batches, explains
+ * why a segment ends before the next one starts.
+ *
+ * Such a segment is intact if the snapshot at its end records its size, or has no summary because a
+ * compacted segment was about to replace it. The cleaner checkpoint is used if there is no
+ * snapshot, and overrides one only the first time this release opens the log. Logs written by this
+ * release never have such segments.
  */
 export function isShortenedByCompaction(
   segments: Segments,
@@ -109,7 +122,8 @@ export function isShortenedByCompaction(
   const isOfEarlierRelease = segments.startMarker.offset === null
   const { context, directory } = segments
   if (!isOfEarlierRelease && !context.disk.exists(`${directory}/${upgradedFileName}`)) return false
-  // A crash during compaction leaves such a snapshot behind. This release never compacts a segment to nothing.
+  // A crash during compaction leaves a snapshot without a summary. This release never compacts a
+  // segment to an empty file.
   if (summary === null) return isOfEarlierRelease || !segment.isEmpty
   if (summary !== undefined && matches(summary, segment)) return true
   const mayBeOld = isOfEarlierRelease || (summary === undefined && !segment.isEmpty)

@@ -5,14 +5,14 @@ import type { LogCheckpoints } from './recovery.ts'
 import { expectedStartOffset, isShortenedByCompaction, isVouchedFor } from './sealed-segments.ts'
 import { scanWhole } from './whole-batches.ts'
 
-/** What a damaged log lacks below its end. */
+/** The offsets missing from a corrupt log, below its end offset. */
 export interface Gaps {
-  /** The log is whole below this offset. */
+  /** The log is intact below this offset. */
   readonly firstOffset: Offset
   readonly offsetCount: number
   /**
-   * This is false if the log lacks only its oldest segments, or bytes that were never synced. No device has failed
-   * then, and nothing can be restored.
+   * False if only the oldest segments or unsynced bytes are missing. In that case no device has
+   * failed, and there is nothing to restore.
    */
   readonly needsUncleanElection: boolean
 }
@@ -22,17 +22,17 @@ export interface SegmentFile {
   readonly sizeBytes: number
 }
 
-/** What is left of a damaged log. */
+/** The readable part of a corrupt log. */
 export interface Remains {
   readonly logStartOffset: Offset
-  /** Where the last whole batch ends. */
+  /** End offset of the last valid batch. */
   readonly logEndOffset: Offset
   readonly latestEpoch: LeaderEpoch
   readonly gaps: Gaps
   readonly files: readonly SegmentFile[]
 }
 
-/** A log cannot be opened as it is. */
+/** Thrown when a log cannot be opened because it is corrupt. */
 export class DamagedLogError extends ClusterError {
   readonly #remains: Remains
 
@@ -49,7 +49,10 @@ export class DamagedLogError extends ClusterError {
 export const filesOf = ({ all }: Segments): SegmentFile[] =>
   all.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }))
 
-/** Finds out what is left of a damaged log. It reads the tail, and the segments for which no summary vouches. */
+/**
+ * Determines the readable part of a corrupt log. Scans the tail and any segment without a matching
+ * summary.
+ */
 export function survey(segments: Segments, checkpoints: LogCheckpoints): Remains {
   const { isClean, isAllWritten, recoveryPoint } = checkpoints
   const lastFilled = segments.all.findLastIndex(segment => !segment.isEmpty)
@@ -69,7 +72,8 @@ export function survey(segments: Segments, checkpoints: LogCheckpoints): Remains
     const isShort = whole.nextOffset < endOffset && endOffset < Infinity
     if (isShort && !isShortenedByCompaction(segments, number, checkpoints))
       gaps.push([whole.nextOffset, endOffset])
-    // A sealed segment is synced at once, long before a checkpoint says so. Only a machine that stops prevents that.
+    // A sealed segment is synced immediately, long before the checkpoint records it. Only a machine
+    // crash prevents that.
     const isSynced = isClean || (isAllWritten && number < segments.all.length - 1)
     for (const [from, to] of gaps) {
       firstOffset = Math.min(firstOffset, from)
@@ -86,7 +90,7 @@ export function survey(segments: Segments, checkpoints: LogCheckpoints): Remains
   return { logStartOffset, logEndOffset, latestEpoch, gaps, files: filesOf(segments) }
 }
 
-/** Stands for damage that may be anywhere in a log. */
+/** Represents corruption at an unknown position in the log. */
 export const unlocatedGaps = (logStartOffset: Offset): Gaps => ({
   firstOffset: logStartOffset,
   offsetCount: 1,

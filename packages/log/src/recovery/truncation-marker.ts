@@ -1,15 +1,19 @@
 /**
- * A process that is killed in the middle of a truncation leaves a log that looks cut, while the device may still have
- * the old end. A loss of power would bring that back, beside what has been appended since. A marker tells the next
- * process which logs to sync, so that a start need not sync them all. It also tells a log that was cut on purpose
- * from one that has lost its end, until the inventory and the checkpoints have the new end.
+ * A process killed during a truncation leaves a log that appears truncated, while the device may
+ * still hold the old tail. A power loss would bring that tail back, mixed with later appends. The
+ * marker identifies the logs that the next process must sync, so startup need not sync them all. It
+ * also distinguishes intentional truncation from data loss until the inventory and checkpoints have
+ * the new end offset.
  */
 import { truncatingFileName } from '../directory/file-names.ts'
 import type { Segments } from '../segment/segments.ts'
 
 const pathOf = ({ directory }: Segments): string => `${directory}/${truncatingFileName}`
 
-/** `cut` must make its changes durable. If it throws, the marker stays. */
+/**
+ * Runs `cut` while the marker exists. `cut` must make its changes durable. If it throws, the marker
+ * is left in place.
+ */
 export function whileMarked(segments: Segments, cut: () => void): void {
   if (!segments.isOnDisk) return cut()
   const { disk } = segments.context
@@ -19,7 +23,10 @@ export function whileMarked(segments: Segments, cut: () => void): void {
   disk.removeFile(pathOf(segments))
 }
 
-/** Makes durable what an interrupted truncation has done. A follower learns from its leader what is left to cut. */
+/**
+ * Syncs the changes of an interrupted truncation. A follower completes the truncation on its next
+ * fetch from the leader.
+ */
 export function syncInterruptedTruncation(segments: Segments): void {
   const { disk } = segments.context
   if (!disk.exists(pathOf(segments))) return

@@ -7,7 +7,7 @@ import {
 } from '../segment/batch-scan.ts'
 import type { ReadableFile, Reading } from '../segment/reading.ts'
 
-/** Bytes of a segment file that are no batch of the log. */
+/** A byte range of a segment file that is not a valid batch. */
 export interface BadBytes {
   readonly from: number
   readonly to: number
@@ -17,7 +17,10 @@ export interface BadBytes {
   readonly nextOffset: Offset | null
 }
 
-/** Checksums cover neither the offset nor the epoch of a batch, so a batch counts only within these bounds. */
+/**
+ * The checksum covers neither the offset nor the leader epoch of a batch, so a batch is valid only
+ * within these bounds.
+ */
 export interface BatchBounds {
   readonly baseOffset: Offset
   readonly endOffset: Offset
@@ -31,7 +34,7 @@ export interface WholeBatches {
   readonly bad: readonly BadBytes[]
 }
 
-/** Visits the batches of a segment file that are whole, before and after any damage. */
+/** Visits the valid batches of a segment file, skipping over any corruption. */
 export function* scanWhole(
   file: ReadableFile & { readonly sizeBytes: number },
   bounds: BatchBounds,

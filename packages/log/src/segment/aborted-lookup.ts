@@ -4,8 +4,9 @@ import type { Segments } from './segments.ts'
 import { abortedAt, type AbortedTransaction, abortedCountBelow } from './transaction-index.ts'
 
 /**
- * Returns every aborted transaction that overlaps [from, to), ascending by first offset. Clients take the list from its
- * head as they reach each first offset, so any other order would show them aborted records.
+ * Returns every aborted transaction that overlaps [from, to), ascending by first offset. Clients
+ * consume the list in order as they reach each first offset, so any other order would expose
+ * aborted records.
  */
 export function* abortedBetween(
   segments: Segments,
@@ -17,7 +18,10 @@ export function* abortedBetween(
     .sort((a, b) => a.firstOffset - b.firstOffset)
 }
 
-/** Loading indexes takes time, so the search goes only as far as the transactions of the range reach. */
+/**
+ * Loading indexes is slow, so the search stops once all transactions that overlap the range have
+ * completed.
+ */
 function* inMarkerOrder(
   segments: Segments,
   from: Offset,
@@ -31,7 +35,8 @@ function* inMarkerOrder(
     for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
       const entry = abortedAt(aborted, at)
       if (entry.firstOffset < to) found.push(entry)
-      // Every transaction that begins below `to` was decided by then, and later entries begin later.
+      // Every transaction that starts below `to` had completed by then, so later entries cannot
+      // overlap.
       if (entry.lastStableOffset >= to) return found
     }
   }

@@ -10,22 +10,31 @@ import {
 } from '@trimaran/protocol'
 import { type ReadableFile, readBytes, type Reading, readNow } from './reading.ts'
 
-/** A scan reads this much first, because many end soon: twice the usual spacing of the offset index. */
+/**
+ * Size of a scan's first read, which is small because many scans end early: twice the default index
+ * interval.
+ */
 const firstChunkBytes = 8 * 1024
 /** Each further read is four times as large, up to this. */
 const wholeChunkBytes = 1024 * 1024
-/** After a batch of this size that nobody looked into, it is cheaper to read only the next header. */
+/** After skipping a batch of this size, it is cheaper to read only the next header. */
 const skippedBytesMin = 128 * 1024
 
 export interface ScannedBatch {
   readonly header: BatchHeader
   readonly position: number
-  /** The batch's bytes, if it is a marker or the scan asked for them. Throws CORRUPT for a damaged marker. */
+  /**
+   * The batch's bytes, available for markers and for batches selected by `wantsBytes`. Throws
+   * CORRUPT for a corrupt marker.
+   */
   bytes(): Uint8Array
 }
 
 export interface ScanResult {
-  /** Where the scan ended: the end asked for, where the visitor stopped, or the first byte that is no batch. */
+  /**
+   * Where the scan ended: the end of the range, the batch at which the visitor stopped, or the
+   * first invalid byte.
+   */
   readonly position: number
   /** What is wrong at `position`; null if nothing is. */
   readonly problem: string | null
@@ -34,15 +43,15 @@ export interface ScanResult {
 export interface ScanRange {
   readonly from: number
   readonly to: number
-  /** A batch with a lower offset is a problem. */
+  /** A batch with a lower offset is invalid. */
   readonly minOffset: Offset
-  /** If this is true, the checksum of every batch is verified before it is visited. */
+  /** Verify the checksum of every batch before visiting it. */
   readonly verify: boolean
-  /** Tells for which batches the visitor calls `bytes`. */
+  /** Selects the batches for which the visitor calls `bytes`. */
   readonly wantsBytes?: (header: BatchHeader) => boolean
 }
 
-/** Visits batches until the visitor returns false, the range ends or something else than the next batch is met. */
+/** Visits batches until the visitor returns false, the range ends, or invalid data is found. */
 export function* scanBatches(
   file: ReadableFile,
   range: ScanRange,
@@ -60,7 +69,7 @@ export function* scanBatches(
     chunkBytes = Math.min(chunkBytes * 4, wholeChunkBytes)
   }
   while (position < range.to) {
-    if (range.to - position < BATCH_OVERHEAD) return { position, problem: 'half a batch header' }
+    if (range.to - position < BATCH_OVERHEAD) return { position, problem: 'incomplete batch header' }
     if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
     const expected = { nextOffset, roomBytes: range.to - position }
     const header = plausibleHeader(chunk, position - chunkStart, expected)
@@ -75,8 +84,8 @@ export function* scanBatches(
       return { position, problem: 'checksum mismatch' }
     const batchPosition = position
     const bytes = (): Uint8Array => {
-      assert(isWanted, 'a scan says which batches it looks into')
-      // In a marker, one bit tells an abort from a commit.
+      assert(isWanted, 'bytes() requires wantsBytes to select the batch')
+      // Always verify markers, because a single bit distinguishes an abort from a commit.
       if (header.isControl && !range.verify && !verifyBatchCrc(here, at, sizeBytes))
         throw corrupt(file.path, 'checksum mismatch', batchPosition)
       return here.subarray(at, at + sizeBytes)
@@ -88,27 +97,31 @@ export function* scanBatches(
   return { position, problem: null }
 }
 
-/** Returns the header at `at` if it can be that of the next batch, or else the reason why it cannot. */
+/**
+ * Returns the header at `at` if it is plausible for the next batch, or else a description of the
+ * problem.
+ */
 export function plausibleHeader(
   bytes: Uint8Array,
   at: number,
   expected: { readonly nextOffset: Offset; readonly roomBytes: number },
 ): BatchHeader | string {
-  if (bytes.length - at < BATCH_OVERHEAD) return 'half a batch header'
+  if (bytes.length - at < BATCH_OVERHEAD) return 'incomplete batch header'
   const sizeBytes = batchSizeBytes(bytes, at)
-  if (sizeBytes < BATCH_OVERHEAD) return 'impossible batch length'
-  if (bytes[at + MAGIC_AT] !== MAGIC) return 'no batch of format 2'
-  if (sizeBytes > expected.roomBytes) return 'half a batch'
+  if (sizeBytes < BATCH_OVERHEAD) return 'invalid batch length'
+  if (bytes[at + MAGIC_AT] !== MAGIC) return 'magic byte is not 2'
+  if (sizeBytes > expected.roomBytes) return 'incomplete batch'
   const header = readBatchHeader(bytes, at)
   if (header.baseOffset < expected.nextOffset) return 'offset out of order'
   if (header.lastOffsetDelta < 0) return 'negative offset delta'
-  if (!Number.isSafeInteger(header.lastOffset)) return 'impossible offset'
+  if (!Number.isSafeInteger(header.lastOffset)) return 'invalid offset'
   return header
 }
 
 /**
- * Returns the position of the first batch with a good checksum after damage at `from`. If there is one, bytes in the
- * middle are lost; if there is none (null), the tail is torn. Checksums are computed only where a header is plausible.
+ * Returns the position of the first batch with a valid checksum after the corruption at `from`. A
+ * result means that the middle of the file is corrupt, and null means a torn tail. Checksums are
+ * computed only where a header is plausible.
  */
 export function* findBatchAfter(
   file: ReadableFile,
@@ -133,7 +146,7 @@ export function* findBatchAfter(
   return null
 }
 
-/** Works like `findBatchAfter`, and waits for the disk. */
+/** Blocking version of `findBatchAfter`. */
 export function positionOfBatchAfter(
   file: Pick<ReadableFile, 'read'>,
   range: Parameters<typeof findBatchAfter>[1],

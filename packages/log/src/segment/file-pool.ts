@@ -2,14 +2,14 @@ import { assert, type ServingDisk, type ServingFile } from '@trimaran/common'
 import { type FileCreation, PendingFile } from './pending-files.ts'
 
 /**
- * The open files of one data directory. When there are too many, the least recently used one is closed, so that
- * thousands of idle partitions hold no descriptors.
+ * The open files of one data directory. When there are too many, the least recently used one is
+ * closed, so that thousands of idle partitions hold no descriptors.
  */
 export class FilePool {
   readonly #disk: ServingDisk
   readonly #openCountMax: number
   readonly #open = new Map<PooledFile, ServingFile>()
-  /** The open files without calls under way. The least recently used one comes first: each use inserts it anew. */
+  /** Open files without in-flight I/O, least recently used first. Each use reinserts the file. */
   readonly #idle = new Set<PooledFile>()
   #newest: PooledFile | null = null
 
@@ -52,7 +52,7 @@ export class FilePool {
     handle.close()
   }
 
-  /** A file stays open while the disk works on it. */
+  /** Keeps the file open while I/O is in flight. */
   callBegan(file: PooledFile): void {
     file.callsUnderWay++
     this.#idle.delete(file)
@@ -65,18 +65,24 @@ export class FilePool {
   }
 }
 
-/** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
+/**
+ * A file that is opened on demand. Invariant: `sizeBytes` tracks the broker's own writes, and is
+ * never re-read from the disk.
+ */
 export class PooledFile {
   readonly #pool: FilePool
-  /** This is null once the file exists: from its first use on, or perhaps a little later if that is an append. */
+  /**
+   * Null once the file exists. It is created on first use, or possibly a little later if that use
+   * is an append.
+   */
   #pending: PendingFile | null = null
-  /** Resolves when the last append is in the file; null if it was there at once. */
+  /** Resolves when the last append has been written. Null if it was written synchronously. */
   #written: Promise<void> | null = null
   /** The owner sets this after it has renamed the file. */
   path: string
   #sizeBytes: number
   #isClosed = false
-  /** Syncs and reads off the event loop that have not ended. */
+  /** Number of asynchronous syncs and reads in flight. */
   callsUnderWay = 0
 
   private constructor(pool: FilePool, path: string, sizeBytes: number) {
@@ -85,7 +91,7 @@ export class PooledFile {
     this.#sizeBytes = sizeBytes
   }
 
-  /** Without `sizeBytes` this waits for the disk. */
+  /** Blocks on the disk if `sizeBytes` is omitted. */
   static openExisting(
     pool: FilePool,
     disk: ServingDisk,
@@ -95,7 +101,7 @@ export class PooledFile {
     if (sizeBytes !== undefined) return new PooledFile(pool, path, sizeBytes)
     const handle = disk.open(path)
     const file = new PooledFile(pool, path, handle.sizeBytes)
-    // The file was opened only to learn its size.
+    // The file was opened only to get its size.
     handle.close()
     return file
   }
@@ -118,7 +124,10 @@ export class PooledFile {
     return file
   }
 
-  /** Resolves when everything appended is in the file, or the file is closed. Null if it is in the file already. */
+  /**
+   * Resolves when all appends have been written or the file is closed. Null if they are already
+   * written.
+   */
   get unwritten(): Promise<void> | null {
     return this.#pending?.written ?? this.#written
   }
@@ -158,7 +167,10 @@ export class PooledFile {
     return this.#underWay(handle => handle.readAsync(position, lengthBytes))
   }
 
-  /** The cut is durable before a later append is written, so that no crash leaves one next to what was cut off. */
+  /**
+   * The truncation is synced before any later append is written, so a crash cannot mix new data
+   * with truncated data.
+   */
   truncate(sizeBytes: number): void {
     const handle = this.#handle
     handle.truncate(sizeBytes)
@@ -190,7 +202,7 @@ export class PooledFile {
     this.rest()
   }
 
-  /** Gives the descriptor back. The next use opens the file again. */
+  /** Releases the descriptor. The next use reopens the file. */
   rest(): void {
     if (this.callsUnderWay === 0) this.#pool.close(this)
   }
@@ -200,7 +212,10 @@ export class PooledFile {
   }
 }
 
-/** Opens or creates a file with this size. Asking an existing file for its size would wait for the disk, so it is cut. */
+/**
+ * Opens or creates a file and truncates it to `sizeBytes`. An existing file is always truncated,
+ * because checking its size would block.
+ */
 export function openCutTo(disk: ServingDisk, path: string, sizeBytes: number): ServingFile {
   const needsCut = sizeBytes > 0 || disk.exists(path)
   const file = disk.open(path, { create: true })

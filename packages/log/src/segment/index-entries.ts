@@ -5,19 +5,23 @@ import { openCutTo } from './file-pool.ts'
 const firstCapacity = 8
 
 /**
- * Fixed-size entries of an index, in memory in their disk format; appended to their file when the segment is sealed,
- * closed or unloaded. Between those moments the file is behind: an index is a cache, rebuilt after an unclean stop, and
- * a write per entry would double the system calls of a produce.
+ * The fixed-size entries of an index, held in memory in their on-disk format. They are written to
+ * the file when the segment is sealed, closed or unloaded, so the file may lag. That is safe
+ * because indexes are rebuilt after an unclean shutdown, and a write per entry would double the
+ * system calls of a produce.
  */
 export class IndexEntries {
   readonly entryBytes: number
   readonly path: string
   #bytes: Uint8Array
   #count = 0
-  /** Entries that the file holds and that are still the same here. */
+  /** Number of leading entries that match the file. */
   #writtenCount = 0
   #fileHoldsMore = false
-  /** Kafka's tools want an `.index` and a `.timeindex` beside every log, but no `.txnindex` without need. */
+  /**
+   * Kafka's tools expect an `.index` and a `.timeindex` for every segment, but a `.txnindex` only
+   * if it has entries.
+   */
   #isWrittenEmpty = false
 
   private constructor(path: string, entryBytes: number, bytes: Uint8Array) {
@@ -33,7 +37,7 @@ export class IndexEntries {
   ): IndexEntries {
     const entries = new IndexEntries(path, entryBytes, new Uint8Array(0))
     entries.#isWrittenEmpty = options.isWrittenEmpty
-    // An earlier process may have left a file of this name, whose content does not count.
+    // An earlier process may have left a file with this name. Its content must be overwritten.
     entries.#fileHoldsMore = true
     return entries
   }
@@ -59,7 +63,7 @@ export class IndexEntries {
     return this.#bytes
   }
 
-  /** All entries in disk format, as a view that the next `push` may leave behind. */
+  /** All entries in on-disk format. The next `push` may invalidate this view. */
   get content(): Uint8Array {
     return this.#bytes.subarray(0, this.#count * this.entryBytes)
   }
@@ -68,7 +72,7 @@ export class IndexEntries {
     return this.#fileHoldsMore || this.#writtenCount < this.#count
   }
 
-  /** Makes room for one entry and returns where in `bytes` it is to be written. */
+  /** Allocates one entry and returns its position in `bytes`. */
   push(): number {
     const at = this.#count * this.entryBytes
     if (at === this.#bytes.length) {
@@ -81,7 +85,7 @@ export class IndexEntries {
   }
 
   truncateTo(count: number): void {
-    assert(count <= this.#count, 'an index is cut, never extended')
+    assert(count <= this.#count, 'truncation cannot extend an index')
     this.#count = count
     if (count < this.#writtenCount) {
       this.#writtenCount = count
@@ -89,7 +93,10 @@ export class IndexEntries {
     }
   }
 
-  /** Returns the number of leading entries for which `holds` is true. It is false for all entries after them. */
+  /**
+   * Binary search for the number of leading entries for which `holds` is true. It must be false for
+   * all later entries.
+   */
   countWhile(holds: (at: number) => boolean): number {
     let low = 0
     let high = this.#count
@@ -112,7 +119,8 @@ export class IndexEntries {
     const file = openCutTo(disk, this.path, keptBytes)
     try {
       if (this.#count > this.#writtenCount) {
-        // The disk may write the bytes later, and memory of entries that are cut off is used again, so it gets a copy.
+        // Pass a copy, because the write may be deferred and the buffer is reused after a
+        // truncation.
         file.append([this.#bytes.slice(keptBytes, this.#count * this.entryBytes)])
       }
     } finally {

@@ -12,7 +12,7 @@ export interface RecordPosition {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** Returns the first record from `from` on with a timestamp at or after the one given. */
+/** Returns the first record at or after offset `from` whose timestamp is at least `timestampMs`. */
 export function* findTimestamp(
   segments: Segments,
   wanted: { readonly timestampMs: number; readonly from: Offset },
@@ -46,8 +46,9 @@ export function* findMaxTimestamp(
 }
 
 /**
- * Returns the largest timestamp of the records from `from` on. The largest one that the segment knows may lie below the
- * log's start, or in a batch whose records were compacted away; then all headers from `from` on are looked at.
+ * Returns the largest timestamp of the records at or after offset `from`. The segment's maximum may
+ * belong to a record below the log start offset or removed by compaction, in which case all headers
+ * from `from` onward are scanned.
  */
 function* largestTimestampFrom(segment: Segment, from: Offset): Reading<number> {
   const header = yield* segment.headerAt(yield* segment.positionOf(segment.offsetOfMaxTimestamp))
@@ -85,7 +86,10 @@ function recordIn(
   return null
 }
 
-/** If a batch cannot be unpacked, its header answers for it. A reader that goes on from there meets the problem. */
+/**
+ * Falls back to the header's offset and timestamp if the batch cannot be decompressed. A consumer
+ * that fetches from there will hit the error itself.
+ */
 function recordsOf(batch: ScannedBatch): readonly { offset: Offset; timestampMs: number }[] {
   try {
     return storedRecords(batch.bytes())

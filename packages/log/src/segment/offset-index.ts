@@ -2,10 +2,16 @@ import type { Offset } from '@trimaran/common'
 import { int32At, setInt32 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
 
-/** An entry of Kafka's `.index` has an offset relative to the segment's base and a file position, both int32. */
+/**
+ * An entry of Kafka's `.index` has an offset relative to the segment's base and a file position,
+ * both int32.
+ */
 export const offsetEntryBytes = 8
 
-/** Returns the position of the newest indexed batch that ends at or before `offset`, or else the file's start. */
+/**
+ * Returns the position of the newest indexed batch that ends at or before `offset`, or else the
+ * file's start.
+ */
 export function floorPosition(index: IndexEntries, baseOffset: Offset, offset: Offset): number {
   const relative = offset - baseOffset
   const { bytes } = index
@@ -13,7 +19,9 @@ export function floorPosition(index: IndexEntries, baseOffset: Offset, offset: O
   return count === 0 ? 0 : int32At(bytes, (count - 1) * offsetEntryBytes + 4)
 }
 
-/** `relativeLastOffset` is the last offset of the batch at `position`, as Kafka's readers expect. */
+/**
+ * `relativeLastOffset` is the last offset of the batch at `position`, as Kafka's readers expect.
+ */
 export function appendOffsetEntry(
   index: IndexEntries,
   relativeLastOffset: number,

@@ -1,15 +1,19 @@
 import { type Clock, ClusterError, type ServingFile } from '@trimaran/common'
 
-/** New logs that get their directory and files in one turn of the event loop. */
+/** How many new logs may create their directory and files per event loop iteration. */
 export const newLogsPerTurn = 16
-/** Time that one turn may spend on new files, which allows fewer of them where the file system is slow. */
+/**
+ * Time budget per event loop iteration for creating files. It lowers the rate on a slow file
+ * system.
+ */
 const turnMs = 5
-/** Appended bytes that may wait in memory for their files: first records of 2,000 logs, 8 KiB each. */
+/** Maximum appended bytes buffered for files not yet created: 8 KiB each for 2,000 logs. */
 const waitingBytesMax = 16 * 1024 * 1024
 
 /**
- * Spreads the creation of files over turns of the event loop, because thousands of partitions may get their first
- * records at the same moment. A few files are made at once, the others in later turns, in their order.
+ * Spreads file creation over event loop iterations, because thousands of partitions may receive
+ * their first records at the same time. A few files are created immediately, and the rest are
+ * queued in order.
  */
 export class PendingFiles {
   readonly #clock: Clock
@@ -27,7 +31,9 @@ export class PendingFiles {
     this.#left = perTurn
   }
 
-  /** A new file waits for a later turn if this turn has no room for it, but memory has room for its bytes. */
+  /**
+   * A new file is deferred if this iteration's budget is used up and its bytes fit in the buffer.
+   */
   mustWait(sizeBytes: number): boolean {
     const isFull = this.#waiting.size > 0 || this.#isTurnUsedUp
     return isFull && this.#waitingBytes + sizeBytes <= waitingBytesMax
@@ -37,19 +43,19 @@ export class PendingFiles {
     return this.#pause !== null || this.#left === 0 || this.#spentMs >= turnMs
   }
 
-  /** Queues a file for a later turn, or adds `sizeBytes` to one that waits. */
+  /** Queues a file for a later iteration, or adds `sizeBytes` to one that is already queued. */
   enqueue(file: PendingFile, sizeBytes: number): void {
     this.#waiting.add(file)
     this.#waitingBytes += sizeBytes
     this.#arm()
   }
 
-  /** The file is made or not wanted any more. `sizeBytes` is everything that waited for it. */
+  /** Dequeues a file that was created or canceled. `sizeBytes` is the total buffered for it. */
   forget(file: PendingFile, sizeBytes: number): void {
     if (this.#waiting.delete(file)) this.#waitingBytes -= sizeBytes
   }
 
-  /** Creates a file at once, and counts it against this turn. */
+  /** Creates a file immediately, and charges it to this iteration's budget. */
   runNow(create: () => void): void {
     this.#arm()
     this.#left = Math.max(0, this.#left - 1)
@@ -61,7 +67,7 @@ export class PendingFiles {
     }
   }
 
-  /** Holds new files back until `done`, as far as memory allows. */
+  /** Defers new files until `done` resolves, as long as the buffer has space. */
   pauseUntil(done: Promise<void>): void {
     this.#pause = done
     void done.then(() => {
@@ -104,10 +110,15 @@ export interface FileCreation {
   fail(error: unknown): ClusterError
 }
 
-/** Writes the held appends into the new file. The promise resolves when they are in it; null if they are already. */
+/**
+ * Writes the buffered appends to the new file. Returns a promise for the write, or null if it has
+ * completed.
+ */
 type FirstWrite = (handle: ServingFile, parts: readonly Uint8Array[]) => Promise<void> | null
 
-/** The first file of a log until it exists. It holds appends in memory while it waits for its turn. */
+/**
+ * The first file of a log, before it is created. Appends are buffered in memory while it is queued.
+ */
 export class PendingFile {
   readonly #creation: FileCreation
   readonly #write: FirstWrite
@@ -120,18 +131,24 @@ export class PendingFile {
     this.#write = write
   }
 
-  /** Resolves when the held appends are in the file, or the file is cancelled. Null if none is held. */
+  /**
+   * Resolves when the buffered appends are written or the file is canceled. Null if nothing is
+   * buffered.
+   */
   get written(): Promise<void> | null {
     return this.#written?.promise ?? null
   }
 
-  /** Holds an append if the file is to be created in a later turn. Returns false if it is to be created now. */
+  /**
+   * Buffers an append if the file's creation is deferred. Returns false if the file must be created
+   * now.
+   */
   hold(parts: readonly Uint8Array[], sizeBytes: number): boolean {
     const { queue } = this.#creation
     if (!queue.mustWait(sizeBytes)) return false
     if (this.#written === null) {
       this.#written = Promise.withResolvers()
-      // The promise may reject while nothing waits for it.
+      // Avoid an unhandled rejection if nothing awaits the promise.
       this.#written.promise.catch(() => undefined)
     }
     // The parts are copied, because their buffers would keep whole requests in memory.

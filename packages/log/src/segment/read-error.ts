@@ -1,6 +1,8 @@
 import { ClusterError } from '@trimaran/common'
 
-/** These errors describe the process or the kernel, and say nothing about the file. */
+/**
+ * These errors indicate resource exhaustion or an interrupted call, not a problem with the file.
+ */
 const resourceErrors = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR'])
 
 /** Derived files (indexes and producer snapshots) can be rebuilt from the records. */
@@ -24,7 +26,10 @@ export class ReadError extends ClusterError {
     this.#retry = retry
   }
 
-  /** Repeats the read. The error is also resolved once its segment has left the log. */
+  /**
+   * Retries the read. The error also counts as resolved once its segment has been removed from the
+   * log.
+   */
   async probe(): Promise<'resolved' | 'persists' | 'unknown'> {
     try {
       await this.#retry()

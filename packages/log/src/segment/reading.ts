@@ -1,9 +1,12 @@
 import { ClusterError, type ServingDisk } from '@trimaran/common'
 import { type FileContent, ReadError } from './read-error.ts'
 
-/** One call that may wait for the device, in both of its forms. */
+/** A disk operation in blocking (`now`) and asynchronous (`later`) form. */
 export interface DiskRead<T = unknown> {
-  /** If this file is closed before the result is used, its segment has left the log and the work is outdated. */
+  /**
+   * If this file is closed before the result is used, its segment was removed from the log and the
+   * result is stale.
+   */
   readonly file?: { readonly isClosed?: boolean }
   /** Absent if the call does not itself read a file. */
   readonly content?: FileContent
@@ -12,8 +15,9 @@ export interface DiskRead<T = unknown> {
 }
 
 /**
- * Work that reads files. It yields each read instead of making it, so that it is written once and runs in two ways: with
- * `readNow` while a node starts and in tools, and with `readAsync` while it serves. Other work may run at each `yield*`.
+ * A computation that yields its disk reads instead of performing them, so that the same code can
+ * run in two ways: blocking with `readNow` at startup and in tools, and with `readAsync` in a
+ * running broker. Other work may run at each `yield*`.
  */
 export type Reading<T> = Generator<DiskRead, T, unknown>
 
@@ -64,7 +68,10 @@ export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Ar
   }
 }
 
-/** What a read gave. The work gets the error at its `yield`, so that its `catch` and `finally` blocks run. */
+/**
+ * The result of a read. An error is thrown into the generator, so that its `catch` and `finally`
+ * blocks run.
+ */
 export type Outcome<T = unknown> = { readonly value: T } | { readonly error: unknown }
 
 export function outcomeNow(read: DiskRead): Outcome {
@@ -80,7 +87,7 @@ interface ReadOwner {
   onReadError(error: ReadError): void
 }
 
-/** Every read of a serving node passes here, so no reader can leave a failure unreported. */
+/** All reads of a running broker go through this function, so every read failure is reported. */
 export async function outcomeAsync<T>(read: DiskRead<T>, owner: ReadOwner): Promise<Outcome<T>> {
   try {
     return { value: await read.later() }
@@ -101,7 +108,7 @@ export function resume<Y, T>(
   return 'error' in outcome ? work.throw(outcome.error) : work.next(outcome.value)
 }
 
-/** Does the work at once, and waits for the device on the event loop. */
+/** Runs the work synchronously, blocking the event loop on each read. */
 export function readNow<T>(work: Reading<T>): T {
   let next = work.next()
   while (next.done !== true) next = resume(work, outcomeNow(next.value))
@@ -109,9 +116,9 @@ export function readNow<T>(work: Reading<T>): T {
 }
 
 /**
- * Does the work with its reads off the event loop. Work that needs no read is done when this returns. Work is begun anew
- * if `version` changes during a read or the file that it reads leaves the log, so it must change nothing before its
- * last read.
+ * Runs the work with its reads off the event loop. Work that needs no read completes synchronously.
+ * The work is restarted if `version` changes during a read or the file is removed from the log, so
+ * it must have no side effects before its last read.
  */
 export function readAsync<T>(begin: () => Reading<T>, owner: ReadOwner): T | Promise<T> {
   const work = begin()

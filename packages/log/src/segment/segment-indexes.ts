@@ -14,8 +14,9 @@ export interface SegmentIndexes {
 }
 
 /**
- * What a segment and its indexes were when it was sealed or closed. The producer snapshot at the segment's end holds
- * it. An index file that does not match is rebuilt, so that no damage to one changes a response.
+ * The state of a segment and the checksums of its indexes when it was sealed or closed, stored in
+ * the producer snapshot at the segment's end offset. An index file that does not match is rebuilt,
+ * so index corruption never affects a response.
  */
 export interface SegmentSummary {
   readonly baseOffset: Offset
@@ -23,7 +24,7 @@ export interface SegmentSummary {
   readonly maxTimestampMs: number
   readonly offsetOfMaxTimestamp: Offset
   readonly bytesSinceIndexEntry: number
-  /** A rebuild must space its entries as the first build did, or the checksums would never match again. */
+  /** A rebuild must use the original index interval, or the checksums would not match. */
   readonly indexIntervalBytes: number
   readonly offsetsCrc: number
   readonly timesCrc: number
@@ -82,7 +83,7 @@ export function contentCrc(entries: IndexEntries): number {
   return crc32c(content, 0, content.length)
 }
 
-/** Indexes in memory, within a budget. When they take too much, the least recently used ones have to go. */
+/** Tracks loaded indexes against a memory budget, and evicts the least recently used ones. */
 export class LoadedIndexes<Owner extends object> {
   readonly #bytesMax: number
   readonly #unload: (owner: Owner) => void

@@ -31,10 +31,16 @@ import { truncateAborted } from './transaction-index.ts'
 
 /** Relative offsets are int32. */
 export const relativeOffsetMax = 2 ** 31 - 1
-/** Remembered positions where readers stopped, so that a sequential reader needs no index. */
+/**
+ * Number of cached positions where readers stopped. They let sequential readers skip the index
+ * lookup.
+ */
 const readHintsMax = 4
 const lastOffsetDeltaAt = 23
-/** Bytes read beyond `maxBytes`: room for the index interval before the offset, and for the header of a batch. */
+/**
+ * Extra bytes read beyond `maxBytes`, to cover the index interval before the offset and a batch
+ * header.
+ */
 const headerSlackBytes = 8 * 1024
 
 interface ReadHint {
@@ -51,15 +57,17 @@ export interface ReadLimits {
   readonly minOneBatch: boolean
 }
 
-/** The log's list of segments, which knows how to load, rebuild and write indexes. */
+/** The log's segment list, which loads, rebuilds and writes indexes. */
 export interface SegmentOwner {
-  /** This waits for the disk unless the indexes are in memory, as those of an active segment are. */
+  /**
+   * Blocks on the disk unless the indexes are loaded, as those of the active segment always are.
+   */
   indexesOf(segment: Segment): SegmentIndexes
   readIndexes(segment: Segment): Reading<SegmentIndexes>
   settle(segment: Segment): SegmentSummary
 }
 
-/** What a segment is like after a cut at `position`. */
+/** The state of a segment after truncation at `position`. */
 export interface SegmentCut {
   readonly position: number
   readonly endOffset: Offset
@@ -67,7 +75,9 @@ export interface SegmentCut {
   readonly offsetOfMaxTimestamp: Offset
 }
 
-/** One `.log` file. Invariant: its batches are whole, and their offsets ascend from `baseOffset` on. */
+/**
+ * One `.log` file. Invariant: its batches are complete, and their offsets ascend from `baseOffset`.
+ */
 export class Segment {
   readonly baseOffset: Offset
   readonly file: PooledFile
@@ -78,22 +88,31 @@ export class Segment {
   /** Largest timestamp and the last offset of its batch; −1 if no batch has a timestamp. */
   maxTimestampMs = -1
   offsetOfMaxTimestamp: Offset = -1
-  /** Timestamp of the first batch, from which `segment.ms` counts. Null if it is not read yet or there is no batch. */
+  /**
+   * Timestamp of the first batch, from which `segment.ms` is measured. Null if not read yet or if
+   * the segment is empty.
+   */
   #firstTimestampMs: number | null = null
   readonly openedAtWallMs: number
-  /** This is true if an earlier process began the segment. */
+  /** True if an earlier process created the segment. */
   readonly wasThere: boolean
   /** When records were last appended; null if that is not known yet. */
   writtenAtWallMs: number | null = null
-  /** This is null while the indexes are not in memory. */
+  /** Null while the indexes are not loaded. */
   indexes: SegmentIndexes | null = null
-  /** Readers that need the indexes while they are being loaded wait for the same load. */
+  /** The in-flight index load, shared by concurrent readers. */
   loading: Promise<void> | null = null
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null = null
-  /** Every transaction that began below this offset has its marker in an earlier segment; null if not known yet. */
+  /**
+   * Every transaction that began below this offset has its marker in an earlier segment; null if
+   * not known yet.
+   */
   decidedBelow: Offset | null = null
-  /** The segment is not in the log yet: compaction writes it, or a scan fills its indexes. They stay in memory. */
+  /**
+   * True while the segment is not part of the log, because compaction is writing it or a scan is
+   * building its indexes. Those indexes are never evicted.
+   */
   isDetached = false
   #notesKnown = true
   #hints: readonly ReadHint[] = noHints
@@ -111,7 +130,7 @@ export class Segment {
     return this.file.sizeBytes
   }
 
-  /** This is false until a scan or `restoreNotes` has told what is in the file. */
+  /** False until a scan or `restoreMetadata` has set the timestamps and index position. */
   get notesKnown(): boolean {
     return this.#notesKnown
   }
@@ -120,7 +139,10 @@ export class Segment {
     return this.file.sizeBytes === 0
   }
 
-  /** Returns −1 if the first batch has no timestamp or is damaged, because damage there must not stop appends. */
+  /**
+   * Returns −1 if the first batch has no timestamp or is corrupt, because corruption there must not
+   * block appends.
+   */
   *readFirstTimestampMs(): Reading<number | null> {
     if (this.#firstTimestampMs !== null || this.isEmpty) return this.#firstTimestampMs
     let firstMs = -1
@@ -133,22 +155,28 @@ export class Segment {
     return firstMs
   }
 
-  /** An active segment knows it without a read. */
+  /** For the active segment this is cached and needs no read. */
   firstTimestampMs(): number | null {
     return this.#firstTimestampMs ?? readNow(this.readFirstTimestampMs())
   }
 
-  /** Returns whether the file, its relative offsets or one of its indexes has no room for a batch. */
+  /**
+   * Returns whether the batch would overflow the segment size, its relative offsets or one of its
+   * indexes.
+   */
   isFullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): boolean {
     if (this.sizeBytes + sizeBytes > limits.segmentBytes) return true
     if (lastOffset - this.baseOffset > relativeOffsetMax) return true
     const { offsets, times } = this.#owner.indexesOf(this)
     if ((offsets.count + 1) * offsetEntryBytes > limits.segmentIndexBytes) return true
-    // One entry is kept free for the final one.
+    // Reserve one entry for the final timestamp, which is added when the segment is sealed.
     return (times.count + 2) * timeEntryBytes > limits.segmentIndexBytes
   }
 
-  /** Indexes a batch that has been written. This changes memory only, so it cannot fail once the data is in place. */
+  /**
+   * Indexes a batch that has been written. This changes memory only, so it cannot fail once the
+   * data is in place.
+   */
   note(header: BatchHeader, indexIntervalBytes: number): void {
     const { offsets } = this.#owner.indexesOf(this)
     if (this.#notedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
@@ -163,7 +191,10 @@ export class Segment {
     this.#bytesSinceIndexEntry += header.sizeBytes
   }
 
-  /** Enters the largest timestamp so far into the time index. A sealed or closed segment ends with such an entry. */
+  /**
+   * Adds the largest timestamp so far to the time index. A sealed or closed segment ends with such
+   * an entry.
+   */
   noteTime(): void {
     const { times } = this.indexes ?? this.#owner.indexesOf(this)
     if (this.offsetOfMaxTimestamp < 0) return
@@ -171,7 +202,7 @@ export class Segment {
     appendTimeEntry(times, this.maxTimestampMs, this.offsetOfMaxTimestamp - this.baseOffset)
   }
 
-  /** Begins anew with empty indexes. A scan of the whole file then fills them through `note`. */
+  /** Resets the metadata. A scan of the entire file then rebuilds it through `indexBatch`. */
   forgetNotes(): void {
     this.#notesKnown = true
     this.#notedBytes = 0
@@ -182,7 +213,7 @@ export class Segment {
     this.#hints = noHints
   }
 
-  /** Takes over what a verified summary says, so that the segment need not be scanned. */
+  /** Restores the metadata from a verified summary, so that the segment need not be scanned. */
   restoreNotes(summary: SegmentSummary): void {
     this.#notesKnown = true
     this.summary = summary
@@ -192,7 +223,7 @@ export class Segment {
     this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp
   }
 
-  /** Takes over the indexes and notes that a scan of the same file has put into `scanned`. */
+  /** Adopts the indexes and metadata that a scan of the same file built in `scanned`. */
   adoptNotes(scanned: Segment): void {
     this.forgetNotes()
     this.summary = null
@@ -215,8 +246,8 @@ export class Segment {
   }
 
   /**
-   * Returns whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch;
-   * null if no batch of this segment reaches `offset`.
+   * Returns complete batches starting at `offset`, as a view of the read buffer. The result is
+   * empty if the limits allow no batch, and null if the segment ends before `offset`.
    */
   *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array | null> {
     const range = yield* this.#firstRange(offset, limits.maxBytes)
@@ -246,12 +277,16 @@ export class Segment {
       skippedAt = start + at
       at += batchSizeBytes(chunk, at)
     }
-    // `offset` lies in a gap: compaction left it, or the skipped batch is damaged and tells a wrong end.
+    // `offset` is in a gap. Either compaction left it, or the skipped batch is corrupt and its last
+    // offset is wrong.
     if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) yield* this.#verifyAt(skippedAt)
     return yield* this.#take(chunk, { at, start }, limits)
   }
 
-  /** Returns the bytes that a read at `offset` reads first. They nearly always suffice. */
+  /**
+   * Returns the byte range for the first read at `offset`. It is almost always the only read
+   * needed.
+   */
   *#firstRange(
     offset: Offset,
     maxBytes: number,
@@ -265,7 +300,9 @@ export class Segment {
     return { start, lengthBytes: Math.min(maxBytes + slackBytes, this.sizeBytes - start) }
   }
 
-  /** Returns about where `offset` lies, as far as memory tells; otherwise the segment's start. */
+  /**
+   * Estimates the position of `offset` without a disk read. Returns 0 if the index is not loaded.
+   */
   roughPositionOf(offset: Offset): number {
     const hinted = this.#hintFor(offset)
     if (hinted >= 0) return hinted
@@ -279,7 +316,8 @@ export class Segment {
   ): Reading<Uint8Array> {
     const { at, start } = where
     if (lastOffsetAt(chunk, at) >= limits.endOffset) {
-      // Bounds lie between batches, so this is rare, and the header may be damaged.
+      // `endOffset` normally falls between batches, so this is rare and may indicate a corrupt
+      // header.
       yield* this.#verifyAt(start + at)
       return emptyBytes
     }
@@ -287,7 +325,7 @@ export class Segment {
     if (firstBytes > limits.maxBytes || firstBytes > chunk.length - at) {
       if (firstBytes > limits.maxBytes && !limits.minOneBatch) return emptyBytes
       if (firstBytes > this.sizeBytes - start - at) {
-        throw corrupt(this.file.path, 'half a batch', start + at)
+        throw corrupt(this.file.path, 'incomplete batch', start + at)
       }
       const batch = yield* readBytes(this.file, start + at, firstBytes)
       this.#verify(batch, 0, start + at)
@@ -302,7 +340,8 @@ export class Segment {
       const lastOffset = lastOffsetAt(chunk, taken)
       const batchBytes = batchSizeBytes(chunk, taken)
       if (lastOffset >= limits.endOffset || batchBytes > end - taken) break
-      // The good batches before a damaged one are returned. The next read begins at the damage and reports it.
+      // Return the valid batches before a corrupt one. The next read starts at the corrupt batch
+      // and reports it.
       if (taken > at && !verifyBatchCrc(chunk, taken, batchBytes)) break
       if (taken === at) this.#verify(chunk, at, start + at)
       nextOffset = lastOffset + 1
@@ -312,24 +351,33 @@ export class Segment {
     return chunk.subarray(at, taken)
   }
 
-  /** Bytes may have rotted on the disk. Neither replicas nor clients get a batch whose checksum is wrong. */
+  /**
+   * Guards against bit rot: a batch with an invalid checksum is never served to replicas or
+   * clients.
+   */
   #verify(chunk: Uint8Array, at: number, position: number): void {
     if (verifyBatchCrc(chunk, at, batchSizeBytes(chunk, at))) return
     throw corrupt(this.file.path, 'checksum mismatch', position)
   }
 
-  /** Verifies a whole batch of which only the header was read, before that header is believed. */
+  /**
+   * Verifies the checksum of a batch of which only the header was read, before trusting that
+   * header.
+   */
   *#verifyAt(position: number): Reading<void> {
     const header = yield* readBytes(this.file, position, BATCH_OVERHEAD)
     this.#check(header, 0, position)
     const batchBytes = batchSizeBytes(header, 0)
     if (batchBytes > this.sizeBytes - position) {
-      throw corrupt(this.file.path, 'half a batch', position)
+      throw corrupt(this.file.path, 'incomplete batch', position)
     }
     this.#verify(yield* readBytes(this.file, position, batchBytes), 0, position)
   }
 
-  /** Throws unless a plausible header begins at `at`, because its length and offsets are about to be followed. */
+  /**
+   * Throws unless there is a plausible header at `at`, because the caller relies on its length and
+   * offsets.
+   */
   #check(chunk: Uint8Array, at: number, start: number): void {
     if (
       chunk.length - at < BATCH_OVERHEAD ||
@@ -337,7 +385,7 @@ export class Segment {
       batchSizeBytes(chunk, at) < BATCH_OVERHEAD ||
       batchBaseOffset(chunk, at) < this.baseOffset
     ) {
-      throw corrupt(this.file.path, 'no record batch', start + at)
+      throw corrupt(this.file.path, 'invalid batch header', start + at)
     }
   }
 
@@ -350,7 +398,9 @@ export class Segment {
     this.#hints = [{ offset, position }, ...this.#hints.slice(0, readHintsMax - 1)]
   }
 
-  /** Returns the position of the first batch that reaches `offset`; the file's end if there is none. */
+  /**
+   * Returns the position of the first batch that reaches `offset`; the file's end if there is none.
+   */
   *positionOf(offset: Offset): Reading<number> {
     const { offsets } = yield* this.#owner.readIndexes(this)
     const from = floorPosition(offsets, this.baseOffset, offset)
@@ -374,7 +424,10 @@ export class Segment {
     return header
   }
 
-  /** Reads headers, without checksums, until `visit` returns false. Returns the position where it stopped. */
+  /**
+   * Reads headers, without checksums, until `visit` returns false. Returns the position where it
+   * stopped.
+   */
   *scan(
     range: { readonly from: number; readonly wantsBytes?: (header: BatchHeader) => boolean },
     visit: (batch: ScannedBatch) => boolean,
@@ -385,7 +438,9 @@ export class Segment {
     return result.position
   }
 
-  /** Reads what `cut` must know of the batches before `position`, which is a batch boundary. */
+  /**
+   * Reads what `cut` needs to truncate the segment at `position`, which must be a batch boundary.
+   */
   *planCut(position: number): Reading<SegmentCut> {
     const indexes = yield* this.#owner.readIndexes(this)
     let endOffset = this.baseOffset
@@ -409,12 +464,12 @@ export class Segment {
       noteMaxTimestamp(largest, batch.header)
       return true
     })
-    // The segment will be the active one.
+    // The segment will become the active one, which must have this cached.
     yield* this.readFirstTimestampMs()
     return { position, endOffset, ...largest }
   }
 
-  /** Cuts first the file, durably, then the indexes. */
+  /** Durably truncates the file, then the indexes. */
   cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }: SegmentCut): void {
     const indexes = this.#owner.indexesOf(this)
     this.file.truncate(position)

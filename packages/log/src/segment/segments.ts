@@ -31,16 +31,21 @@ import {
 import { type ReadLimits, Segment, type SegmentOwner } from './segment.ts'
 import { StartMarker } from './start-marker.ts'
 
-/** Readers of damaged records retry all the time, and one log line a minute tells as much. */
+/** Clients retry reads of corrupt records constantly, so log at most once a minute. */
 const damageReportIntervalMs = 60_000
 
-/** Segments that begin at or after `fromOffset` are renamed into `directory` instead of being deleted. */
+/**
+ * Segments that start at or after `fromOffset` are moved into `directory` instead of being deleted.
+ */
 export interface SegmentsAside {
   readonly directory: string
   readonly fromOffset: Offset
 }
 
-/** The segments of one log, oldest first. Invariant: never empty once opened; the last one is the active one. */
+/**
+ * The segments of one log, oldest first. Invariant: never empty once opened; the last one is the
+ * active one.
+ */
 export class Segments implements SegmentOwner {
   readonly directory: string
   readonly context: LogContext
@@ -58,7 +63,7 @@ export class Segments implements SegmentOwner {
     context.segmentsOf.set(log, this)
   }
 
-  /** This number grows whenever bytes at offsets that stay in the log change: by a cut, by compaction, by closing. */
+  /** Incremented by truncation, compaction and closing, all of which invalidate in-flight reads. */
   get version(): number {
     return this.#version
   }
@@ -67,7 +72,8 @@ export class Segments implements SegmentOwner {
   readAsync<T>(begin: () => Reading<T>): T | Promise<T> {
     let isFirst = true
     const beginIfOpen = (): Reading<T> => {
-      // A change that failed half way may have left closed files in the list, which would outdate the work for ever.
+      // A partially failed change may have left closed files in the list, which would restart the
+      // read forever.
       if (!isFirst && this.context.failed !== null) throw this.context.failed
       isFirst = false
       if (this.log.isClosed) throw new ClusterError('STOPPING', `${this.directory} is closed`)
@@ -110,7 +116,10 @@ export class Segments implements SegmentOwner {
     return (this.#startMarker ??= new StartMarker(this.context.disk, this.directory))
   }
 
-  /** Notes that the log begins with its present first segment. A log that has always had just one needs no marker. */
+  /**
+   * Records the base offset of the first segment in the start marker. A log that has only ever had
+   * one segment needs no marker.
+   */
   markStart(): void {
     if (this.#list.length > 1 || this.startMarker.offset !== null)
       this.startMarker.moveTo(this.first.baseOffset)
@@ -136,7 +145,7 @@ export class Segments implements SegmentOwner {
     return segment
   }
 
-  /** Adds the first segment of a new log. Its directory and file are made when it is used. */
+  /** Adds the first segment of a new log. Its directory and file are created on first use. */
   createPending(): void {
     const { context, directory } = this
     const path = this.#pathOf(0)
@@ -165,13 +174,17 @@ export class Segments implements SegmentOwner {
     const last = this.#list.at(-1)
     assert(last === undefined || last.baseOffset < baseOffset, 'segments are added at the end')
     const segment = new Segment(baseOffset, file, this, this.context.clock.wallMs())
-    // An array that has never grown takes less memory, and most logs have just one segment.
+    // An array literal takes less memory than one grown with `push`, and most logs have one
+    // segment.
     if (last === undefined) this.#list = [segment]
     else this.#list.push(segment)
     return segment
   }
 
-  /** Returns the number of the segment that holds `offset`, if any does; −1 below the first. */
+  /**
+   * Returns the index of the last segment whose base offset is at most `offset`, or −1 if there is
+   * none.
+   */
   floor(offset: Offset): number {
     let low = -1
     let high = this.#list.length - 1
@@ -187,7 +200,10 @@ export class Segments implements SegmentOwner {
     return must(this.#list[number], `a log has segment ${number}`)
   }
 
-  /** Lists the segments from the one that holds `offset` on. Retention may remove some while the caller reads. */
+  /**
+   * Iterates over the segments, starting with the one that contains `offset`. Retention may remove
+   * segments during the iteration.
+   */
   *from(offset: Offset): Generator<Segment> {
     let segment = this.#list[Math.max(0, this.floor(offset))]
     for (; segment !== undefined; segment = this.#after(segment)) yield segment
@@ -197,7 +213,7 @@ export class Segments implements SegmentOwner {
     return this.#list[this.floor(segment.baseOffset) + 1]
   }
 
-  /** Returns where the next segment begins; for the active one, the log's end. */
+  /** Returns the base offset of the next segment, or the log end offset for the active segment. */
   endOffset(number: number, logEndOffset: Offset): Offset {
     return this.#list[number + 1]?.baseOffset ?? logEndOffset
   }
@@ -242,7 +258,7 @@ export class Segments implements SegmentOwner {
 
   *#load(segment: Segment): Reading<void> {
     const wasClosed = segment.file.isClosed
-    // During a read the segment may leave the log, or get its indexes from somebody who could not wait.
+    // During a read, the segment may be removed or a blocking caller may load its indexes.
     const isNeeded = (): boolean => segment.indexes === null && segment.file.isClosed === wasClosed
     const summary = yield* this.#summaryOf(segment)
     const isVouchedFor = summary !== null && summary.sizeBytes === segment.sizeBytes
@@ -257,7 +273,8 @@ export class Segments implements SegmentOwner {
     }
     const { scanned, states, endOffset } = yield* this.#scanAnew(segment)
     const next = this.#after(segment)
-    // The snapshot of a segment that ends too early is the evidence of its loss. Recovery judges that.
+    // If the segment ends too early, its snapshot is the evidence of data loss, so leave it
+    // unchanged for recovery.
     const isWhole = isVouchedFor || endOffset === next?.baseOffset
     const kept = isWhole && next && (yield* this.keptAt(next.baseOffset, states))
     if (!isNeeded()) return
@@ -288,8 +305,8 @@ export class Segments implements SegmentOwner {
   }
 
   /**
-   * Reads the headers in the log file into a segment of its own, so that nobody sees half an index. Aborted transactions
-   * also need the producer state at the segment's start.
+   * Rebuilds the indexes into a detached segment, so that readers never see a partial index. The
+   * transaction index also needs the producer state at the start of the segment.
    */
   *#scanAnew(
     segment: Segment,
@@ -309,7 +326,10 @@ export class Segments implements SegmentOwner {
     return { scanned, states, endOffset }
   }
 
-  /** Reads the snapshot at the end of a sealed segment. Without a good one, `states` or the batches tell its producers. */
+  /**
+   * Reads the snapshot at the end of a sealed segment. If it is missing or corrupt, the producer
+   * state comes from `states` or a replay.
+   */
   *keptAt(offset: Offset, states?: ProducerStates): Reading<KeptSnapshot> {
     const { directory } = this
     const kept = yield* keptOfSnapshot(this.context.disk, directory, offset)
@@ -322,7 +342,9 @@ export class Segments implements SegmentOwner {
     }
   }
 
-  /** Updates the snapshot at the end of a sealed segment, which vouches for the index files. */
+  /**
+   * Writes a sealed segment's summary, including its index checksums, to the snapshot at its end.
+   */
   vouchFor(segment: Segment, kept: KeptSnapshot): void {
     const vouched = { summary: this.settle(segment), epochsCrc: kept.epochsCrc }
     writeSnapshot(this.context.disk, kept, kept.states, vouched)
@@ -335,13 +357,19 @@ export class Segments implements SegmentOwner {
     return segment.indexes
   }
 
-  /** Returns the largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
+  /**
+   * Returns the largest timestamp of a segment. Its indexes are loaded only if no summary is
+   * available.
+   */
   *largestTimestampMs(segment: Segment): Reading<number> {
     yield* this.#knowNotes(segment)
     return segment.maxTimestampMs
   }
 
-  /** See `Segment.decidedBelow`. The snapshot that tells it is the one that the segment before is loaded by. */
+  /**
+   * See `Segment.decidedBelow`. It is derived from the snapshot at the segment's base offset, which
+   * also has the previous segment's summary.
+   */
   *decidedBelow(segment: Segment): Reading<Offset> {
     segment.decidedBelow ??=
       (yield* readSnapshot(this.context.disk, this.directory, segment.baseOffset))?.entries.reduce(
@@ -352,7 +380,10 @@ export class Segments implements SegmentOwner {
     return segment.decidedBelow
   }
 
-  /** Returns false if the segment has no aborted transaction. Its indexes are loaded only if no summary is at hand. */
+  /**
+   * Returns false if the segment has no aborted transaction. Its indexes are loaded only if no
+   * summary is available.
+   */
   *mayHaveAborted(segment: Segment): Reading<boolean> {
     yield* this.#knowNotes(segment)
     if (segment.indexes !== null) return segment.indexes.aborted.count > 0
@@ -361,7 +392,10 @@ export class Segments implements SegmentOwner {
     return segment.summary?.abortedCrc !== 0 || this.context.disk.exists(path)
   }
 
-  /** The age of a segment whose records have no timestamp counts from here. */
+  /**
+   * Returns the segment's modification time, which retention uses if its records have no
+   * timestamps.
+   */
   *writtenAtMs(segment: Segment): Reading<number> {
     const { disk } = this.context
     const { file } = segment
@@ -404,7 +438,10 @@ export class Segments implements SegmentOwner {
     return summary
   }
 
-  /** Creates the segment that compaction makes of neighbours, beside the first. It counts as old as the youngest. */
+  /**
+   * Creates the `.cleaned` segment into which compaction merges `sources`. It inherits their latest
+   * modification time.
+   */
   *detached(sources: readonly Segment[]): Reading<Segment> {
     let writtenAtWallMs = -Infinity
     for (const source of sources)
@@ -428,9 +465,10 @@ export class Segments implements SegmentOwner {
   }
 
   /**
-   * Puts a compacted segment in the place of its sources, which are durable. A crash before the name `.swap` is durable
-   * leaves the sources; after a later one, `completeSwap` finishes the replacement. The snapshot at the end must stop
-   * vouching for the last source first. The one at the start stays, because it vouches for the segment before.
+   * Replaces the source segments, which must be durable, with a compacted segment. A crash before
+   * the `.swap` name is durable leaves the sources in place. After that, `completeSwap` finishes
+   * the replacement at startup. The last source's summary must first be removed from the snapshot
+   * at the end. The snapshot at the start is kept, because it has the previous segment's summary.
    */
   replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
     const { disk } = this.context
@@ -453,7 +491,10 @@ export class Segments implements SegmentOwner {
     this.context.removeLater(paths, this.log.config.fileDeleteDelayMs)
   }
 
-  /** Renames the files of the oldest segments. They are deleted after the delay, so that reads under way can end. */
+  /**
+   * Renames the files of the oldest segments. They are deleted after the delay, so that in-flight
+   * reads can finish.
+   */
   removeOldest(count: number, delayMs: number): void {
     assert(count < this.#list.length, 'the active segment is never removed')
     this.startMarker.moveTo(this.at(count).baseOffset)
@@ -465,19 +506,22 @@ export class Segments implements SegmentOwner {
     this.context.removeLater(paths, delayMs)
   }
 
-  /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Queues a sync of that. */
+  /**
+   * Removes the segments from index `number` onward and queues a directory sync. The last is
+   * removed first, so that a crash leaves a shorter log without a gap.
+   */
   removeFrom(number: number, delayMs: number, aside?: SegmentsAside): void {
     const { disk } = this.context
     const paths: string[] = []
     const isAnyOnDisk = this.#list[number]?.file.isPending === false
     this.#version++
     while (this.#list.length > number) this.#retire(this.#list.pop() as Segment, paths, { aside })
-    // The indexes of the segment that is the last one now must stay in memory.
+    // The indexes of the new active segment must stay in memory.
     if (number > 0) this.context.indexes.forget(this.active)
     this.context.removeLater(paths, delayMs)
     if (!isAnyOnDisk) return
     if (aside !== undefined) {
-      // The new names are durable before the old ones are durably gone.
+      // The new directory entries must be durable before the old ones are durably removed.
       disk.queueDirectorySync(aside.directory)
       disk.inOrder(this.directory)
     }
@@ -507,7 +551,9 @@ export class Segments implements SegmentOwner {
     segment.file.close()
   }
 
-  /** See PartitionLog.read. Damage is reported here, because the reader gets no more than an error code. */
+  /**
+   * See PartitionLog.read. Corruption is reported here, because the client gets only an error code.
+   */
   *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array> {
     try {
       for (const segment of this.from(offset)) {
@@ -536,10 +582,10 @@ export class Segments implements SegmentOwner {
     const nowMs = this.context.clock.monotonicMs()
     if (nowMs - this.#damageReportedMs < damageReportIntervalMs) return
     this.#damageReportedMs = nowMs
-    this.context.logEvent('error', 'damaged records are not served', {
+    this.context.logEvent('error', 'corrupt records cannot be served', {
       directory: this.directory,
       err,
-      hint: 'once another replica is in sync, it takes over and this one is fetched anew. Without one, `trimaran elect --type unclean` goes on without the damaged records',
+      hint: 'once another replica is in sync, it becomes the leader and this replica is rebuilt from it. If there is none, `trimaran elect --type unclean` drops the corrupt records',
     })
   }
 

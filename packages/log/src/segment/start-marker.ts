@@ -2,9 +2,10 @@ import type { Offset, ServingDisk } from '@trimaran/common'
 import { startMarkerPrefix } from '../directory/file-names.ts'
 
 /**
- * An empty file whose name says where the first segment of a log begins. Nothing else tells a first segment that
- * somebody has removed from one that retention has. The file is renamed before the segments are, in the same directory,
- * so it needs no sync. A log gets it with its second segment.
+ * An empty file whose name records the base offset of a log's first segment. It is the only way to
+ * distinguish a manually deleted first segment from one deleted by retention. It is renamed before
+ * the segments and in the same directory, so it needs no sync. It is created with the log's second
+ * segment.
  */
 export class StartMarker {
   readonly #disk: ServingDisk
@@ -21,7 +22,10 @@ export class StartMarker {
     return this.#offset
   }
 
-  /** Finds the marker among the names of the directory. A backup that was copied over it has brought an older one. */
+  /**
+   * Finds the marker in the directory. Older markers, left by copying a backup over the directory,
+   * are removed.
+   */
   find(): void {
     for (const offset of startMarkerOffsets(this.#disk, this.#directory)) {
       if (this.#offset !== null) this.#disk.removeFile(this.#pathOf(this.#offset))
@@ -29,7 +33,9 @@ export class StartMarker {
     }
   }
 
-  /** A release without start markers has run on the log, and has left this one outdated. */
+  /**
+   * Removes the marker, which is stale after a release without start markers has run on the log.
+   */
   discard(): void {
     this.find()
     if (this.#offset !== null) this.#disk.removeFile(this.#pathOf(this.#offset))

@@ -11,9 +11,10 @@ import {
 } from '@trimaran/protocol/records'
 
 /**
- * Returns the records of a whole stored batch. A leader may store compressed records without looking at them
- * (docs/internals/decisions.md, 7), so nothing has checked what is in them.
- * @throws ClusterError CORRUPT if the batch does not unpack within bounds, or holds offsets that are not its own
+ * Decodes the records of a stored batch. A leader may store compressed batches without inspecting
+ * them (docs/internals/decisions.md, 7), so their content may never have been validated.
+ * @throws ClusterError CORRUPT if the batch cannot be decompressed within the limit, or has a
+ * record outside its offset range
  */
 export function storedRecords(
   batch: Uint8Array,
@@ -28,7 +29,8 @@ export function storedRecords(
 }
 
 /**
- * Works like `storedRecords().forEach`, and makes no object for a record. `visit` keeps no bytes and unpacks no batch.
+ * Like `storedRecords().forEach`, without allocating an object per record. `visit` must not retain
+ * the bytes or decompress another batch, because the buffer is reused.
  * @throws ClusterError CORRUPT as `storedRecords` does
  */
 export function forEachStoredRecord(
@@ -62,7 +64,7 @@ function unpacking<T>(header: BatchHeader, unpack: () => T): T {
     return unpack()
   } catch (cause) {
     if (!(cause instanceof ProtocolError)) throw cause
-    const message = `${nameOf(header)} cannot be unpacked: ${cause.message}`
+    const message = `${nameOf(header)} cannot be decompressed: ${cause.message}`
     throw new ClusterError('CORRUPT', message, { cause })
   }
 }

@@ -3,14 +3,14 @@ import { int32At, int64At, setInt32, setInt64 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
 
 /**
- * An entry has the largest timestamp so far (int64), last offset of the batch that bears it, relative to the base
- * (int32). Both grow from entry to entry. Kafka's `.timeindex`.
+ * An entry of Kafka's `.timeindex` has the largest timestamp so far (int64) and the relative last
+ * offset of its batch (int32). Both are ascending.
  */
 export const timeEntryBytes = 12
 
 /**
- * All batches up to this offset are older than `timestampMs`, so a search may begin after it. Returns `baseOffset` − 1
- * if the index knows of none.
+ * Returns an offset up to which all batches are older than `timestampMs`, so a search can start
+ * after it. Returns `baseOffset` − 1 if the index has no such entry.
  */
 export function lastOffsetOlderThan(
   index: IndexEntries,

@@ -2,7 +2,10 @@ import type { Offset, ProducerId } from '@trimaran/common'
 import { int64At, setInt16, setInt64 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
 
-/** An entry of Kafka's `.txnindex` has version 0 (int16), producer id, and first, marker's and last stable offset. */
+/**
+ * An entry of Kafka's `.txnindex` has version 0 (int16), then the producer id, first offset, marker
+ * offset and last stable offset.
+ */
 export const abortedEntryBytes = 34
 
 export interface AbortedTransaction {
@@ -10,7 +13,7 @@ export interface AbortedTransaction {
   readonly firstOffset: Offset
   /** Offset of the abort marker. */
   readonly lastOffset: Offset
-  /** Everything below this offset was decided when the marker was appended. */
+  /** All transactions below this offset had completed when the marker was appended. */
   readonly lastStableOffset: Offset
 }
 
@@ -35,7 +38,7 @@ export function abortedAt(index: IndexEntries, number: number): AbortedTransacti
   }
 }
 
-/** Counts the entries whose marker lies below `offset`. Entries are in the order of their markers. */
+/** Counts the entries whose marker is below `offset`. Entries are ordered by marker offset. */
 export function abortedCountBelow(index: IndexEntries, offset: Offset): number {
   const { bytes } = index
   return index.countWhile(at => int64At(bytes, at + 18) < offset)

@@ -12,21 +12,24 @@ import {
   strayNoteFileName,
 } from './stray-note.ts'
 
-/** What a follower is about to cut, and what it knows of those records. */
+/** Describes a truncation that a follower is about to perform. */
 export interface CutTerms {
   /** The argument of `truncateTo`; null for `truncateFullyAndStartAt`. */
   readonly toOffset: Offset | null
-  /** Records below this offset were deleted on purpose, so they need not be kept. */
+  /** Records below this offset were deleted intentionally, so they need not be kept. */
   readonly leaderLogStartOffset: Offset
   readonly highWatermark: Offset
-  /** The first two become `tail` if no record lies below the high watermark. */
+  /** The first two become `tail` if none of the removed records is below the high watermark. */
   readonly reason: 'cut' | 'uncleanElection' | 'outdated'
-  /** The leader has lost some of these records, so they never become a `tail`, which expires. */
+  /**
+   * The leader has lost some of these records, so they are never classified as `tail`, which
+   * expires.
+   */
   readonly mayBeLastCopy?: boolean
 }
 
 const chunkBytes = 1024 * 1024
-/** A copy leaves this much of the volume to the other logs, even if nothing watches its room. */
+/** A copy leaves this much free space for the other logs, even if disk space monitoring is off. */
 const spareBytes = 1024 * 1024
 
 /** See PartitionLog.keepTail. */
@@ -39,20 +42,21 @@ export function keepTail(state: LogState, terms: CutTerms): KeptTail | null {
 }
 
 /**
- * The records that a cut is about to take from a log, on their way into a folder `…-stray`. Off the event loop, the
- * folder gets its note and a copy of the part of the segment that is cut. Once all that is durable, the cut itself
- * renames the later segments into the folder. So after any crash each record is in the log, in the folder, or in both.
+ * Quarantines the records that a truncation is about to remove. Off the event loop, it creates a
+ * stray folder with `stray.json` and a copy of the tail of the segment being truncated. Once that
+ * is durable, the truncation moves the later segments into the folder. After a crash, each record
+ * is therefore in the log, the folder, or both.
  */
 export class KeptTail {
   readonly path: string
   readonly note: StrayNote
-  /** Resolves when the work has ended, in whichever way. */
+  /** Resolves when the copy has finished, successfully or not. */
   readonly done: Promise<void>
   readonly #state: LogState
   readonly #terms: CutTerms
   readonly #cut: Cut | null
   readonly #version: number
-  /** Segments that begin at or after this offset are renamed. */
+  /** Segments that start at or after this offset are moved instead of copied. */
   readonly #renamedFrom: Offset
   readonly #copyBytes: number
   #status: 'copying' | 'durable' | 'noRoom' | 'over' = 'copying'
@@ -93,7 +97,8 @@ export class KeptTail {
   }
 
   /**
-   * Says whether the cut with these terms may be made. With `outdated`, the log or the terms have changed meanwhile.
+   * Returns whether the given truncation can proceed. `outdated` means that the log or the
+   * truncation has changed since the copy started.
    * @throws ClusterError if the disk has failed
    */
   statusFor(terms: CutTerms): 'copying' | 'durable' | 'noRoom' | 'outdated' {
@@ -106,7 +111,7 @@ export class KeptTail {
     return isSame && this.#status !== 'over' && this.#isOfThisLog ? this.#status : 'outdated'
   }
 
-  /** Removes the folder, unless the cut has been made. */
+  /** Removes the folder, unless the truncation has already happened. */
   abandon(): void {
     const wasCopying = this.#status === 'copying'
     if (this.#status === 'over') return
@@ -114,9 +119,12 @@ export class KeptTail {
     if (!wasCopying) this.#state.context.removeDirectory(this.path)
   }
 
-  /** The cut calls this before its first change. It then has to rename the segments that the result names. */
+  /**
+   * The truncation calls this before its first change, and must then move the segments that the
+   * result specifies.
+   */
   commit(): SegmentsAside {
-    assert(this.#status === 'durable' && this.#isOfThisLog, 'records are kept before they are cut')
+    assert(this.#status === 'durable' && this.#isOfThisLog, 'records must be quarantined before they are truncated')
     this.#status = 'over'
     this.#state.context.strays.add(this.path, this.note)
     return { directory: this.path, fromOffset: this.#renamedFrom }
@@ -181,7 +189,8 @@ export class KeptTail {
     try {
       for (let at = 0; at < this.#copyBytes; at += chunkBytes) {
         const lengthBytes = Math.min(chunkBytes, this.#copyBytes - at)
-        // A file that has shrunk behind the node's back gives fewer bytes. Those are all that there is to keep.
+        // If the file was truncated externally, the read is short and only the remaining bytes are
+        // kept.
         const read = recordsRead(segment.file, ofSegment.position + at, lengthBytes)
         const outcome = await outcomeAsync(read, this.#state.segments)
         if ('error' in outcome) throw outcome.error

@@ -13,44 +13,56 @@ import {
   strayNoteFileName,
 } from './stray-note.ts'
 
-/** A folder `…-stray` of a data directory. */
+/** A stray folder (`…-stray`) in a data directory, holding quarantined records. */
 export interface Stray extends StrayNote {
   readonly path: string
 }
 
-/** What a log knows of itself if it could be opened. */
+/** The fields that are available only if the log could be opened. */
 interface OpenLog {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly sizeBytes: number
 }
 
-/** A folder that expires stays for the default retention of a topic: an operator has a week to miss its records. */
+/**
+ * An expiring folder is kept for the default topic retention, which gives an operator a week to
+ * notice missing records.
+ */
 const expiringAgeMaxMs = 7 * 24 * 3_600_000
-/** Beyond either of these bounds, the oldest of such folders go earlier. */
+/** Beyond either of these limits, the oldest expiring folders are removed early. */
 const expiringBytesMax = 1024 * 1024 * 1024
 const expiringCountMax = 1000
-/** A tail may have acknowledged records, and a restore may have gone wrong. Both stay this long even beyond the bounds. */
+/**
+ * Minimum age before removal, even beyond the limits: a tail may contain acknowledged records, and
+ * a restore may have failed.
+ */
 const expiringAgeMinMs = 24 * 3_600_000
-/** Operators restore and remove folders while the node runs. It looks at some this often, and at all once a minute. */
+/**
+ * Operators restore and remove folders while the node runs. Some folders are polled at this
+ * interval, and all once a minute.
+ */
 const lookIntervalMs = 1000
 const foldersPerLook = 200
 const looksPerSweep = 60
-/** Tails that are copied at a time. Each holds three descriptors and a chunk of 1 MiB. */
+/** Tails copied concurrently. Each holds three descriptors and a 1 MiB chunk. */
 const copiesAtOnce = 8
 
 const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
   restoredAtMs ?? setAsideAtMs ?? 0
 
-/** The folders `…-stray` of one data directory. Only those that `expires` names are removed without an operator. */
+/**
+ * The stray folders of one data directory. Only those for which `expires` is true are removed
+ * automatically.
+ */
 export class StrayFolders {
   readonly copies = new Slots(copiesAtOnce)
-  /** The size of the copies that have been granted room and are not done. */
+  /** Disk space reserved for copies in progress. */
   copyingBytes = 0
   readonly #context: LogContext
   readonly #directory: string
   readonly #byPath = new Map<string, Stray>()
-  /** A note is read again only if its folder has changed. */
+  /** `stray.json` is re-read only if its folder has been modified. */
   readonly #modifiedAtMs = new WeakMap<Stray, number | null>()
   #lookCount = 0
   #isWatching = false
@@ -64,7 +76,10 @@ export class StrayFolders {
     return this.#byPath.values()
   }
 
-  /** Takes in an entry of the data directory at the start, if it is such a folder. It waits for the disk. */
+  /**
+   * Registers an entry of the data directory at startup, if it is a stray folder. Blocks on the
+   * disk.
+   */
   open(name: string): void {
     const named = parseStrayName(name)
     if (named === null) return
@@ -83,7 +98,7 @@ export class StrayFolders {
       }
       if (names.includes(strayNoteFileName)) bytes = disk.readFile(`${path}/${strayNoteFileName}`)
     } catch (error) {
-      // A folder that is not served must not keep the node from starting.
+      // An unreadable stray folder must not prevent startup.
       if (!(error instanceof ClusterError)) throw error
       this.#context.logEvent('warn', 'stray folder cannot be read', { path, err: error })
     }
@@ -91,10 +106,13 @@ export class StrayFolders {
     if (sizeBytes === 0 && !expires(note)) return
     this.add(path, note)
     if (isLoss(note))
-      this.#context.logEvent('warn', 'committed records lie aside', { path, ...note })
+      this.#context.logEvent('warn', 'stray folder contains committed records', { path, ...note })
   }
 
-  /** Returns a free path for a part of a log. The time in it keeps it from being given again after a removal. */
+  /**
+   * Returns an unused stray folder path for part of a log. The timestamp prevents reuse of a
+   * removed folder's path.
+   */
   newPath({ topicName, topicId, partition }: LogIdentity): string {
     for (let stamp = this.#context.clock.wallMs(); ; stamp++) {
       const unique = `${topicId}.${stamp}`
@@ -104,7 +122,10 @@ export class StrayFolders {
     }
   }
 
-  /** Renames the folder of a whole log. The note is written first, so that no crash leaves the folder without it. */
+  /**
+   * Quarantines an entire log by renaming its folder. `stray.json` is written first, so that a
+   * crash cannot leave a stray folder without it.
+   */
   moveAside(
     { from, to }: { readonly from: string; readonly to: string },
     log: LogIdentity & Partial<OpenLog>,
@@ -124,13 +145,13 @@ export class StrayFolders {
       sizeBytes: log.sizeBytes ?? null,
       restoredAtMs: null,
     }
-    // Something else than a folder may be in the way of a new log.
+    // The path that blocks a new log may be a file instead of a folder.
     const hasFiles = disk.list(from).length > 0
     if (hasFiles) disk.replaceFile(`${from}/${strayNoteFileName}`, formatStrayNote(note))
     disk.rename(from, to)
     if (hasFiles && note.sizeBytes !== 0) this.add(to, note)
     const fields = { directory: from, now: to, reason }
-    logEvent('warn', 'log set aside', fields)
+    logEvent('warn', 'log quarantined', fields)
   }
 
   add(path: string, note: StrayNote): void {
@@ -177,7 +198,7 @@ export class StrayFolders {
       const { restoredAtMs } = parseStrayNote(await disk.readFileAsync(notePath), stray)
       if (restoredAtMs !== stray.restoredAtMs) this.#byPath.set(path, { ...stray, restoredAtMs })
     } catch (error) {
-      // A folder whose note cannot be read any more stays what it was.
+      // If `stray.json` has become unreadable, keep the last known state.
       if (!(error instanceof ClusterError)) throw error
     }
   }

@@ -2,22 +2,27 @@ import type { Offset, TopicId } from '@trimaran/common'
 import { bytesOf, textOf } from '../directory/checkpoints.ts'
 
 export const strayNoteFileName = 'stray.json'
-/** The note has this name until the copy beside it is durable. Nothing has been cut then, so the folder is worthless. */
+/**
+ * The name of `stray.json` until the copied records are durable. Nothing has been truncated at that
+ * point, so such a folder can be deleted.
+ */
 export const draftNoteFileName = 'stray.json.copying'
 
 /**
- * Why records were set aside. The first three are losses: see `isLoss`.
- * - `cut`: the leader lacked committed records.
- * - `uncleanElection`: the same, after an election that was allowed to lose records.
- * - `unknownTopic`: the metadata have no such topic, and no deletion of it.
- * - `tail`: the leader lacked records that this replica did not know to be committed. A fail-over leaves these.
- * - `outdated`: the replica was copied anew, because compaction had gone on without it.
- * - `moved`: the partition has other replicas now.
- * - `damaged`: the log has bad bytes.
+ * Why records were quarantined. The first three indicate data loss: see `isLoss`.
+ *
+ * - `cut`: the leader was missing committed records.
+ * - `uncleanElection`: the same, after an unclean leader election.
+ * - `unknownTopic`: the cluster metadata has neither the topic nor a record of its deletion.
+ * - `tail`: the leader was missing records not known to be committed. This is normal after a
+ *   failover.
+ * - `outdated`: the replica was rebuilt, because it had missed deletions by compaction.
+ * - `moved`: the partition was reassigned to other brokers.
+ * - `damaged`: the log is corrupt.
  * - `unidentified`: the folder had no readable `partition.metadata`.
  * - `replaced`: another log needed the folder's name.
  * - `leftover`: the log had removed these segments, and a file copy brought them back.
- * - `unknown`: the folder has no readable note.
+ * - `unknown`: the folder has no readable `stray.json`.
  */
 export type StrayReason = (typeof reasons)[number]
 const reasons = [
@@ -34,39 +39,53 @@ const reasons = [
   'unknown',
 ] as const
 
-/** What is known of the records in a folder `…-stray`. Null stands for what is not known. */
+/**
+ * The content of `stray.json`, which describes the records in a stray folder. Null means unknown.
+ */
 export interface StrayNote {
   readonly reason: StrayReason
   readonly topic: string
   readonly topicId: TopicId | null
   readonly partition: number
   readonly setAsideAtMs: number | null
-  /** The first segment may have records below this offset. Retention or DeleteRecords had deleted those. */
+  /**
+   * The first segment may have records below this offset. Retention or DeleteRecords had deleted
+   * those.
+   */
   readonly firstOffset: Offset | null
   readonly endOffset: Offset | null
-  /** Where the log ended after a cut. The partition has given the offsets from there on to other records. */
+  /**
+   * The log end offset after the truncation. The partition has reused the later offsets for other
+   * records.
+   */
   readonly cutToOffset: Offset | null
-  /** Records below this offset were committed. Later ones may have been, because a follower hears of it late. */
+  /**
+   * Records below this offset were committed. Later ones may have been too, because a follower's
+   * high watermark lags.
+   */
   readonly highWatermark: Offset | null
   readonly sizeBytes: number | null
-  /** When an operator took the records back. `trimaran strays restore` writes this, while the node may run. */
+  /**
+   * When the records were restored. Written by `trimaran strays restore`, possibly while the node
+   * is running.
+   */
   readonly restoredAtMs: number | null
 }
 
-/** Returns true if the cluster lacks committed records that the folder has. */
+/** Returns true if the folder has committed records that the cluster has lost. */
 export const isLoss = ({ reason, sizeBytes, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs === null &&
   sizeBytes !== 0 &&
   (reason === 'cut' || reason === 'uncleanElection' || reason === 'unknownTopic')
 
-/** Returns true if the node removes the folder by itself after some time. */
+/** Returns true if the node eventually removes the folder automatically. */
 export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
 export const formatStrayNote = (note: StrayNote): Uint8Array =>
   bytesOf(`${JSON.stringify(note, null, 2)}\n`)
 
-/** Returns null for the name of anything else. */
+/** Returns null if the name is not that of a stray folder. */
 export function parseStrayName(
   name: string,
 ): Pick<StrayNote, 'topic' | 'topicId' | 'partition'> | null {
@@ -76,7 +95,10 @@ export function parseStrayName(
   return { topic: match[1] as string, topicId, partition: Number(match[2]) }
 }
 
-/** Reads a note. What it lacks comes from `found`, because earlier releases wrote none, and a file may be damaged. */
+/**
+ * Parses `stray.json`. Missing fields come from `found`, because older releases wrote no such file
+ * and it may be corrupt.
+ */
 export function parseStrayNote(
   bytes: Uint8Array | null,
   found: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
@@ -92,7 +114,7 @@ export function parseStrayNote(
     partition: found.partition,
     sizeBytes: found.sizeBytes,
     reason: reasons.find(reason => reason === fields['reason']) ?? 'unknown',
-    // The folder's name has only the beginning of a very long topic name.
+    // The folder name truncates a very long topic name.
     topic: typeof topic === 'string' && topic.startsWith(found.topic) ? topic : found.topic,
     setAsideAtMs: number('setAsideAtMs'),
     firstOffset: number('firstOffset'),

@@ -2,7 +2,10 @@ import type { LogConfig } from '../config.ts'
 
 const dayMs = 86_400_000
 
-/** A configuration for tests and benchmarks. A node takes its defaults from the tables of the metadata package. */
+/**
+ * A configuration for tests and benchmarks. A node takes its defaults from the tables of the
+ * metadata package.
+ */
 export const defaultLogConfig: LogConfig = {
   segmentBytes: 1_073_741_824,
   segmentMs: 7 * dayMs,

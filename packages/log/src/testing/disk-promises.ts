@@ -1,8 +1,10 @@
-/** What each kind of disk promises about written and durable changes, as checks of the conformance suite. */
+/**
+ * The write and durability guarantees of each kind of disk, as checks for the conformance suite.
+ */
 import { assert, equalBytes } from '@trimaran/common'
 import type { Disk, DiskCalls, FileCalls, ServingDisk } from '@trimaran/common'
 
-/** `crash` plays the event, and returns the files as the next process finds them. */
+/** `crash` simulates the failure, and returns the files as the next process would find them. */
 type Check<D> = (disk: D, crash: () => DiskCalls) => void | Promise<void>
 
 export interface Promises<D> {
@@ -27,7 +29,10 @@ async function makeDurably(disk: DiskCalls, ...directories: string[]): Promise<v
   await disk.syncDirectoryAsync('')
 }
 
-/** Appends to a new file, and resolves when that is written, as everything before it in its queue then is. */
+/**
+ * Appends to a new file and waits for the write, which implies that all earlier operations in its
+ * queue are written.
+ */
 async function writeAnother(disk: ServingDisk, directory: string): Promise<void> {
   const file = create(disk, `${directory}/another`, 0)
   await file.written

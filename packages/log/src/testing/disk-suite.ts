@@ -13,18 +13,21 @@ export interface DiskCheck {
   readonly run: () => Promise<void>
 }
 
-/** An empty disk. Each event that can be played on it returns the files as the next process finds them. */
+/**
+ * An empty disk. Each failure that it can simulate returns the files as the next process would find
+ * them.
+ */
 export interface DiskUnderTest<D> {
   readonly disk: D
   readonly kill?: () => DiskCalls
   readonly cutPower?: () => DiskCalls
 }
 
-/** Checks what every Disk must do, simulated or real, without a test framework. */
+/** The conformance checks for every Disk, simulated or real. Independent of any test framework. */
 export const diskSuite = (make: () => DiskUnderTest<Disk>): DiskCheck[] =>
   suite(make, blockingPromises)
 
-/** Does the same for a ServingDisk whose log directory is its root. */
+/** The conformance checks for a ServingDisk whose log directory is its root. */
 export const servingDiskSuite = (make: () => DiskUnderTest<ServingDisk>): DiskCheck[] =>
   suite(make, servingPromises)
 
@@ -36,7 +39,8 @@ function suite<D extends DiskCalls>(
     name,
     run: async () => check(make().disk),
   }))
-  // Without the event that a promise is about, the next weaker one is played: what is durable is written and visible.
+  // If the disk cannot simulate a failure, use the next weaker one: durable data is also written
+  // and visible.
   const kept = (event: 'kill' | 'cutPower'): DiskCheck[] =>
     Object.entries(promises[event]).map(([name, check]) => ({
       name,
@@ -80,7 +84,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     expectBytes(file.read(0, 2), bytes(1, 2))
     file.close()
   },
-  'a read off the loop gives what a read gives, even of a file that is closed meanwhile'(disk) {
+  'an asynchronous read returns the same bytes, even if the file is closed in the meantime'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1, 2, 3)])
     const all = file.readAsync(0, 10)
@@ -93,7 +97,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
       assert(end.length === 0, 'a read at the end is empty')
     })
   },
-  'a truncated file goes on at its new end'(disk) {
+  'appends to a truncated file continue at its new end'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1, 2, 3)])
     file.truncate(1)
@@ -125,13 +129,13 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
       file.close()
     })
   },
-  'directories are made with their parents, twice without harm, and listed in order'(disk) {
+  'makeDirectory is recursive and idempotent, and list is sorted'(disk) {
     disk.makeDirectory('x/y')
     disk.makeDirectory('x/y')
     disk.open('x/b', { create: true }).close()
     disk.open('x/a', { create: true }).close()
     assert(disk.list('x').join() === 'a,b,y', 'names are sorted')
-    assert(disk.list('nowhere').length === 0, 'what is not there lists as empty')
+    assert(disk.list('nowhere').length === 0, 'a missing directory lists as empty')
     assert(disk.list('x/a').length === 0, 'a file lists as empty')
     assert(disk.exists('x/y') && disk.exists('x/a') && !disk.exists('x/z'), 'just these exist')
   },
@@ -165,7 +169,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     assert(!disk.exists('x'), 'it is gone')
     await disk.removeDirectory('x')
   },
-  'a file is in the same page cache as long as nothing is lost, whatever its name is'(disk) {
+  'the page cache id is unchanged by writes and renames'(disk) {
     disk.makeDirectory('x')
     const file = disk.open('x/a', { create: true })
     return file.sync().then(() => {
@@ -176,13 +180,13 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
       assert(before === disk.pageCacheId('y/a'), 'a write and a rename change nothing')
     })
   },
-  async 'a whole file is read off the loop with what was appended before the call'(disk) {
+  async 'readFileAsync returns everything appended before the call'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1, 2)])
     file.close()
     expectBytes(await disk.readFileAsync('a'), bytes(1, 2))
     const modifiedAtMs = await disk.modifiedAtMsAsync('a')
-    assert(modifiedAtMs === disk.modifiedAtMs('a'), 'both calls give one time of modification')
+    assert(modifiedAtMs === disk.modifiedAtMs('a'), 'both calls return the same modification time')
   },
 }
 
@@ -196,5 +200,5 @@ function expectFailure(work: () => unknown): void {
     )
     return
   }
-  assert(false, 'an operation on what is not there fails')
+  assert(false, 'an operation on a missing path fails')
 }

@@ -24,15 +24,17 @@ export type DiskOperation =
 
 export interface SimDiskOptions {
   readonly random: Random
-  /** Runs the end of a sync; by default at once, in a microtask. A simulator delays it. */
+  /**
+   * Schedules the completion of a sync. The default is a microtask, and the simulator adds a delay.
+   */
   readonly afterSync?: (complete: () => void) => void
-  /** Does the same for a read; by default `afterSync`. */
+  /** Schedules the completion of a read. The default is `afterSync`. */
   readonly afterRead?: (complete: () => void) => void
-  /** Does the same for every other operation off the event loop. */
+  /** Schedules the completion of any other asynchronous operation. */
   readonly afterWork?: (complete: () => void) => void
 }
 
-/** Operations that the kernel may hold up for as long as it likes. */
+/** Operations that can block in the kernel indefinitely. */
 const mayTakeLong: ReadonlySet<DiskOperation> = new Set<DiskOperation>([
   'open',
   'read',
@@ -50,7 +52,10 @@ interface NameOperation {
   readonly apply: () => void
 }
 
-/** A disk in memory that forgets like a real one. Everything is decided by its random source. */
+/**
+ * An in-memory disk that loses unsynced data in a crash, like a real one. It is deterministic for a
+ * given random source.
+ */
 export class SimDisk implements AsyncDisk {
   readonly #random: Random
   readonly #afterSync: (complete: () => void) => void
@@ -58,24 +63,33 @@ export class SimDisk implements AsyncDisk {
   /** @internal */
   readonly afterRead: (complete: () => void) => void
   #root = new SimDirectory()
-  /** Changes of names that are not durable yet, in order. */
+  /** Directory operations that are not durable yet, in order. */
   #nameOperations: NameOperation[] = []
-  /** Bytes of all files together. A write that does not fit is cut short and fails with DISK_FULL. */
+  /** Total capacity. A write that does not fit is partially applied and fails with DISK_FULL. */
   capacityBytes: number = Infinity
-  /** What other programs have written to the volume. */
+  /** Space on the volume used by other programs. */
   foreignBytes = 0
-  /** Names that differ only in letter case are the same, as on the usual file systems of macOS and Windows. */
+  /** Simulates a case-insensitive file system, the default on macOS and Windows. */
   ignoresCase = false
-  /** This is asked before every operation. A code makes it fail; an exception stands for the end of the process. */
+  /**
+   * Fault injection hook, called before every operation. Returning a code fails the operation, and
+   * throwing simulates a process crash.
+   */
   fault: (operation: DiskOperation, path: string) => ClusterErrorCode | null = () => null
-  /** Number of the process that uses the disk. The handles of earlier ones are dead. */
+  /**
+   * Incarnation number of the process using the disk. File handles of earlier incarnations are
+   * invalid.
+   */
   #life = 0
-  /** From its first call off the event loop on, the process serves clients, which must not wait for the disk. */
+  /**
+   * Set by the first asynchronous call. From then on the process is serving clients and must not
+   * block on the disk.
+   */
   #isServing = false
   #isOffLoop = false
   #hasFailed = false
   #hasLackedRoom = false
-  /** This count grows whenever something that was written may have been lost. */
+  /** Incremented whenever written data may have been lost. */
   #losses = 0
   readonly #readErrors = new Map<SimInode, string>()
 
@@ -123,8 +137,8 @@ export class SimDisk implements AsyncDisk {
   }
 
   /**
-   * @internal Does the work at once and answers later, or does it later: what is under way when a process dies may be
-   * on the disk or not.
+   * @internal Randomly applies the work before or after the delay, because an operation in flight
+   * when a process dies may or may not have reached the disk.
    */
   async later<T>(work: () => T): Promise<T> {
     const life = this.#life
@@ -137,7 +151,10 @@ export class SimDisk implements AsyncDisk {
     return early === null ? this.offLoop(work) : early.result
   }
 
-  /** Runs work that may wait for the disk: that of another thread, or of a checker. */
+  /**
+   * Runs work that is allowed to block on the disk, such as that of another thread or an invariant
+   * checker.
+   */
   offLoop<T>(work: () => T): T {
     const before = this.#isOffLoop
     this.#isOffLoop = true
@@ -249,7 +266,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
-    if (!this.exists(path)) throw failed('look at', path, 'no file', 'ENOENT')
+    if (!this.exists(path)) throw failed('stat', path, 'no file', 'ENOENT')
     return this.modifiedAtMs(path)
   }
 
@@ -268,7 +285,7 @@ export class SimDisk implements AsyncDisk {
     this.#hasFailed = this.#hasLackedRoom = false
   }
 
-  /** Stops the machine. The next process finds what `mode` lets survive. */
+  /** Simulates a crash. `mode` determines which unsynced data survives. */
   crash(mode: CrashMode): void {
     this.#begin()
     if (mode === 'process') return
@@ -294,13 +311,16 @@ export class SimDisk implements AsyncDisk {
     this.#nameOperations = []
   }
 
-  /** Makes everything durable, even what a failed fsync left in the page cache only. No process may use the disk. */
+  /**
+   * Makes everything durable, even what a failed fsync left in the page cache only. No process may
+   * use the disk.
+   */
   writeBack(): void {
     this.#root = this.#root.clone()
     this.#nameOperations = []
   }
 
-  /** Changes a file behind the back of its process, in the page cache and on the platter alike. */
+  /** Modifies a file externally, both in the page cache and on the device. */
   damage(path: string, change: (content: Uint8Array) => Uint8Array): void {
     const inode = this.#file(path)
     inode.replace(change(inode.cache.slice()))
@@ -333,7 +353,10 @@ export class SimDisk implements AsyncDisk {
     return this.#file(path).cache.slice()
   }
 
-  /** Returns an independent copy of everything that is visible now, as if it had always been durable. */
+  /**
+   * Returns an independent copy of everything that is visible now, as if it had always been
+   * durable.
+   */
   clone(random: Random = this.#random): SimDisk {
     const copy = new SimDisk({
       random,
@@ -357,12 +380,16 @@ export class SimDisk implements AsyncDisk {
     return full(path)
   }
 
-  /** @internal Asserts that a process that serves clients makes no such call on the event loop. */
+  /**
+   * @internal Asserts that a process serving clients does not make this blocking call on the event
+   * loop.
+   */
   mayWait(operation: DiskOperation, path: string): void {
-    // A node that stops gives up the writes that wait for room, and notes that as it does any failed write.
+    // A stopping node abandons writes that are waiting for disk space, and removes the incarnation
+    // marker as after any failed write.
     const isLastNote = this.#hasLackedRoom && operation === 'remove' && path.endsWith(lifeFileName)
     const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed || isLastNote
-    assert(isHarmless, `${operation} ${path} holds up the event loop`)
+    assert(isHarmless, `${operation} ${path} blocks the event loop`)
   }
 
   /** @internal */
@@ -372,12 +399,15 @@ export class SimDisk implements AsyncDisk {
     if (data.length > roomBytes) throw this.#full(path)
   }
 
-  /** @internal A sync fails once: the kernel marks the failed pages clean, and the next sync succeeds. */
+  /**
+   * @internal A sync fails once: the kernel marks the failed pages clean, and the next sync
+   * succeeds.
+   */
   failSync(inode: SimInode, path: string): void {
     try {
       this.check('sync', path)
     } catch (error) {
-      // Any other error stands for the end of the process, which leaves the pages dirty.
+      // Any other error simulates a process crash, which leaves the pages dirty.
       if (error instanceof ClusterError) inode.forgetPending()
       throw error
     }
@@ -408,7 +438,7 @@ export class SimDisk implements AsyncDisk {
     this.#link(this.#parent(path), nameOf(path), node)
   }
 
-  /** Returns the name as the directory has it. */
+  /** Returns the name in the letter case that the directory stores. */
   #spelling(directory: SimDirectory, name: string): string {
     if (!this.ignoresCase || directory.entries.has(name)) return name
     return (
@@ -542,7 +572,7 @@ class SimFile implements AsyncFile {
   }
 }
 
-/** Simulated nodes ask for the same few paths again and again. */
+/** Caches split paths, because simulated nodes use the same few repeatedly. */
 const knownParts = new Map<string, readonly string[]>()
 const knownPartsMax = 10_000
 

@@ -1,18 +1,20 @@
 import type { Random } from '@trimaran/common'
 
 /**
- * How a machine stops:
- * - `process`: only the process dies; the page cache survives.
- * - `lose-all`: nothing survives that was not synced.
- * - `prefix`: of each file, unsynced writes up to some point survive.
- * - `subset`: any of them survive, as when pages are written back out of order.
- * - `torn`: as `prefix`, and the next write is cut in its middle, perhaps with zeros behind.
- * Names survive as an ordered prefix of what was done to them, as a journaling file system has it.
+ * What survives a crash:
+ *
+ * - `process`: only the process dies, and the page cache survives.
+ * - `lose-all`: no unsynced data survives.
+ * - `prefix`: a prefix of each file's unsynced writes survives.
+ * - `subset`: any subset survives, as when pages are written back out of order.
+ * - `torn`: like `prefix`, plus part of the next write, possibly followed by zeros.
+ *
+ * Directory operations survive as an ordered prefix, as on a journaling file system.
  */
 export type CrashMode = 'process' | 'lose-all' | 'prefix' | 'subset' | 'torn'
 export const crashModes: readonly CrashMode[] = ['process', 'lose-all', 'prefix', 'subset', 'torn']
 
-/** Disks write sectors whole. */
+/** Sector writes are atomic. */
 const sectorBytes = 512
 /** First size of a file's buffers, which double from there. */
 const firstBytes = 1024
@@ -23,15 +25,20 @@ type Pending =
   | { readonly kind: 'write'; readonly at: number; readonly data: Uint8Array }
   | { readonly kind: 'truncate'; readonly sizeBytes: number }
 
-/** A file: what is in the page cache, what is on the platter, and what is on its way between them. */
+/**
+ * A file: its content in the page cache, its content on the device, and the unsynced operations.
+ */
 export class SimInode {
   #buffer = new Uint8Array(0)
   #sizeBytes = 0
-  /** The content on the platter, with room to grow: zeros behind `#durableBytes`. */
+  /** The content on the device. Bytes after `#durableBytes` are zeroed spare capacity. */
   #durable = new Uint8Array(0)
   #durableBytes = 0
   #pending: Pending[] = []
-  /** Pending operations dropped from the front by syncs, so that an older sync does not count them twice. */
+  /**
+   * Pending operations dropped from the front by syncs, so that an older sync does not count them
+   * twice.
+   */
   #settledCount = 0
 
   get sizeBytes(): number {
@@ -61,7 +68,8 @@ export class SimInode {
     }
     this.#buffer.set(data, at)
     this.#sizeBytes = end
-    // A view is enough: written bytes are never written over, since a truncated file gets a buffer of its own.
+    // A view is enough: written bytes are never overwritten, because truncation allocates a new
+    // buffer.
     this.#pending.push({ kind: 'write', at, data: this.#buffer.subarray(at, end) })
   }
 
@@ -173,7 +181,9 @@ export class SimDirectory {
 let slab = new ArrayBuffer(slabBytes)
 let slabUsedBytes = 0
 
-/** Memory for small reads comes from slabs: an array buffer of its own costs more than what is read into it. */
+/**
+ * Allocates small reads from slabs, because a separate ArrayBuffer costs more than the read itself.
+ */
 function piece(sizeBytes: number): Uint8Array {
   if (sizeBytes > pieceBytesMax) return new Uint8Array(sizeBytes)
   if (slabUsedBytes + sizeBytes > slabBytes) {

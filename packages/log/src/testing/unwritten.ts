@@ -1,6 +1,8 @@
 import { type Disk, type DiskFile, emptyBytes } from '@trimaran/common'
 
-/** A disk that keeps no bytes of segments, so that a benchmark of appends measures what the log itself does. */
+/**
+ * A disk that discards segment data, so that an append benchmark measures only the log's own work.
+ */
 export function unwritten(disk: Disk): Disk {
   const forgetful = (path: string): DiskFile => {
     let sizeBytes = 0

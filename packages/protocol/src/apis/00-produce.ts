@@ -16,12 +16,18 @@ import {
 } from '../schema.ts'
 
 /**
- * Produce appends one record batch per partition. The answer comes when `acks` replicas have it;
- * with acks = 0 there is none.
+ * Produce appends one record batch per partition. The response is sent once the replicas required
+ * by `acks` have the batch. With acks=0 there is no response.
  *
- * v3 batches of format 2 (earlier versions ended with Kafka 4) · v5 log start offset · v7 zstd
- * (KIP-110) · v8 record errors (KIP-467) · v9 flexible · v10 leader hints (KIP-951) · v12
- * transactions verified implicitly (KIP-890) · v13 topic ids (KIP-516)
+ * Version history:
+ * - v3: record format 2 (Kafka 4 removed earlier versions)
+ * - v5: log start offset
+ * - v7: zstd (KIP-110)
+ * - v8: record errors (KIP-467)
+ * - v9: flexible
+ * - v10: leader hints (KIP-951)
+ * - v12: transactions verified implicitly (KIP-890)
+ * - v13: topic ids (KIP-516)
  */
 export const produce = api({
   key: 0,
@@ -29,11 +35,14 @@ export const produce = api({
   versions: '3-13',
   flexible: '9+',
   request: {
-    /** Only transactional batches have an id. A missing or forbidden one is TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
+    /**
+     * Set only for transactional batches. A missing or unauthorized id fails with
+     * TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+     */
     transactionalId: nullable(string),
     /**
-     * Which replicas must have the batch: -1 all in sync · 1 the leader · 0 none, and there is no response.
-     * INVALID_REQUIRED_ACKS for anything else.
+     * -1 waits for all in-sync replicas, 1 for the leader, and 0 sends no response. Any other value
+     * fails with INVALID_REQUIRED_ACKS.
      */
     acks: int16,
     timeoutMs: int32,
@@ -44,7 +53,7 @@ export const produce = api({
         partitionData: array(
           struct({
             index: int32,
-            /** The records are exactly one batch of format 2. */
+            /** Exactly one batch in record format 2. */
             records,
           }),
         ),
@@ -60,32 +69,44 @@ export const produce = api({
           struct({
             index: int32,
             /**
-             * The error may be NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID: refresh metadata ·
-             * CORRUPT_MESSAGE: checksum · INVALID_RECORD, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE: see
-             * `recordErrors` and `errorMessage` · MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE: split the batch ·
-             * NOT_ENOUGH_REPLICAS: nothing appended · NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT: appended,
-             * may yet be lost · OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH: the producer is behind ·
-             * KAFKA_STORAGE_ERROR: the disk failed.
+             * Possible errors:
+             * - NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID: refresh
+             *   metadata
+             * - CORRUPT_MESSAGE: checksum mismatch
+             * - INVALID_RECORD, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE: see `recordErrors`
+             *   and `errorMessage`
+             * - MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE: split the batch
+             * - NOT_ENOUGH_REPLICAS: nothing appended
+             * - NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT: appended, but may still be
+             *   lost
+             * - OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH: stale sequence or epoch
+             * - KAFKA_STORAGE_ERROR: the disk failed
              */
             errorCode: int16,
-            /** The offset of the first record (of the first copy if the batch was a duplicate), or -1 with an error. */
+            /**
+             * Offset of the first record (the original offset if the batch was a duplicate), or -1
+             * on error.
+             */
             baseOffset: int64,
-            /** The time is -1 unless the topic has message.timestamp.type=LogAppendTime. */
+            /** -1 unless the topic has message.timestamp.type=LogAppendTime. */
             logAppendTimeMs: int64,
             logStartOffset: since('5+', int64, -1),
-            /** Which records made the batch fail as a whole (KIP-467). */
+            /** The records that caused the batch to be rejected (KIP-467). */
             recordErrors: since(
               '8+',
               array(
                 struct({
-                  /** This is the index in the batch, not an offset. */
+                  /** Index within the batch, not an offset. */
                   batchIndex: int32,
                   batchIndexErrorMessage: nullable(string),
                 }),
               ),
             ),
             errorMessage: since('8+', nullable(string)),
-            /** This is set with NOT_LEADER_OR_FOLLOWER, so that the client need not ask for metadata (KIP-951). */
+            /**
+             * Set with NOT_LEADER_OR_FOLLOWER, so that the client can skip a Metadata request
+             * (KIP-951).
+             */
             currentLeader: tagged(
               0,
               '10+',

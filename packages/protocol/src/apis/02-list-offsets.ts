@@ -12,11 +12,18 @@ import {
 } from '../schema.ts'
 
 /**
- * ListOffsets finds offsets by time, or the ends of the log.
+ * ListOffsets looks up offsets by timestamp, or returns the start or end offset of a log.
  *
- * v1 one offset, not several · v2 isolation level (KIP-98) · v4 leader epoch (KIP-320) · v6
- * flexible · v7 latest by time (KIP-734) · v8 earliest local (KIP-405) · v9 latest tiered
- * (KIP-1005) · v10 timeout (KIP-1075) · v11 earliest pending upload (KIP-1023)
+ * Version history:
+ * - v1: returns a single offset
+ * - v2: isolation level (KIP-98)
+ * - v4: leader epoch (KIP-320)
+ * - v6: flexible
+ * - v7: max timestamp (KIP-734)
+ * - v8: earliest local (KIP-405)
+ * - v9: latest tiered (KIP-1005)
+ * - v10: timeout (KIP-1075)
+ * - v11: earliest pending upload (KIP-1023)
  */
 export const listOffsets = api({
   key: 2,
@@ -26,7 +33,9 @@ export const listOffsets = api({
   request: {
     /** A consumer sends -1, and a follower its id. */
     replicaId: int32,
-    /** The latest offset is the high watermark at level 0, and the last stable offset at level 1. */
+    /**
+     * The latest offset is the high watermark at level 0, and the last stable offset at level 1.
+     */
     isolationLevel: since('2+', int8),
     topics: array(
       struct({
@@ -37,9 +46,10 @@ export const listOffsets = api({
             /** The epoch is checked as in Fetch. It is -1 if the client knows none. */
             currentLeaderEpoch: since('4+', int32, -1),
             /**
-             * The first record at or after this time, or one of: -1 latest · -2 earliest · -3 the
-             * record with the greatest timestamp · -4 earliest local · -5 latest tiered · -6
-             * earliest pending upload. UNSUPPORTED_VERSION if the version has no such one.
+             * Finds the first record at or after this time. Special values are -1 (latest), -2
+             * (earliest), -3 (max timestamp), -4 (earliest local), -5 (latest tiered) and -6
+             * (earliest pending upload). One that the request version lacks fails with
+             * UNSUPPORTED_VERSION.
              */
             timestamp: saturatedInt64,
           }),
@@ -57,14 +67,15 @@ export const listOffsets = api({
           struct({
             partitionIndex: int32,
             /**
-             * The error may be NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH,
-             * UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, UNSUPPORTED_FOR_MESSAGE_FORMAT,
-             * TOPIC_AUTHORIZATION_FAILED, KAFKA_STORAGE_ERROR.
+             * Possible errors: NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION,
+             * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE,
+             * LEADER_NOT_AVAILABLE, UNSUPPORTED_FOR_MESSAGE_FORMAT, TOPIC_AUTHORIZATION_FAILED,
+             * KAFKA_STORAGE_ERROR.
              */
             errorCode: int16,
-            /** Timestamp of the record found; -1 for the ends of the log. */
+            /** Timestamp of the record found, or -1 for the earliest and latest offsets. */
             timestamp: int64,
-            /** The offset is -1 if no record is that late. */
+            /** -1 if no record is at or after the timestamp. */
             offset: int64,
             /** Leader epoch of the record found, or -1 if it is unknown. */
             leaderEpoch: since('4+', int32, -1),

@@ -12,10 +12,16 @@ import {
 } from '../schema.ts'
 
 /**
- * OffsetCommit stores how far a group has read.
+ * OffsetCommit stores a group's consumed offsets.
  *
- * v3 throttle · v5 no retention time any more (KIP-211) · v6 leader epoch (KIP-320) · v7 static
- * members (KIP-345) · v8 flexible · v9 new groups (KIP-848) · v10 topic ids (KIP-848)
+ * Version history:
+ * - v3: throttle time
+ * - v5: removes the retention time (KIP-211)
+ * - v6: leader epoch (KIP-320)
+ * - v7: static members (KIP-345)
+ * - v8: flexible
+ * - v9: consumer group protocol (KIP-848)
+ * - v10: topic ids (KIP-848)
  */
 export const offsetCommit = api({
   key: 8,
@@ -25,7 +31,8 @@ export const offsetCommit = api({
   request: {
     groupId: string,
     /**
-     * A classic group's generation or a new one's member epoch. Simple consumers and tools send -1 and no member id.
+     * The generation in a classic group, or the member epoch in a KIP-848 group. Standalone
+     * consumers and tools send -1 and no member id.
      */
     generationIdOrMemberEpoch: int32,
     memberId: string,
@@ -43,7 +50,10 @@ export const offsetCommit = api({
             committedOffset: int64,
             /** Epoch of the record before it, or -1 if it is unknown. */
             committedLeaderEpoch: since('6+', int32, -1),
-            /** Any text of the client; OFFSET_METADATA_TOO_LARGE above offset.metadata.max.bytes. */
+            /**
+             * Arbitrary client metadata. Exceeding offset.metadata.max.bytes fails with
+             * OFFSET_METADATA_TOO_LARGE.
+             */
             committedMetadata: nullable(string),
           }),
         ),
@@ -60,11 +70,14 @@ export const offsetCommit = api({
           struct({
             partitionIndex: int32,
             /**
-             * The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR: find the
-             * coordinator again · ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS: the
-             * member is out · STALE_MEMBER_EPOCH (v9) · GROUP_ID_NOT_FOUND (v9) · INVALID_GROUP_ID ·
-             * OFFSET_METADATA_TOO_LARGE · UNKNOWN_TOPIC_OR_PARTITION · UNKNOWN_TOPIC_ID · GROUP_AUTHORIZATION_FAILED,
-             * TOPIC_AUTHORIZATION_FAILED.
+             * Possible errors:
+             * - COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR: find the
+             *   coordinator again
+             * - ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS:
+             *   the member must rejoin
+             * - STALE_MEMBER_EPOCH (v9), GROUP_ID_NOT_FOUND (v9), INVALID_GROUP_ID,
+             *   OFFSET_METADATA_TOO_LARGE, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
+             *   GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED
              */
             errorCode: int16,
           }),

@@ -13,11 +13,17 @@ import {
 } from '../schema.ts'
 
 /**
- * OffsetFetch reads what a group has committed.
+ * OffsetFetch returns a group's committed offsets.
  *
- * v2 null asks for all, error for the group · v3 throttle · v5 leader epoch (KIP-320) · v6 flexible
- * · v7 require stable (KIP-447) · v8 many groups at once (KIP-709) · v9 new groups (KIP-848) · v10
- * topic ids (KIP-848)
+ * Version history:
+ * - v2: null means all topics, group-level error
+ * - v3: throttle time
+ * - v5: leader epoch (KIP-320)
+ * - v6: flexible
+ * - v7: require stable (KIP-447)
+ * - v8: multiple groups (KIP-709)
+ * - v9: consumer group protocol (KIP-848)
+ * - v10: topic ids (KIP-848)
  */
 export const offsetFetch = api({
   key: 9,
@@ -26,7 +32,7 @@ export const offsetFetch = api({
   flexible: '6+',
   request: {
     groupId: since('0-7', string),
-    /** Null asks for every topic the group has offsets of. */
+    /** Null means every topic for which the group has offsets. */
     topics: since(
       '0-7',
       nullable(
@@ -44,10 +50,10 @@ export const offsetFetch = api({
       array(
         struct({
           groupId: string,
-          /** This is null from tools. Then neither the member nor its epoch is checked. */
+          /** Admin tools send null, which skips validation of the member and its epoch. */
           memberId: since('9+', nullable(string)),
           memberEpoch: since('9+', int32, -1),
-          /** Null asks for every topic the group has offsets of. */
+          /** Null means every topic for which the group has offsets. */
           topics: nullable(
             array(
               struct({
@@ -60,7 +66,7 @@ export const offsetFetch = api({
         }),
       ),
     ),
-    /** This flag asks for the error UNSTABLE_OFFSET_COMMIT while a transaction may still change the offset. */
+    /** Return UNSTABLE_OFFSET_COMMIT while a pending transaction may still change the offset. */
     requireStable: since('7+', boolean),
   },
   response: {
@@ -73,18 +79,21 @@ export const offsetFetch = api({
           partitions: array(
             struct({
               partitionIndex: int32,
-              /** The offset is -1, with error NONE, if nothing is committed. */
+              /** -1, with error NONE, if nothing is committed. */
               committedOffset: int64,
               committedLeaderEpoch: since('5-7', int32, -1),
               metadata: nullable(string),
-              /** The error may be UNSTABLE_OFFSET_COMMIT · UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
+              /**
+               * Possible errors: UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_OR_PARTITION,
+               * TOPIC_AUTHORIZATION_FAILED.
+               */
               errorCode: int16,
             }),
           ),
         }),
       ),
     ),
-    /** The errors are those of `groups[].errorCode`. */
+    /** Same errors as `groups[].errorCode`. */
     errorCode: since('2-7', int16),
     groups: since(
       '8+',
@@ -98,13 +107,13 @@ export const offsetFetch = api({
               partitions: array(
                 struct({
                   partitionIndex: int32,
-                  /** The offset is -1, with error NONE, if nothing is committed. */
+                  /** -1, with error NONE, if nothing is committed. */
                   committedOffset: int64,
                   committedLeaderEpoch: int32,
                   metadata: nullable(string),
                   /**
-                   * The error may be UNSTABLE_OFFSET_COMMIT · UNKNOWN_TOPIC_OR_PARTITION · UNKNOWN_TOPIC_ID ·
-                   * TOPIC_AUTHORIZATION_FAILED.
+                   * Possible errors: UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_OR_PARTITION,
+                   * UNKNOWN_TOPIC_ID, TOPIC_AUTHORIZATION_FAILED.
                    */
                   errorCode: int16,
                 }),
@@ -112,9 +121,9 @@ export const offsetFetch = api({
             }),
           ),
           /**
-           * The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR ·
-           * UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH (v9) · INVALID_GROUP_ID · GROUP_ID_NOT_FOUND ·
-           * GROUP_AUTHORIZATION_FAILED.
+           * Possible errors: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+           * NOT_COORDINATOR, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH (v9), INVALID_GROUP_ID,
+           * GROUP_ID_NOT_FOUND, GROUP_AUTHORIZATION_FAILED.
            */
           errorCode: int16,
         }),

@@ -1,9 +1,13 @@
 import { api, array, int16, int32, int8, nullable, since, string, struct } from '../schema.ts'
 
 /**
- * FindCoordinator tells which broker coordinates a group or a transactional id.
+ * FindCoordinator returns the broker that coordinates a group or a transactional id.
  *
- * v1 transactions · v3 flexible · v4 many keys at once (KIP-699) · v6 share groups (KIP-932)
+ * Version history:
+ * - v1: transactions
+ * - v3: flexible
+ * - v4: multiple keys (KIP-699)
+ * - v6: share groups (KIP-932)
  */
 export const findCoordinator = api({
   key: 10,
@@ -12,13 +16,13 @@ export const findCoordinator = api({
   flexible: '3+',
   request: {
     key: since('0-3', string),
-    /** The values are: 0 group · 1 transaction · 2 share. */
+    /** 0 = group, 1 = transaction, 2 = share. */
     keyType: since('1+', int8),
     coordinatorKeys: since('4+', array(string)),
   },
   response: {
     throttleTimeMs: since('1+', int32),
-    /** The errors are those of `coordinators[].errorCode`. */
+    /** Same errors as `coordinators[].errorCode`. */
     errorCode: since('0-3', int16),
     errorMessage: since('1-3', nullable(string)),
     nodeId: since('0-3', int32),
@@ -29,14 +33,15 @@ export const findCoordinator = api({
       array(
         struct({
           key: string,
-          /** The id is -1 with an error. */
+          /** -1 on error. */
           nodeId: int32,
           host: string,
           port: int32,
           /**
-           * The error may be COORDINATOR_NOT_AVAILABLE: its partition has no leader, or its topic is being created ·
-           * INVALID_REQUEST: unknown key type · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED,
-           * TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+           * Possible errors:
+           * - COORDINATOR_NOT_AVAILABLE: its partition has no leader, or its topic is being created
+           * - INVALID_REQUEST: unknown key type
+           * - INVALID_GROUP_ID, GROUP_AUTHORIZATION_FAILED, TRANSACTIONAL_ID_AUTHORIZATION_FAILED
            */
           errorCode: int16,
           errorMessage: nullable(string),

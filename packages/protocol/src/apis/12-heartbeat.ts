@@ -1,9 +1,12 @@
 import { api, int16, int32, nullable, since, string } from '../schema.ts'
 
 /**
- * Heartbeat keeps a member in its classic group and tells it of rebalances.
+ * Heartbeat keeps a member in its classic group and notifies it of rebalances.
  *
- * v1 throttle · v3 static members (KIP-345) · v4 flexible
+ * Version history:
+ * - v1: throttle time
+ * - v3: static members (KIP-345)
+ * - v4: flexible
  */
 export const heartbeat = api({
   key: 12,
@@ -19,9 +22,11 @@ export const heartbeat = api({
   response: {
     throttleTimeMs: since('1+', int32),
     /**
-     * The error may be REBALANCE_IN_PROGRESS: join again · UNKNOWN_MEMBER_ID: forget your id · ILLEGAL_GENERATION ·
-     * FENCED_INSTANCE_ID · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS,
-     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+     * Possible errors:
+     * - REBALANCE_IN_PROGRESS: rejoin
+     * - UNKNOWN_MEMBER_ID: reset the member id
+     * - ILLEGAL_GENERATION, FENCED_INSTANCE_ID, INVALID_GROUP_ID, GROUP_AUTHORIZATION_FAILED,
+     *   COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
      */
     errorCode: int16,
   },

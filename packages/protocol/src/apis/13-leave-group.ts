@@ -1,10 +1,13 @@
 import { api, array, int16, int32, nullable, since, string, struct } from '../schema.ts'
 
 /**
- * LeaveGroup takes members out of a group without waiting for their timeouts.
+ * LeaveGroup removes members from a group without waiting for their session timeouts.
  *
- * v1 throttle · v3 many members, static ones by instance id (KIP-345) · v4 flexible · v5 reason
- * (KIP-800)
+ * Version history:
+ * - v1: throttle time
+ * - v3: multiple members, static members by instance id (KIP-345)
+ * - v4: flexible
+ * - v5: reason (KIP-800)
  */
 export const leaveGroup = api({
   key: 13,
@@ -29,8 +32,8 @@ export const leaveGroup = api({
   response: {
     throttleTimeMs: since('1+', int32),
     /**
-     * The error may be NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, … · GROUP_AUTHORIZATION_FAILED · UNKNOWN_MEMBER_ID
-     * (before v3).
+     * Possible errors: NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, …, GROUP_AUTHORIZATION_FAILED,
+     * UNKNOWN_MEMBER_ID (before v3).
      */
     errorCode: int16,
     members: since(
@@ -39,7 +42,7 @@ export const leaveGroup = api({
         struct({
           memberId: string,
           groupInstanceId: nullable(string),
-          /** The error may be UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID. */
+          /** Possible errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
           errorCode: int16,
         }),
       ),

@@ -1,9 +1,14 @@
 import { api, array, bytes, int16, int32, nullable, since, string, struct } from '../schema.ts'
 
 /**
- * SyncGroup: the leader sends the assignment, and each member gets its part. The response waits for the leader.
+ * SyncGroup: the leader sends the assignment, and each member gets its part. The response waits for
+ * the leader.
  *
- * v1 throttle · v3 static members (KIP-345) · v4 flexible · v5 protocol (KIP-559)
+ * Version history:
+ * - v1: throttle time
+ * - v3: static members (KIP-345)
+ * - v4: flexible
+ * - v5: protocol (KIP-559)
  */
 export const syncGroup = api({
   key: 14,
@@ -15,7 +20,10 @@ export const syncGroup = api({
     generationId: int32,
     memberId: string,
     groupInstanceId: since('3+', nullable(string)),
-    /** The error is INCONSISTENT_GROUP_PROTOCOL if this or the name differs from that of the generation. */
+    /**
+     * The error is INCONSISTENT_GROUP_PROTOCOL if this or the name differs from that of the
+     * generation.
+     */
     protocolType: since('5+', nullable(string)),
     protocolName: since('5+', nullable(string)),
     /** Only the leader sends assignments. */
@@ -30,9 +38,11 @@ export const syncGroup = api({
   response: {
     throttleTimeMs: since('1+', int32),
     /**
-     * The error may be REBALANCE_IN_PROGRESS: join again · ILLEGAL_GENERATION · UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID
-     * · INCONSISTENT_GROUP_PROTOCOL · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS,
-     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+     * Possible errors:
+     * - REBALANCE_IN_PROGRESS: rejoin
+     * - ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, INCONSISTENT_GROUP_PROTOCOL,
+     *   INVALID_GROUP_ID, GROUP_AUTHORIZATION_FAILED, COORDINATOR_LOAD_IN_PROGRESS,
+     *   COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
      */
     errorCode: int16,
     protocolType: since('5+', nullable(string)),

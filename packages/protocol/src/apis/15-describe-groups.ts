@@ -14,8 +14,12 @@ import {
 /**
  * DescribeGroups returns the state and members of classic groups.
  *
- * v1 throttle · v3 authorized operations (KIP-430) · v4 static members (KIP-345) · v5 flexible · v6
- * an unknown group is an error, with a message (KIP-1043)
+ * Version history:
+ * - v1: throttle time
+ * - v3: authorized operations (KIP-430)
+ * - v4: static members (KIP-345)
+ * - v5: flexible
+ * - v6: an unknown group is an error, with a message (KIP-1043)
  */
 export const describeGroups = api({
   key: 15,
@@ -31,8 +35,9 @@ export const describeGroups = api({
     groups: array(
       struct({
         /**
-         * The error may be GROUP_ID_NOT_FOUND (v6; before, an unknown group is in state "Dead") · INVALID_GROUP_ID ·
-         * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+         * Possible errors: GROUP_ID_NOT_FOUND (v6; before, an unknown group is in state "Dead"),
+         * INVALID_GROUP_ID, GROUP_AUTHORIZATION_FAILED, COORDINATOR_LOAD_IN_PROGRESS,
+         * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
          */
         errorCode: int16,
         errorMessage: since('6+', nullable(string)),
@@ -48,12 +53,14 @@ export const describeGroups = api({
             groupInstanceId: since('4+', nullable(string)),
             clientId: string,
             clientHost: string,
-            /** The member's metadata for the protocol in use, which for consumers is a subscription. */
+            /**
+             * The member's metadata for the protocol in use, which for consumers is a subscription.
+             */
             memberMetadata: bytes,
             memberAssignment: bytes,
           }),
         ),
-        /** Bits of ACL operations; the least int32 if not asked for. */
+        /** Bit field of the authorized operations, or INT32_MIN if not requested. */
         authorizedOperations: since('3+', int32, -2147483648),
       }),
     ),

@@ -3,7 +3,11 @@ import { api, array, int16, int32, since, string, struct } from '../schema.ts'
 /**
  * ListGroups lists the groups that this broker coordinates.
  *
- * v1 throttle · v3 flexible · v4 states (KIP-518) · v5 types (KIP-848)
+ * Version history:
+ * - v1: throttle time
+ * - v3: flexible
+ * - v4: states (KIP-518)
+ * - v5: types (KIP-848)
  */
 export const listGroups = api({
   key: 16,
@@ -18,12 +22,12 @@ export const listGroups = api({
   },
   response: {
     throttleTimeMs: since('1+', int32),
-    /** The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE. */
+    /** Possible errors: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE. */
     errorCode: int16,
     groups: array(
       struct({
         groupId: string,
-        /** This is empty for a group that only stores offsets. */
+        /** Empty for a group that only stores offsets. */
         protocolType: string,
         groupState: since('4+', string),
         groupType: since('5+', string),

@@ -14,8 +14,9 @@ export const saslHandshake = api({
   },
   response: {
     /**
-     * The error may be UNSUPPORTED_SASL_MECHANISM: see `mechanisms` · ILLEGAL_SASL_STATE: the listener or the
-     * connection expects no handshake.
+     * Possible errors:
+     * - UNSUPPORTED_SASL_MECHANISM: see `mechanisms`
+     * - ILLEGAL_SASL_STATE: the listener or the connection expects no handshake
      */
     errorCode: int16,
     mechanisms: array(string),

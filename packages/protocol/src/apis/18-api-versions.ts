@@ -14,10 +14,13 @@ import {
 const servedApis = array(struct({ apiKey: int16, minVersion: int16, maxVersion: int16 }))
 
 /**
- * ApiVersions lists the requests and versions that this server speaks. It is answered before authentication, and in v0
- * if the version of the request is unknown.
+ * ApiVersions lists the APIs and versions that this server supports. It is allowed before
+ * authentication. A request with an unknown version gets a v0 response.
  *
- * v1 throttle · v3 flexible, client software, features (KIP-511, KIP-584) · v4 supported features whose minimum is 0
+ * Version history:
+ * - v1: throttle time
+ * - v3: flexible, client software, features (KIP-511, KIP-584)
+ * - v4: supported features whose minimum is 0
  */
 export const apiVersions = api({
   key: 18,
@@ -30,7 +33,10 @@ export const apiVersions = api({
     clientSoftwareVersion: since('3+', string),
   },
   response: {
-    /** An UNSUPPORTED_VERSION comes in v0, with this api's versions. For INVALID_REQUEST, see the request. */
+    /**
+     * UNSUPPORTED_VERSION is sent as a v0 response that lists the supported ApiVersions versions.
+     * For INVALID_REQUEST, see the request.
+     */
     errorCode: int16,
     apiKeys: servedApis,
     throttleTimeMs: since('1+', int32),

@@ -15,10 +15,14 @@ import {
 } from '../schema.ts'
 
 /**
- * CreateTopics creates topics. Brokers pass it on to the controller.
+ * CreateTopics creates topics. Brokers forward it to the controller.
  *
- * v2 throttle · v4 defaults for partitions and replication factor (KIP-464) · v5 flexible, the
- * answer tells what was made (KIP-525) · v6 THROTTLING_QUOTA_EXCEEDED (KIP-599) · v7 topic id
+ * Version history:
+ * - v2: throttle time
+ * - v4: default partition count and replication factor (KIP-464)
+ * - v5: flexible, the response describes the created topic (KIP-525)
+ * - v6: THROTTLING_QUOTA_EXCEEDED (KIP-599)
+ * - v7: topic id
  */
 export const createTopics = api({
   key: 19,
@@ -29,11 +33,17 @@ export const createTopics = api({
     topics: array(
       struct({
         name: string,
-        /** -1 stands for num.partitions of the broker, or the number of `assignments`. */
+        /** -1 means num.partitions of the broker, or the number of `assignments`. */
         numPartitions: int32,
-        /** -1 stands for default.replication.factor of the broker, or the number of replicas in `assignments`. */
+        /**
+         * -1 means default.replication.factor of the broker, or the number of replicas in
+         * `assignments`.
+         */
         replicationFactor: int16,
-        /** The list has all partitions from 0 on. If it is empty, the controller places the replicas. */
+        /**
+         * The list has all partitions from 0 on. If it is empty, the controller places the
+         * replicas.
+         */
         assignments: array(
           struct({
             partitionIndex: int32,
@@ -59,14 +69,20 @@ export const createTopics = api({
         name: string,
         topicId: since('7+', uuid),
         /**
-         * The error may be TOPIC_ALREADY_EXISTS · INVALID_TOPIC_EXCEPTION: the name · INVALID_PARTITIONS ·
-         * INVALID_REPLICATION_FACTOR · INVALID_REPLICA_ASSIGNMENT · INVALID_CONFIG · INVALID_REQUEST: named twice ·
-         * POLICY_VIOLATION · REQUEST_TIMED_OUT · NOT_CONTROLLER · THROTTLING_QUOTA_EXCEEDED ·
-         * TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
+         * Possible errors:
+         * - INVALID_TOPIC_EXCEPTION: invalid name
+         * - INVALID_REQUEST: listed twice
+         * - TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR,
+         *   INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG, POLICY_VIOLATION, REQUEST_TIMED_OUT,
+         *   NOT_CONTROLLER, THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED,
+         *   CLUSTER_AUTHORIZATION_FAILED
          */
         errorCode: int16,
         errorMessage: nullable(string),
-        /** The error may be TOPIC_AUTHORIZATION_FAILED: the configuration may not be seen, and is null. */
+        /**
+         * TOPIC_AUTHORIZATION_FAILED if the caller may not describe the configs, which are then
+         * null.
+         */
         topicConfigErrorCode: tagged(0, '5+', int16),
         numPartitions: since('5+', int32, -1),
         replicationFactor: since('5+', int16, -1),
@@ -79,7 +95,8 @@ export const createTopics = api({
                 value: nullable(string),
                 readOnly: boolean,
                 /**
-                 * The values are: 1 topic · 2 dynamic broker · 3 dynamic default broker · 4 static broker · 5 default.
+                 * 1 = topic, 2 = dynamic broker, 3 = dynamic default broker, 4 = static broker, 5 =
+                 * default.
                  */
                 configSource: int8,
                 isSensitive: boolean,

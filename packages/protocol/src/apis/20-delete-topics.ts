@@ -12,10 +12,13 @@ import {
 } from '../schema.ts'
 
 /**
- * DeleteTopics deletes topics. Brokers pass it on to the controller.
+ * DeleteTopics deletes topics. Brokers forward it to the controller.
  *
- * v1 throttle · v4 flexible · v5 error messages, THROTTLING_QUOTA_EXCEEDED (KIP-599) · v6 by id
- * (KIP-516)
+ * Version history:
+ * - v1: throttle time
+ * - v4: flexible
+ * - v5: error messages, THROTTLING_QUOTA_EXCEEDED (KIP-599)
+ * - v6: by id (KIP-516)
  */
 export const deleteTopics = api({
   key: 20,
@@ -28,9 +31,9 @@ export const deleteTopics = api({
       '6+',
       array(
         struct({
-          /** The name is null if the id is given. */
+          /** Null if the id is given. */
           name: nullable(string),
-          /** The id is all zeros if the name is given. */
+          /** All zeros if the name is given. */
           topicId: uuid,
         }),
       ),
@@ -42,13 +45,15 @@ export const deleteTopics = api({
     throttleTimeMs,
     responses: array(
       struct({
-        /** The name is null if an id was given that may not be seen. */
+        /** Null if the topic was given by id and the caller may not describe it. */
         name: nullable(string, '6+'),
         topicId: since('6+', uuid),
         /**
-         * The error may be UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID · INVALID_REQUEST: named twice, or by name and
-         * id · TOPIC_DELETION_DISABLED · REQUEST_TIMED_OUT · NOT_CONTROLLER · THROTTLING_QUOTA_EXCEEDED ·
-         * TOPIC_AUTHORIZATION_FAILED.
+         * Possible errors:
+         * - INVALID_REQUEST: listed twice, or by name and id
+         * - UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, TOPIC_DELETION_DISABLED,
+         *   REQUEST_TIMED_OUT, NOT_CONTROLLER, THROTTLING_QUOTA_EXCEEDED,
+         *   TOPIC_AUTHORIZATION_FAILED
          */
         errorCode: int16,
         errorMessage: since('5+', nullable(string)),

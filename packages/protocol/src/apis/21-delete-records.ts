@@ -1,7 +1,11 @@
 import { api, array, int16, int32, int64, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
- * DeleteRecords raises the log start offset of partitions; goes to their leaders. v1 throttle semantics · v2 flexible
+ * DeleteRecords advances the log start offset of partitions. It is sent to their leaders.
+ *
+ * Version history:
+ * - v1: responds before throttling
+ * - v2: flexible
  */
 export const deleteRecords = api({
   key: 21,
@@ -31,12 +35,14 @@ export const deleteRecords = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** The least log start offset of all replicas; -1 with an error. */
+            /** The lowest log start offset among the replicas, or -1 on error. */
             lowWatermark: int64,
             /**
-             * The error may be OFFSET_OUT_OF_RANGE: above the high watermark · POLICY_VIOLATION: the topic is not of
-             * cleanup.policy=delete · NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION · REQUEST_TIMED_OUT ·
-             * TOPIC_AUTHORIZATION_FAILED.
+             * Possible errors:
+             * - OFFSET_OUT_OF_RANGE: above the high watermark
+             * - POLICY_VIOLATION: the topic is not of cleanup.policy=delete
+             * - NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, REQUEST_TIMED_OUT,
+             *   TOPIC_AUTHORIZATION_FAILED
              */
             errorCode: int16,
           }),

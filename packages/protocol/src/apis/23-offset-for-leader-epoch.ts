@@ -11,10 +11,13 @@ import {
 } from '../schema.ts'
 
 /**
- * OffsetForLeaderEpoch tells where an epoch ends in the leader's log, so that a reader finds divergence (KIP-101,
- * KIP-320).
+ * OffsetForLeaderEpoch returns the end offset of an epoch in the leader's log, so that followers
+ * and consumers can detect divergence (KIP-101, KIP-320).
  *
- * v2 current leader epoch · v3 replica id · v4 flexible
+ * Version history:
+ * - v2: current leader epoch
+ * - v3: replica id
+ * - v4: flexible
  */
 export const offsetForLeaderEpoch = api({
   key: 23,
@@ -46,12 +49,12 @@ export const offsetForLeaderEpoch = api({
         partitions: array(
           struct({
             /**
-             * The error may be NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION · FENCED_LEADER_EPOCH ·
-             * UNKNOWN_LEADER_EPOCH · TOPIC_AUTHORIZATION_FAILED.
+             * Possible errors: NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION,
+             * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, TOPIC_AUTHORIZATION_FAILED.
              */
             errorCode: int16,
             partition: int32,
-            /** The largest epoch up to the one asked for, or -1 if there is none. */
+            /** The largest epoch up to the requested one, or -1 if there is none. */
             leaderEpoch: int32,
             /** Where that epoch ends, or -1 if there is none. */
             endOffset: int64,

@@ -20,8 +20,10 @@ const topicResults = array(
       struct({
         partitionIndex: int32,
         /**
-         * The error may be one of AddOffsetsToTxn · UNKNOWN_TOPIC_OR_PARTITION, with OPERATION_NOT_ATTEMPTED for the
-         * other partitions · TRANSACTION_ABORTABLE: a partition to verify is not in the transaction.
+         * Possible errors:
+         * - TRANSACTION_ABORTABLE: a partition to verify is not in the transaction
+         * - any error of AddOffsetsToTxn, UNKNOWN_TOPIC_OR_PARTITION, with OPERATION_NOT_ATTEMPTED
+         *   for the other partitions
          */
         partitionErrorCode: int16,
       }),
@@ -30,10 +32,14 @@ const topicResults = array(
 )
 
 /**
- * AddPartitionsToTxn tells the coordinator which partitions a transaction is about to write to.
+ * AddPartitionsToTxn registers with the coordinator the partitions that a transaction will write
+ * to.
  *
- * v2 PRODUCER_FENCED · v3 flexible · v4 many transactions, and verification, for brokers · v5 TRANSACTION_ABORTABLE
- * (KIP-890)
+ * Version history:
+ * - v2: PRODUCER_FENCED
+ * - v3: flexible
+ * - v4: batching and verification, for brokers
+ * - v5: TRANSACTION_ABORTABLE (KIP-890)
  */
 export const addPartitionsToTxn = api({
   key: 24,
@@ -48,7 +54,7 @@ export const addPartitionsToTxn = api({
           transactionalId: string,
           producerId: int64,
           producerEpoch: int16,
-          /** The coordinator adds nothing, and tells whether the partitions are in the transaction. */
+          /** Only check whether the partitions are in the transaction, without adding them. */
           verifyOnly: boolean,
           topics,
         }),

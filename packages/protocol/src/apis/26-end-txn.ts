@@ -3,7 +3,11 @@ import { api, boolean, int16, int64, since, string, throttleTimeMs } from '../sc
 /**
  * EndTxn commits or aborts a transaction.
  *
- * v2 PRODUCER_FENCED · v3 flexible · v4 TRANSACTION_ABORTABLE · v5 a new epoch for each transaction (KIP-890)
+ * Version history:
+ * - v2: PRODUCER_FENCED
+ * - v3: flexible
+ * - v4: TRANSACTION_ABORTABLE
+ * - v5: a new epoch for each transaction (KIP-890)
  */
 export const endTxn = api({
   key: 26,
@@ -13,7 +17,11 @@ export const endTxn = api({
   request: { transactionalId: string, producerId: int64, producerEpoch: int16, committed: boolean },
   response: {
     throttleTimeMs,
-    /** The error may be one of AddOffsetsToTxn · INVALID_TXN_STATE: nothing is open, or it has ended the other way. */
+    /**
+     * Possible errors:
+     * - INVALID_TXN_STATE: no transaction is open, or it ended with the opposite result
+     * - any error of AddOffsetsToTxn
+     */
     errorCode: int16,
     /** The producer uses this id and epoch for its next transaction. */
     producerId: since('5+', int64, -1),

@@ -1,9 +1,10 @@
 import { api, array, boolean, int16, int32, int64, int8, since, string, struct } from '../schema.ts'
 
 /**
- * WriteTxnMarkers has the leaders of partitions append the markers that end transactions.
+ * WriteTxnMarkers makes partition leaders append commit or abort markers.
  *
- * v2 transaction version (KIP-1228)
+ * Version history:
+ * - v2: transaction version (KIP-1228)
  */
 export const writeTxnMarkers = api({
   key: 27,
@@ -34,9 +35,11 @@ export const writeTxnMarkers = api({
               struct({
                 partitionIndex: int32,
                 /**
-                 * The error may be UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER · NOT_ENOUGH_REPLICAS,
-                 * REQUEST_TIMED_OUT · INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED: the partition has seen a
-                 * newer epoch.
+                 * Possible errors:
+                 * - INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED: the partition has seen
+                 *   a newer epoch
+                 * - UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS,
+                 *   REQUEST_TIMED_OUT
                  */
                 errorCode: int16,
               }),

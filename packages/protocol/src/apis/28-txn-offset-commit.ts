@@ -14,8 +14,11 @@ import {
 /**
  * TxnOffsetCommit stores offsets of a group that take effect when a transaction commits.
  *
- * v2 leader epoch (KIP-320) · v3 flexible, names the member (KIP-447) · v4 TRANSACTION_ABORTABLE · v5 needs no
- * AddOffsetsToTxn before it (KIP-890)
+ * Version history:
+ * - v2: leader epoch (KIP-320)
+ * - v3: flexible, names the member (KIP-447)
+ * - v4: TRANSACTION_ABORTABLE
+ * - v5: needs no AddOffsetsToTxn before it (KIP-890)
  */
 export const txnOffsetCommit = api({
   key: 28,
@@ -53,8 +56,10 @@ export const txnOffsetCommit = api({
           struct({
             partitionIndex: int32,
             /**
-             * The error may be one of OffsetCommit · INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING ·
-             * INVALID_TXN_STATE, TRANSACTION_ABORTABLE: the group was not added to the transaction.
+             * Possible errors:
+             * - INVALID_TXN_STATE, TRANSACTION_ABORTABLE: the group was not added to the
+             *   transaction
+             * - any error of OffsetCommit, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING
              */
             errorCode: int16,
           }),

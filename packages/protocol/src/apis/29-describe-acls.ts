@@ -3,7 +3,10 @@ import { api, array, int16, int8, nullable, string, struct, throttleTimeMs } fro
 /**
  * DescribeAcls lists access rules.
  *
- * v1 pattern types (KIP-290) · v2 flexible · v3 users as resources
+ * Version history:
+ * - v1: pattern types (KIP-290)
+ * - v2: flexible
+ * - v3: users as resources
  */
 export const describeAcls = api({
   key: 29,
@@ -11,24 +14,27 @@ export const describeAcls = api({
   versions: '1-3',
   flexible: '2+',
   request: {
-    /** The values are: 1 any · 2 topic · 3 group · 4 cluster · 5 transactional id · 6 delegation token · 7 user. */
+    /**
+     * 1 = any, 2 = topic, 3 = group, 4 = cluster, 5 = transactional id, 6 = delegation token, 7 =
+     * user.
+     */
     resourceTypeFilter: int8,
-    /** Null stands for every name. */
+    /** Null means every name. */
     resourceNameFilter: nullable(string),
-    /** The values are: 1 any · 2 whatever applies to the name · 3 literal · 4 prefixed. */
+    /** 1 = any, 2 = match, 3 = literal, 4 = prefixed. */
     patternTypeFilter: int8,
-    /** Null stands for everybody. */
+    /** Null matches any principal. */
     principalFilter: nullable(string),
-    /** Null stands for every host. */
+    /** Null means every host. */
     hostFilter: nullable(string),
     /** The value 1 matches any operation. */
     operation: int8,
-    /** The values are: 1 any · 2 deny · 3 allow. */
+    /** 1 = any, 2 = deny, 3 = allow. */
     permissionType: int8,
   },
   response: {
     throttleTimeMs,
-    /** The error may be SECURITY_DISABLED: nothing is checked here. */
+    /** SECURITY_DISABLED if no authorizer is configured. */
     errorCode: int16,
     errorMessage: nullable(string),
     resources: array(

@@ -3,7 +3,10 @@ import { api, array, int16, int8, nullable, string, struct, throttleTimeMs } fro
 /**
  * CreateAcls adds access rules. The codes are in `../acls.ts`.
  *
- * v1 pattern types (KIP-290) · v2 flexible · v3 users as resources
+ * Version history:
+ * - v1: pattern types (KIP-290)
+ * - v2: flexible
+ * - v3: users as resources
  */
 export const createAcls = api({
   key: 30,

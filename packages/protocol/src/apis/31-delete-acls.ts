@@ -1,9 +1,13 @@
 import { api, array, int16, int8, nullable, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
- * DeleteAcls removes the access rules that match any of its filters, which are those of DescribeAcls.
+ * DeleteAcls removes the access rules that match any of its filters, which are those of
+ * DescribeAcls.
  *
- * v1 pattern types (KIP-290) · v2 flexible · v3 users as resources
+ * Version history:
+ * - v1: pattern types (KIP-290)
+ * - v2: flexible
+ * - v3: users as resources
  */
 export const deleteAcls = api({
   key: 31,

@@ -12,10 +12,13 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeConfigs returns the configuration of topics, brokers, loggers, groups. That of a broker is answered by that
- * broker.
+ * DescribeConfigs returns the configs of topics, brokers, loggers and groups. A request for a
+ * broker's configs must be sent to that broker.
  *
- * v1 source and synonyms (KIP-226) · v3 type and documentation (KIP-569) · v4 flexible
+ * Version history:
+ * - v1: source and synonyms (KIP-226)
+ * - v3: type and documentation (KIP-569)
+ * - v4: flexible
  */
 export const describeConfigs = api({
   key: 32,
@@ -25,10 +28,10 @@ export const describeConfigs = api({
   request: {
     resources: array(
       struct({
-        /** The values are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
+        /** 2 = topic, 4 = broker, 8 = broker logger, 16 = client metrics, 32 = group. */
         resourceType: int8,
         resourceName: string,
-        /** Null asks for all keys. */
+        /** Null means all keys. */
         configurationKeys: nullable(array(string)),
       }),
     ),
@@ -40,8 +43,10 @@ export const describeConfigs = api({
     results: array(
       struct({
         /**
-         * The error may be UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · INVALID_REQUEST: no such broker, or a
-         * type that is not known · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
+         * Possible errors:
+         * - INVALID_REQUEST: no such broker, or a type that is not known
+         * - UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, TOPIC_AUTHORIZATION_FAILED,
+         *   CLUSTER_AUTHORIZATION_FAILED
          */
         errorCode: int16,
         errorMessage: nullable(string),
@@ -50,16 +55,18 @@ export const describeConfigs = api({
         configs: array(
           struct({
             name: string,
-            /** The value is null if it is sensitive or not set. */
+            /** Null if it is sensitive or not set. */
             value: nullable(string),
             readOnly: boolean,
             /**
-             * The values are: 1 topic · 2 dynamic broker · 3 dynamic default broker · 4 static broker · 5 default · 6
-             * dynamic logger · 7 client metrics · 8 group; -1 unknown
+             * 1 = topic, 2 = dynamic broker, 3 = dynamic default broker, 4 = static broker, 5 =
+             * default, 6 = dynamic logger, 7 = client metrics, 8 = group, -1 = unknown
              */
             configSource: int8,
             isSensitive: boolean,
-            /** The value and those that it overrides, with their sources; the one that counts comes first. */
+            /**
+             * The value and those that it overrides, with their sources, in order of precedence.
+             */
             synonyms: array(
               struct({
                 name: string,
@@ -68,8 +75,8 @@ export const describeConfigs = api({
               }),
             ),
             /**
-             * The values are: 0 unknown · 1 boolean · 2 string · 3 int · 4 short · 5 long · 6 double · 7 list · 8 class
-             * · 9 password.
+             * 0 = unknown, 1 = boolean, 2 = string, 3 = int, 4 = short, 5 = long, 6 = double, 7 =
+             * list, 8 = class, 9 = password.
              */
             configType: since('3+', int8),
             documentation: since('3+', nullable(string)),

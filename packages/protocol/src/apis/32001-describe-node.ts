@@ -15,13 +15,16 @@ import {
 } from '../schema.ts'
 
 const meter = struct({
-  /** The count since the node's start. */
+  /** The total since the node started. */
   count: int64,
-  /** The averages per second over 1, 5 and 15 minutes. The list is empty if they were not asked for or are not kept. */
+  /**
+   * Per-second averages over 1, 5 and 15 minutes. Empty if they were not requested or are not
+   * tracked.
+   */
   rates: array(float64),
 })
 
-/** What clients have sent to the node and got from it. Replication is not counted. */
+/** Client traffic to and from the node, excluding replication. */
 const traffic = struct({
   messagesIn: meter,
   bytesIn: meter,
@@ -35,12 +38,12 @@ const quorum = struct({
   /** unattached, follower, prospective, candidate, leader or resigned */
   role: string,
   epoch: int32,
-  /** The id is −1 if the node knows no leader. */
+  /** −1 if the node knows no leader. */
   leaderId: int32,
   highWatermark: int64,
   logEndOffset: int64,
   voters: array(struct({ nodeId: int32, host: string, port: int32 })),
-  /** Only the leader has these: the other nodes that have fetched from it. */
+  /** The other nodes that have fetched from this one. Set only on the leader. */
   followers: array(struct({ nodeId: int32, logEndOffset: int64, fetchedAgoMs: int64 })),
 })
 
@@ -57,10 +60,10 @@ const node = struct({
   disk: struct({
     /** hasRoom, full or exhausted */
     state: string,
-    /** The sizes are −1 if the volume does not tell them. */
+    /** The sizes are −1 if the volume does not report them. */
     totalBytes: int64,
     usableBytes: int64,
-    /** With fewer usable bytes, producers are refused. */
+    /** Produce requests are rejected when `usableBytes` falls below this. */
     reserveBytes: int64,
     /** The age of the oldest write that the disk has not finished. */
     waitMs: int64,
@@ -69,7 +72,7 @@ const node = struct({
   /** The HTTP port at which the node serves the console, or −1. */
   consolePort: int32,
   warnings: array(string),
-  /** What keeps the node from being ready since its start, without the names of topics. */
+  /** What the node is waiting for to become ready after startup, without topic names. */
   waitsFor: array(string),
   /** False on older nodes, whose empty `replicaProblems` proves nothing. */
   reportsReplicaProblems: tagged(0, '0+', boolean),
@@ -91,7 +94,9 @@ const replica = struct({
   partition: int32,
   /** leader, follower or offline */
   role: string,
-  /** The leader, its epoch and the ISR are what this node believes. A node that is cut off believes the past. */
+  /**
+   * The leader, leader epoch and ISR as this node sees them. They are stale on a partitioned node.
+   */
   leaderId: int32,
   leaderEpoch: int32,
   isr: array(int32),
@@ -102,26 +107,35 @@ const replica = struct({
   sizeBytes: int64,
   /** The last leader epochs of the log, in their order. */
   epochs: array(struct({ epoch: int32, startOffset: int64 })),
-  /** Only a leader has these: the other replicas that have fetched in its epoch. */
+  /** The other replicas that have fetched in the current leader epoch. Set only on the leader. */
   followers: array(struct({ nodeId: int32, logEndOffset: int64 })),
 })
 
 const topic = struct({
   name: string,
   topicId: uuid,
-  /** This is −1 if the node has no replica, or without DESCRIBE_CONFIGS on the topic. */
+  /** −1 if the node has no replica, or without DESCRIBE_CONFIGS on the topic. */
   minInSyncReplicas: int32,
-  /** The partitions that this node leads with too few replicas in sync. */
+  /** The partitions led by this node whose ISR is below min.insync.replicas. */
   underMinIsr: array(int32),
-  /** The bytes of all replicas here. Sizes are −1 without DESCRIBE on the cluster, as in DescribeLogDirs. */
+  /**
+   * Total size of the replicas on this node. Sizes are −1 without DESCRIBE on the cluster, as in
+   * DescribeLogDirs.
+   */
   sizeBytes: int64,
-  /** The bytes of the replicas that lead, and the offsets between their starts and their high watermarks. */
+  /**
+   * Total size of the leader replicas, and their offset count from log start offset to high
+   * watermark.
+   */
   leaderBytes: int64,
   leaderRecords: int64,
-  /** This is null if no client has used the topic here. */
+  /** Null if no client has used the topic here. */
   traffic: nullable(traffic),
   replicas: array(replica),
-  /** The controller's reasons for the leaderless partitions that have a replica here. */
+  /**
+   * Why the controller cannot elect a leader, for each leaderless partition with a replica on this
+   * node.
+   */
   electionBlockers: tagged(
     20,
     '0+',
@@ -129,12 +143,12 @@ const topic = struct({
   ),
 })
 
-/** All connections that are equal in the first five fields. */
+/** Connections, grouped by the first five fields. */
 const client = struct({
   principal: string,
   address: string,
   clientId: string,
-  /** The name and the version that the client has told (KIP-511), or the empty string. */
+  /** The software name and version that the client reported (KIP-511), or the empty string. */
   software: string,
   listener: string,
   connectionCount: int32,
@@ -147,16 +161,22 @@ const client = struct({
 
 const cursor = nullable(struct({ topicName: string, partition: int32 }))
 
-/** DescribeNode is private (`private.ts`). A node tells of itself from its memory, with or without a quorum. */
+/**
+ * DescribeNode, a private API (`private.ts`), returns a node's in-memory state. It works without a
+ * quorum.
+ */
 export const describeNode = api({
   key: 32_001,
   name: 'DescribeNode',
   versions: '0',
   flexible: '0+',
   request: {
-    /** Null asks for all topics. Those that do not exist or may not be described are left out. */
+    /**
+     * Null means all topics. Topics that do not exist or that the caller may not describe are
+     * omitted.
+     */
     topics: nullable(array(string)),
-    /** Asks only about these partitions of each topic. */
+    /** Restricts the response to these partitions of each topic. */
     range: nullable(struct({ first: int32, count: int32 })),
     includeReplicas: boolean,
     includeRates: boolean,
@@ -167,15 +187,24 @@ export const describeNode = api({
     throttleTimeMs,
     errorCode: int16,
     nodeId: int32,
-    /** The node, its traffic and its clients need DESCRIBE on the cluster, and are only on the first page. */
+    /**
+     * The node, its traffic and its clients need DESCRIBE on the cluster, and are only on the first
+     * page.
+     */
     node: nullable(node),
     traffic: nullable(traffic),
     clients: array(client),
-    /** The number of clients beyond the limit of the list, which keeps those with the most bytes. */
+    /**
+     * The number of clients beyond the limit of the list, which keeps those with the most bytes.
+     */
     omittedClientCount: int32,
-    /** Replicas of deleted topics that a node has yet to remove. They are only on the first page. */
+    /**
+     * Replicas of deleted topics that a node has yet to remove. They are only on the first page.
+     */
     deletions: array(struct({ topicName: string, nodeId: int32, partitionCount: int32 })),
-    /** The topics are in the order of their names. One that is cut by the page has the sums of its part. */
+    /**
+     * Sorted by name. A topic split across pages has the totals for this page's partitions only.
+     */
     topics: array(topic),
     nextCursor: cursor,
   },

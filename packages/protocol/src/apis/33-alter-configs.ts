@@ -11,8 +11,12 @@ import {
 } from '../schema.ts'
 
 /**
- * AlterConfigs replaces the whole dynamic configuration of a resource: what is not named goes back to its default.
- * IncrementalAlterConfigs (44) is the better one (KIP-339). v1 answers before it throttles (KIP-219) · v2 flexible
+ * AlterConfigs replaces all dynamic configs of a resource, so omitted keys revert to their
+ * defaults. IncrementalAlterConfigs (44) supersedes it (KIP-339).
+ *
+ * Version history:
+ * - v1: responds before throttling (KIP-219)
+ * - v2: flexible
  */
 export const alterConfigs = api({
   key: 33,
@@ -22,7 +26,7 @@ export const alterConfigs = api({
   request: {
     resources: array(
       struct({
-        /** The values are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
+        /** 2 = topic, 4 = broker, 8 = broker logger, 16 = client metrics, 32 = group. */
         resourceType: int8,
         resourceName: string,
         configs: array(
@@ -40,8 +44,10 @@ export const alterConfigs = api({
     responses: array(
       struct({
         /**
-         * The error may be INVALID_CONFIG · INVALID_REQUEST: a resource named twice, a type that is not known ·
-         * UNKNOWN_TOPIC_OR_PARTITION · POLICY_VIOLATION · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
+         * Possible errors:
+         * - INVALID_REQUEST: a resource listed twice, a type that is not known
+         * - INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION,
+         *   TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
          */
         errorCode: int16,
         errorMessage: nullable(string),

@@ -13,10 +13,13 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeLogDirs tells what lies in a broker's log directories (KIP-113).
+ * DescribeLogDirs lists the replicas in a broker's log directories (KIP-113).
  *
- * v2 flexible · v3 error for the whole answer · v4 disk sizes (KIP-827) · v5 cordoned directories
- * (KIP-1066)
+ * Version history:
+ * - v2: flexible
+ * - v3: top-level error code
+ * - v4: disk sizes (KIP-827)
+ * - v5: cordoned directories (KIP-1066)
  */
 export const describeLogDirs = api({
   key: 35,
@@ -24,7 +27,7 @@ export const describeLogDirs = api({
   versions: '1-5',
   flexible: '2+',
   request: {
-    /** Null asks for all topics. */
+    /** Null means all topics. */
     topics: nullable(
       array(
         struct({
@@ -36,11 +39,11 @@ export const describeLogDirs = api({
   },
   response: {
     throttleTimeMs,
-    /** The error may be CLUSTER_AUTHORIZATION_FAILED. */
+    /** Possible errors: CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: since('3+', int16),
     results: array(
       struct({
-        /** The error may be KAFKA_STORAGE_ERROR: the directory is offline. */
+        /** Possible errors: KAFKA_STORAGE_ERROR: the directory is offline. */
         errorCode: int16,
         logDir: string,
         topics: array(
@@ -52,11 +55,11 @@ export const describeLogDirs = api({
                 /** The size of the partition's segments in bytes. */
                 partitionSize: int64,
                 /**
-                 * The number of records that the replica is behind the high watermark, or a future one behind the
-                 * current.
+                 * The replica's lag behind the high watermark or, for a future replica, behind the
+                 * current replica.
                  */
                 offsetLag: int64,
-                /** This is true if the replica is being moved here from another directory. */
+                /** True if the replica is being moved here from another directory. */
                 isFutureKey: boolean,
               }),
             ),
@@ -64,9 +67,9 @@ export const describeLogDirs = api({
         ),
         /** Size of the volume, or -1 if it is unknown. */
         totalBytes: since('4+', int64, -1),
-        /** Room on the volume for this process, or -1 if it is unknown. */
+        /** Free space on the volume available to this process, or -1 if it is unknown. */
         usableBytes: since('4+', int64, -1),
-        /** This is true if no new partitions are placed here. */
+        /** True if no new partitions are placed here. */
         isCordoned: since('5+', boolean),
       }),
     ),

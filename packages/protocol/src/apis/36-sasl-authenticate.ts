@@ -3,7 +3,9 @@ import { api, bytes, int16, nullable, saturatedInt64, since, string } from '../s
 /**
  * SaslAuthenticate carries one step of the mechanism that SaslHandshake has named.
  *
- * v1 the lifetime of the session (KIP-368) · v2 flexible
+ * Version history:
+ * - v1: the lifetime of the session (KIP-368)
+ * - v2: flexible
  */
 export const saslAuthenticate = api({
   key: 36,
@@ -14,11 +16,15 @@ export const saslAuthenticate = api({
     authBytes: bytes,
   },
   response: {
-    /** The error may be SASL_AUTHENTICATION_FAILED · ILLEGAL_SASL_STATE: no step is due. */
+    /**
+     * Possible errors:
+     * - ILLEGAL_SASL_STATE: no authentication is in progress
+     * - SASL_AUTHENTICATION_FAILED
+     */
     errorCode: int16,
     errorMessage: nullable(string),
     authBytes: bytes,
-    /** The value 0 stands for a session without an end. */
+    /** 0 means that the session does not expire. */
     sessionLifetimeMs: since('1+', saturatedInt64),
   },
 })

@@ -11,9 +11,12 @@ import {
 } from '../schema.ts'
 
 /**
- * CreatePartitions adds partitions to topics. Brokers pass it on to the controller.
+ * CreatePartitions adds partitions to topics. Brokers forward it to the controller.
  *
- * v1 answers before it throttles (KIP-219) · v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED (KIP-599)
+ * Version history:
+ * - v1: responds before throttling (KIP-219)
+ * - v2: flexible
+ * - v3: THROTTLING_QUOTA_EXCEEDED (KIP-599)
  */
 export const createPartitions = api({
   key: 37,
@@ -26,7 +29,10 @@ export const createPartitions = api({
         name: string,
         /** The new total number of partitions. */
         count: int32,
-        /** The list has one entry per new partition. If it is null, the controller places the replicas. */
+        /**
+         * The list has one entry per new partition. If it is null, the controller places the
+         * replicas.
+         */
         assignments: nullable(
           array(
             struct({
@@ -45,9 +51,12 @@ export const createPartitions = api({
       struct({
         name: string,
         /**
-         * The error may be INVALID_PARTITIONS: not more than there are · INVALID_REPLICA_ASSIGNMENT ·
-         * UNKNOWN_TOPIC_OR_PARTITION · INVALID_REQUEST: named twice · REASSIGNMENT_IN_PROGRESS · POLICY_VIOLATION ·
-         * REQUEST_TIMED_OUT · NOT_CONTROLLER · THROTTLING_QUOTA_EXCEEDED · TOPIC_AUTHORIZATION_FAILED.
+         * Possible errors:
+         * - INVALID_PARTITIONS: the count must increase
+         * - INVALID_REQUEST: listed twice
+         * - INVALID_REPLICA_ASSIGNMENT, UNKNOWN_TOPIC_OR_PARTITION, REASSIGNMENT_IN_PROGRESS,
+         *   POLICY_VIOLATION, REQUEST_TIMED_OUT, NOT_CONTROLLER, THROTTLING_QUOTA_EXCEEDED,
+         *   TOPIC_AUTHORIZATION_FAILED
          */
         errorCode: int16,
         errorMessage: nullable(string),

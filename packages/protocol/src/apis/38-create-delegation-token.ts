@@ -12,9 +12,11 @@ import {
 } from '../schema.ts'
 
 /**
- * CreateDelegationToken makes a secret with which others can log in as its owner (KIP-48).
+ * CreateDelegationToken creates a token with which clients can authenticate as its owner (KIP-48).
  *
- * v2 flexible · v3 an owner other than the requester (KIP-373)
+ * Version history:
+ * - v2: flexible
+ * - v3: an owner other than the requester (KIP-373)
  */
 export const createDelegationToken = api({
   key: 38,
@@ -22,11 +24,11 @@ export const createDelegationToken = api({
   versions: '1-3',
   flexible: '2+',
   request: {
-    /** A null or empty name stands for the requester. */
+    /** A null or empty name means the requester. */
     ownerPrincipalType: since('3+', nullable(string, '3+')),
     ownerPrincipalName: since('3+', nullable(string, '3+')),
     renewers: array(struct({ principalType: string, principalName: string })),
-    /** A value below 1 stands for `delegation.token.max.lifetime.ms`. */
+    /** A value below 1 means `delegation.token.max.lifetime.ms`. */
     maxLifetimeMs: saturatedInt64,
   },
   response: {

@@ -1,6 +1,11 @@
 import { api, bytes, int16, saturatedInt64, throttleTimeMs } from '../schema.ts'
 
-/** RenewDelegationToken moves the expiry of a token, at most to the end of its lifetime. v2 flexible */
+/**
+ * RenewDelegationToken extends the expiry time of a token, up to its maximum lifetime.
+ *
+ * Version history:
+ * - v2: flexible
+ */
 export const renewDelegationToken = api({
   key: 39,
   name: 'RenewDelegationToken',
@@ -8,7 +13,7 @@ export const renewDelegationToken = api({
   flexible: '2+',
   request: {
     hmac: bytes,
-    /** A value below 1 stands for `delegation.token.expiry.time.ms`. */
+    /** A value below 1 means `delegation.token.expiry.time.ms`. */
     renewPeriodMs: saturatedInt64,
   },
   response: {

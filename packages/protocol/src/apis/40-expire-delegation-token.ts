@@ -1,6 +1,11 @@
 import { api, bytes, int16, saturatedInt64, throttleTimeMs } from '../schema.ts'
 
-/** ExpireDelegationToken ends a token, at once or after a period. v2 flexible */
+/**
+ * ExpireDelegationToken expires a token, immediately or after a period.
+ *
+ * Version history:
+ * - v2: flexible
+ */
 export const expireDelegationToken = api({
   key: 40,
   name: 'ExpireDelegationToken',
@@ -8,7 +13,7 @@ export const expireDelegationToken = api({
   flexible: '2+',
   request: {
     hmac: bytes,
-    /** A negative value removes the token at once. */
+    /** A negative value removes the token immediately. */
     expiryTimePeriodMs: saturatedInt64,
   },
   response: {

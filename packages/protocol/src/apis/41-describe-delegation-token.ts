@@ -11,14 +11,20 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** DescribeDelegationToken lists tokens with their secrets. v2 flexible · v3 the requester (KIP-373) */
+/**
+ * DescribeDelegationToken lists tokens with their secrets.
+ *
+ * Version history:
+ * - v2: flexible
+ * - v3: the requester (KIP-373)
+ */
 export const describeDelegationToken = api({
   key: 41,
   name: 'DescribeDelegationToken',
   versions: '1-3',
   flexible: '2+',
   request: {
-    /** Null stands for all owners. */
+    /** Null means all owners. */
     owners: nullable(array(struct({ principalType: string, principalName: string }))),
   },
   response: {

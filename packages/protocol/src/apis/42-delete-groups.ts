@@ -1,8 +1,11 @@
 import { api, array, int16, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
- * DeleteGroups removes groups without members, and their offsets (KIP-229). v1 answers before it throttles (KIP-219) ·
- * v2 flexible
+ * DeleteGroups deletes empty groups and their offsets (KIP-229).
+ *
+ * Version history:
+ * - v1: responds before throttling (KIP-219)
+ * - v2: flexible
  */
 export const deleteGroups = api({
   key: 42,
@@ -18,8 +21,9 @@ export const deleteGroups = api({
       struct({
         groupId: string,
         /**
-         * The error may be NON_EMPTY_GROUP · GROUP_ID_NOT_FOUND · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED ·
-         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+         * Possible errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND, INVALID_GROUP_ID,
+         * GROUP_AUTHORIZATION_FAILED, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+         * NOT_COORDINATOR.
          */
         errorCode: int16,
       }),

@@ -11,16 +11,25 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** ElectLeaders has the controller elect leaders now. v1 unclean elections (KIP-460) · v2 flexible */
+/**
+ * ElectLeaders triggers leader elections on the controller.
+ *
+ * Version history:
+ * - v1: unclean elections (KIP-460)
+ * - v2: flexible
+ */
 export const electLeaders = api({
   key: 43,
   name: 'ElectLeaders',
   versions: '0-2',
   flexible: '2+',
   request: {
-    /** Type 0 elects the preferred leader, and 1 any live replica, at the cost of records. v0 always means 0. */
+    /**
+     * 0 is a preferred leader election, and 1 is an unclean election, which may lose records. v0
+     * always uses 0.
+     */
     electionType: since('1+', int8),
-    /** Null asks for all partitions. */
+    /** Null means all partitions. */
     topicPartitions: nullable(
       array(
         struct({
@@ -33,7 +42,7 @@ export const electLeaders = api({
   },
   response: {
     throttleTimeMs,
-    /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
+    /** Possible errors: CLUSTER_AUTHORIZATION_FAILED, NOT_CONTROLLER, REQUEST_TIMED_OUT. */
     errorCode: since('1+', int16),
     replicaElectionResults: array(
       struct({
@@ -42,8 +51,10 @@ export const electLeaders = api({
           struct({
             partitionId: int32,
             /**
-             * The error may be ELECTION_NOT_NEEDED: it has that leader · PREFERRED_LEADER_NOT_AVAILABLE ·
-             * ELIGIBLE_LEADERS_NOT_AVAILABLE · UNKNOWN_TOPIC_OR_PARTITION.
+             * Possible errors:
+             * - ELECTION_NOT_NEEDED: already the leader
+             * - PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE,
+             *   UNKNOWN_TOPIC_OR_PARTITION
              */
             errorCode: int16,
             errorMessage: nullable(string),

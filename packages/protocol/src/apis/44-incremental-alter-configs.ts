@@ -10,7 +10,12 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** IncrementalAlterConfigs changes single configuration keys and leaves the rest (KIP-339). v1 flexible */
+/**
+ * IncrementalAlterConfigs changes individual config keys and leaves the rest unchanged (KIP-339).
+ *
+ * Version history:
+ * - v1: flexible
+ */
 export const incrementalAlterConfigs = api({
   key: 44,
   name: 'IncrementalAlterConfigs',
@@ -19,14 +24,14 @@ export const incrementalAlterConfigs = api({
   request: {
     resources: array(
       struct({
-        /** The values are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
+        /** 2 = topic, 4 = broker, 8 = broker logger, 16 = client metrics, 32 = group. */
         resourceType: int8,
-        /** A broker's name is its id. An empty name stands for the default of all brokers. */
+        /** A broker's name is its id. An empty name means the default of all brokers. */
         resourceName: string,
         configs: array(
           struct({
             name: string,
-            /** The values are: 0 set · 1 delete · 2 append to a list · 3 subtract from a list. */
+            /** 0 = set, 1 = delete, 2 = append to a list, 3 = subtract from a list. */
             configOperation: int8,
             value: nullable(string),
           }),
@@ -40,9 +45,10 @@ export const incrementalAlterConfigs = api({
     responses: array(
       struct({
         /**
-         * The error may be INVALID_CONFIG · INVALID_REQUEST: a resource or key named twice, a type or operation that is
-         * not known · UNKNOWN_TOPIC_OR_PARTITION · POLICY_VIOLATION · TOPIC_AUTHORIZATION_FAILED,
-         * CLUSTER_AUTHORIZATION_FAILED.
+         * Possible errors:
+         * - INVALID_REQUEST: a resource or key listed twice, a type or operation that is not known
+         * - INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION,
+         *   TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
          */
         errorCode: int16,
         errorMessage: nullable(string),

@@ -12,8 +12,10 @@ import {
 } from '../schema.ts'
 
 /**
- * AlterPartitionReassignments moves partitions to other replicas, or stops a move (KIP-455). v1 the
- * replication factor can be held (KIP-860)
+ * AlterPartitionReassignments starts or cancels partition reassignments (KIP-455).
+ *
+ * Version history:
+ * - v1: can forbid changing the replication factor (KIP-860)
  */
 export const alterPartitionReassignments = api({
   key: 45,
@@ -30,7 +32,9 @@ export const alterPartitionReassignments = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** The target replicas, in order of preference. Null cancels the reassignment under way. */
+            /**
+             * The target replicas, in order of preference. Null cancels the ongoing reassignment.
+             */
             replicas: nullable(array(int32)),
           }),
         ),
@@ -40,7 +44,7 @@ export const alterPartitionReassignments = api({
   response: {
     throttleTimeMs,
     allowReplicationFactorChange: since('1+', boolean, true),
-    /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
+    /** Possible errors: CLUSTER_AUTHORIZATION_FAILED, NOT_CONTROLLER, REQUEST_TIMED_OUT. */
     errorCode: int16,
     errorMessage: nullable(string),
     responses: array(
@@ -50,8 +54,9 @@ export const alterPartitionReassignments = api({
           struct({
             partitionIndex: int32,
             /**
-             * The error may be INVALID_REPLICA_ASSIGNMENT · INVALID_REPLICATION_FACTOR · NO_REASSIGNMENT_IN_PROGRESS:
-             * there is nothing to stop · UNKNOWN_TOPIC_OR_PARTITION.
+             * Possible errors:
+             * - NO_REASSIGNMENT_IN_PROGRESS: there is nothing to cancel
+             * - INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, UNKNOWN_TOPIC_OR_PARTITION
              */
             errorCode: int16,
             errorMessage: nullable(string),

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, nullable, string, struct, throttleTimeMs } from '../schema.ts'
 
-/** ListPartitionReassignments lists the partitions that are being moved (KIP-455). */
+/** ListPartitionReassignments lists the ongoing partition reassignments (KIP-455). */
 export const listPartitionReassignments = api({
   key: 46,
   name: 'ListPartitionReassignments',
@@ -8,7 +8,7 @@ export const listPartitionReassignments = api({
   flexible: '0+',
   request: {
     timeoutMs: int32,
-    /** Null asks for all topics. */
+    /** Null means all topics. */
     topics: nullable(
       array(
         struct({
@@ -20,10 +20,10 @@ export const listPartitionReassignments = api({
   },
   response: {
     throttleTimeMs,
-    /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
+    /** Possible errors: CLUSTER_AUTHORIZATION_FAILED, NOT_CONTROLLER, REQUEST_TIMED_OUT. */
     errorCode: int16,
     errorMessage: nullable(string),
-    /** The response lists only partitions that are being moved. */
+    /** Only partitions with an ongoing reassignment. */
     topics: array(
       struct({
         name: string,

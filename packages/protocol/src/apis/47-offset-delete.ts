@@ -21,8 +21,10 @@ export const offsetDelete = api({
   },
   response: {
     /**
-     * The error may be GROUP_ID_NOT_FOUND · NON_EMPTY_GROUP: its members are no consumers · INVALID_GROUP_ID ·
-     * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+     * Possible errors:
+     * - NON_EMPTY_GROUP: its members are not consumers
+     * - GROUP_ID_NOT_FOUND, INVALID_GROUP_ID, GROUP_AUTHORIZATION_FAILED,
+     *   COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
      */
     errorCode: int16,
     throttleTimeMs,
@@ -32,7 +34,10 @@ export const offsetDelete = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** The error may be GROUP_SUBSCRIBED_TO_TOPIC · UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
+            /**
+             * Possible errors: GROUP_SUBSCRIBED_TO_TOPIC, UNKNOWN_TOPIC_OR_PARTITION,
+             * TOPIC_AUTHORIZATION_FAILED.
+             */
             errorCode: int16,
           }),
         ),

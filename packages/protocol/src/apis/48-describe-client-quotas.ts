@@ -11,10 +11,15 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** The types are `user`, `client-id` and `ip`. A null name stands for the default. */
+/** The types are `user`, `client-id` and `ip`. A null name means the default. */
 const entity = array(struct({ entityType: string, entityName: nullable(string) }))
 
-/** DescribeClientQuotas lists the quotas of users, client ids and addresses (KIP-546). v1 flexible */
+/**
+ * DescribeClientQuotas lists the quotas of users, client ids and IP addresses (KIP-546).
+ *
+ * Version history:
+ * - v1: flexible
+ */
 export const describeClientQuotas = api({
   key: 48,
   name: 'DescribeClientQuotas',
@@ -24,7 +29,7 @@ export const describeClientQuotas = api({
     components: array(
       struct({
         entityType: string,
-        /** The values are: 0 the name in `match` · 1 the default · 2 any. */
+        /** 0 = the name in `match`, 1 = the default, 2 = any. */
         matchType: int8,
         match: nullable(string),
       }),

@@ -10,10 +10,15 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** The types are `user`, `client-id` and `ip`. A null name stands for the default. */
+/** The types are `user`, `client-id` and `ip`. A null name means the default. */
 const entity = array(struct({ entityType: string, entityName: nullable(string) }))
 
-/** AlterClientQuotas sets and removes quotas of users, client ids and addresses (KIP-546). v1 flexible */
+/**
+ * AlterClientQuotas sets and removes quotas of users, client ids and IP addresses (KIP-546).
+ *
+ * Version history:
+ * - v1: flexible
+ */
 export const alterClientQuotas = api({
   key: 49,
   name: 'AlterClientQuotas',

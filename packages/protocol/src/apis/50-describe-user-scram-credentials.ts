@@ -10,14 +10,17 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** DescribeUserScramCredentials lists the mechanisms and iterations of users, and never their keys (KIP-554). */
+/**
+ * DescribeUserScramCredentials lists the mechanisms and iterations of users, and never their keys
+ * (KIP-554).
+ */
 export const describeUserScramCredentials = api({
   key: 50,
   name: 'DescribeUserScramCredentials',
   versions: '0',
   flexible: '0+',
   request: {
-    /** Null or an empty list stands for all users. */
+    /** Null or an empty list means all users. */
     users: nullable(array(struct({ name: string }))),
   },
   response: {

@@ -11,7 +11,10 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** AlterUserScramCredentials sets and removes SCRAM credentials (KIP-554). The codes are in `../scram-mechanisms.ts`. */
+/**
+ * AlterUserScramCredentials sets and removes SCRAM credentials (KIP-554). The codes are in
+ * `../scram-mechanisms.ts`.
+ */
 export const alterUserScramCredentials = api({
   key: 51,
   name: 'AlterUserScramCredentials',

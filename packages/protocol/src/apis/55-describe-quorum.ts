@@ -19,14 +19,16 @@ const replicaState = struct({
   logEndOffset: int64,
   /** Unix milliseconds on the leader's clock, or -1 if it is unknown. */
   lastFetchTimestamp: since('1+', int64, -1),
-  /** When the replica last had everything that the leader had, or -1 if it is unknown. */
+  /** When the replica was last caught up with the leader, or -1 if it is unknown. */
   lastCaughtUpTimestamp: since('1+', int64, -1),
 })
 
 /**
  * DescribeQuorum returns the leader, voters and observers of the metadata quorum (KIP-595).
  *
- * v1 times of the replicas (KIP-836) · v2 messages, directories, nodes (KIP-853)
+ * Version history:
+ * - v1: replica timestamps (KIP-836)
+ * - v2: error messages, directory ids, node endpoints (KIP-853)
  */
 export const describeQuorum = api({
   key: 55,
@@ -48,8 +50,9 @@ export const describeQuorum = api({
   },
   response: {
     /**
-     * The error may be NOT_LEADER_OR_FOLLOWER: only the leader of the quorum knows · CLUSTER_AUTHORIZATION_FAILED ·
-     * INVALID_REQUEST.
+     * Possible errors:
+     * - NOT_LEADER_OR_FOLLOWER: only the quorum leader can respond
+     * - CLUSTER_AUTHORIZATION_FAILED, INVALID_REQUEST
      */
     errorCode: int16,
     errorMessage: since('2+', nullable(string)),
@@ -59,10 +62,10 @@ export const describeQuorum = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** The error may be UNKNOWN_TOPIC_OR_PARTITION · NOT_LEADER_OR_FOLLOWER. */
+            /** Possible errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER. */
             errorCode: int16,
             errorMessage: since('2+', nullable(string)),
-            /** The id is -1 if there is no leader. */
+            /** -1 if there is no leader. */
             leaderId: int32,
             leaderEpoch: int32,
             highWatermark: int64,

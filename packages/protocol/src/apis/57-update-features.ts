@@ -15,7 +15,9 @@ import {
 /**
  * UpdateFeatures sets the levels at which the cluster runs its features (KIP-584).
  *
- * v1 kinds of downgrade, dry run (KIP-778) · v2 one result for the whole request
+ * Version history:
+ * - v1: kinds of downgrade, dry run (KIP-778)
+ * - v2: one result for the whole request
  */
 export const updateFeatures = api({
   key: 57,
@@ -30,7 +32,7 @@ export const updateFeatures = api({
         /** Level 0 turns the feature off. */
         maxVersionLevel: int16,
         allowDowngrade: since('0', boolean),
-        /** The types are: 1 upgrade · 2 downgrade that loses no metadata · 3 any downgrade. */
+        /** 1 = upgrade, 2 = downgrade that loses no metadata, 3 = any downgrade. */
         upgradeType: since('1+', int8, 1),
       }),
     ),
@@ -38,7 +40,10 @@ export const updateFeatures = api({
   },
   response: {
     throttleTimeMs,
-    /** The error may be INVALID_UPDATE_VERSION · INVALID_REQUEST · CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER. */
+    /**
+     * Possible errors: INVALID_UPDATE_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED,
+     * NOT_CONTROLLER.
+     */
     errorCode: int16,
     errorMessage: nullable(string),
     results: since(

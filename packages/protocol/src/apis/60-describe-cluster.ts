@@ -15,7 +15,9 @@ import {
 /**
  * DescribeCluster returns the brokers, or controllers, and the cluster id (KIP-700).
  *
- * v1 endpoint type (KIP-919) · v2 fenced brokers (KIP-1073)
+ * Version history:
+ * - v1: endpoint type (KIP-919)
+ * - v2: fenced brokers (KIP-1073)
  */
 export const describeCluster = api({
   key: 60,
@@ -24,18 +26,24 @@ export const describeCluster = api({
   flexible: '0+',
   request: {
     includeClusterAuthorizedOperations: boolean,
-    /** The values are: 1 brokers · 2 controllers. */
+    /** 1 = brokers, 2 = controllers. */
     endpointType: since('1+', int8, 1),
     includeFencedBrokers: since('2+', boolean),
   },
   response: {
     throttleTimeMs,
-    /** Another kind of listener answers MISMATCHED_ENDPOINT_TYPE; an unknown type gets UNSUPPORTED_ENDPOINT_TYPE. */
+    /**
+     * MISMATCHED_ENDPOINT_TYPE if the listener is of the other type, or UNSUPPORTED_ENDPOINT_TYPE
+     * for an unknown type.
+     */
     errorCode: int16,
     errorMessage: nullable(string),
     endpointType: since('1+', int8, 1),
     clusterId: string,
-    /** A live broker that takes requests for the controller; among controllers, the active one, or -1. */
+    /**
+     * A live broker that accepts requests for the controller. For controller endpoints, the active
+     * controller or -1.
+     */
     controllerId: int32,
     brokers: array(
       struct({
@@ -46,7 +54,7 @@ export const describeCluster = api({
         isFenced: since('2+', boolean),
       }),
     ),
-    /** Bits of ACL operations; the least int32 if not asked for. */
+    /** Bit field of the authorized operations, or INT32_MIN if not requested. */
     clusterAuthorizedOperations: int32,
   },
 })

@@ -10,7 +10,7 @@ import {
   throttleTimeMs,
 } from '../schema.ts'
 
-/** DescribeProducers returns what the leader of a partition remembers of its producers (KIP-664). */
+/** DescribeProducers returns the producer state held by a partition's leader (KIP-664). */
 export const describeProducers = api({
   key: 61,
   name: 'DescribeProducers',
@@ -27,14 +27,14 @@ export const describeProducers = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** The error may be NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION. */
+            /** Possible errors: NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION. */
             errorCode: int16,
             errorMessage: nullable(string),
             activeProducers: array(
               struct({
                 producerId: int64,
                 producerEpoch: int32,
-                /** The sequence is -1 if there is none. */
+                /** -1 if there is none. */
                 lastSequence: int32,
                 lastTimestamp: int64,
                 /** Epoch in the last transaction marker, or -1 if there is none. */

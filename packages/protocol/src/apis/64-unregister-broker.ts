@@ -1,6 +1,9 @@
 import { api, int16, int32, nullable, string, throttleTimeMs } from '../schema.ts'
 
-/** UnregisterBroker forgets a broker that is gone for good (KIP-631). Brokers pass it on to the controller. */
+/**
+ * UnregisterBroker removes the registration of a decommissioned broker (KIP-631). Brokers forward
+ * it to the controller.
+ */
 export const unregisterBroker = api({
   key: 64,
   name: 'UnregisterBroker',
@@ -12,7 +15,8 @@ export const unregisterBroker = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be BROKER_ID_NOT_REGISTERED · NOT_CONTROLLER · REQUEST_TIMED_OUT · CLUSTER_AUTHORIZATION_FAILED.
+     * Possible errors: BROKER_ID_NOT_REGISTERED, NOT_CONTROLLER, REQUEST_TIMED_OUT,
+     * CLUSTER_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
     errorMessage: nullable(string),

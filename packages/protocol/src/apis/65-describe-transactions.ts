@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, string, struct, throttleTimeMs } from '../schema.ts'
 
-/** DescribeTransactions returns what a coordinator knows of transactional ids (KIP-664). */
+/** DescribeTransactions returns the coordinator's state for transactional ids (KIP-664). */
 export const describeTransactions = api({
   key: 65,
   name: 'DescribeTransactions',
@@ -11,7 +11,10 @@ export const describeTransactions = api({
     throttleTimeMs,
     transactionStates: array(
       struct({
-        /** The error may be NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS · TRANSACTIONAL_ID_NOT_FOUND · INVALID_REQUEST. */
+        /**
+         * Possible errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
+         * TRANSACTIONAL_ID_NOT_FOUND, INVALID_REQUEST.
+         */
         errorCode: int16,
         transactionalId: string,
         transactionState: string,

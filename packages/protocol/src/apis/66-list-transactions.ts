@@ -12,9 +12,12 @@ import {
 } from '../schema.ts'
 
 /**
- * ListTransactions lists the transactional ids that one broker coordinates (KIP-664). An empty filter lets all pass.
+ * ListTransactions lists the transactional ids that one broker coordinates (KIP-664). An empty
+ * filter matches all.
  *
- * v1 duration (KIP-994) · v2 pattern (KIP-1152)
+ * Version history:
+ * - v1: duration filter (KIP-994)
+ * - v2: pattern filter (KIP-1152)
  */
 export const listTransactions = api({
   key: 66,
@@ -24,13 +27,19 @@ export const listTransactions = api({
   request: {
     stateFilters: array(string),
     producerIdFilters: array(saturatedInt64),
-    /** Unless this is negative, only transactions that began more milliseconds ago are listed. */
+    /**
+     * List only transactions running for longer than this many milliseconds. A negative value
+     * disables the filter.
+     */
     durationFilter: since('1+', saturatedInt64, -1),
     transactionalIdPattern: since('2+', nullable(string)),
   },
   response: {
     throttleTimeMs,
-    /** The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE · INVALID_REGULAR_EXPRESSION. */
+    /**
+     * Possible errors: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+     * INVALID_REGULAR_EXPRESSION.
+     */
     errorCode: int16,
     unknownStateFilters: array(string),
     transactionStates: array(

@@ -20,7 +20,8 @@ const assignment = struct({
 /**
  * ConsumerGroupDescribe returns the state and members of consumer groups (KIP-848).
  *
- * v1 the protocol that a member speaks (KIP-1099)
+ * Version history:
+ * - v1: the protocol that a member uses (KIP-1099)
  */
 export const consumerGroupDescribe = api({
   key: 69,
@@ -33,9 +34,9 @@ export const consumerGroupDescribe = api({
     groups: array(
       struct({
         /**
-         * The error may be GROUP_ID_NOT_FOUND, also for a group of another type · INVALID_GROUP_ID ·
-         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR · UNSUPPORTED_VERSION ·
-         * GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED.
+         * Possible errors: GROUP_ID_NOT_FOUND, also for a group of another type, INVALID_GROUP_ID,
+         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR,
+         * UNSUPPORTED_VERSION, GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),
@@ -56,14 +57,14 @@ export const consumerGroupDescribe = api({
             clientHost: string,
             subscribedTopicNames: array(string),
             subscribedTopicRegex: nullable(string),
-            /** What the member owns, including what it has yet to give up. */
+            /** The partitions that the member owns, including those pending revocation. */
             assignment,
             targetAssignment: assignment,
-            /** The types are: -1 unknown · 0 classic · 1 consumer. */
+            /** -1 = unknown, 0 = classic, 1 = consumer. */
             memberType: since('1+', int8, -1),
           }),
         ),
-        /** Bits of ACL operations; the least int32 if not asked for. */
+        /** Bit field of the authorized operations, or INT32_MIN if not requested. */
         authorizedOperations: int32,
       }),
     ),

@@ -1,8 +1,8 @@
 import { api, array, int16, int8, since, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
- * ListConfigResources names what has a configuration of its own (KIP-1142). Version 0 is
- * ListClientMetricsResources, and knows no other kind.
+ * ListConfigResources lists the resources that have configs (KIP-1142). Version 0 is
+ * ListClientMetricsResources, which lists only client metrics.
  */
 export const listConfigResources = api({
   key: 74,
@@ -10,12 +10,15 @@ export const listConfigResources = api({
   versions: '0-1',
   flexible: '0+',
   request: {
-    /** The types are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. An empty list means all. */
+    /**
+     * 2 = topic, 4 = broker, 8 = broker logger, 16 = client metrics, 32 = group. An empty list
+     * means all.
+     */
     resourceTypes: since('1+', array(int8)),
   },
   response: {
     throttleTimeMs,
-    /** The error may be UNSUPPORTED_VERSION for an unknown type · CLUSTER_AUTHORIZATION_FAILED. */
+    /** Possible errors: UNSUPPORTED_VERSION for an unknown type, CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: int16,
     configResources: array(
       struct({

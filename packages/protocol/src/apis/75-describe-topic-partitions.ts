@@ -11,20 +11,22 @@ import {
   uuid,
 } from '../schema.ts'
 
-/** DescribeTopicPartitions lists topics page by page, with their eligible leader replicas (KIP-966). */
+/**
+ * DescribeTopicPartitions lists topics page by page, with their eligible leader replicas (KIP-966).
+ */
 export const describeTopicPartitions = api({
   key: 75,
   name: 'DescribeTopicPartitions',
   versions: '0',
   flexible: '0+',
   request: {
-    /** An empty list asks for all topics, in order of their names. */
+    /** An empty list means all topics, in order of their names. */
     topics: array(
       struct({
         name: string,
       }),
     ),
-    /** Partitions in one answer; the broker may have a lower limit. */
+    /** Maximum partitions per response. The broker may have a lower limit. */
     responsePartitionLimit: int32,
     /** Where the page begins; null for the first one. */
     cursor: nullable(
@@ -38,30 +40,36 @@ export const describeTopicPartitions = api({
     throttleTimeMs,
     topics: array(
       struct({
-        /** The error may be UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · TOPIC_AUTHORIZATION_FAILED. */
+        /**
+         * Possible errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION,
+         * TOPIC_AUTHORIZATION_FAILED.
+         */
         errorCode: int16,
         name: nullable(string),
         topicId: uuid,
         isInternal: boolean,
         partitions: array(
           struct({
-            /** The error may be LEADER_NOT_AVAILABLE · LISTENER_NOT_FOUND. */
+            /** Possible errors: LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND. */
             errorCode: int16,
             partitionIndex: int32,
-            /** The id is -1 if there is no leader. */
+            /** -1 if there is no leader. */
             leaderId: int32,
             leaderEpoch: int32,
             /** The replicas are in order of preference. */
             replicaNodes: array(int32),
             isrNodes: array(int32),
-            /** Replicas that are out of sync, but sure to have every committed record; null if not known. */
+            /**
+             * Replicas outside the ISR that are guaranteed to have every committed record; null if
+             * unknown.
+             */
             eligibleLeaderReplicas: nullable(array(int32)),
             /** The last replicas that were eligible, when none is left; null if not known. */
             lastKnownElr: nullable(array(int32)),
             offlineReplicas: array(int32),
           }),
         ),
-        /** Bits of ACL operations; the least int32 if not asked for. */
+        /** Bit field of the authorized operations, or INT32_MIN if not requested. */
         topicAuthorizedOperations: int32,
       }),
     ),

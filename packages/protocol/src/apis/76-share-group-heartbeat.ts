@@ -11,8 +11,8 @@ import {
 } from '../schema.ts'
 
 /**
- * ShareGroupHeartbeat joins a share group, stays in it and leaves it (KIP-932). A field of the request that is null is
- * as it was in the member's last heartbeat.
+ * ShareGroupHeartbeat joins, maintains membership in, or leaves a share group (KIP-932). A request
+ * field that is null is unchanged since the member's last heartbeat.
  */
 export const shareGroupHeartbeat = api({
   key: 76,
@@ -31,16 +31,18 @@ export const shareGroupHeartbeat = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR · UNKNOWN_MEMBER_ID,
-     * FENCED_MEMBER_EPOCH: join again · GROUP_ID_NOT_FOUND · GROUP_MAX_SIZE_REACHED · INVALID_REQUEST ·
-     * UNSUPPORTED_VERSION · GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED.
+     * Possible errors:
+     * - UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH: rejoin
+     * - COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR,
+     *   GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, INVALID_REQUEST, UNSUPPORTED_VERSION,
+     *   GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED
      */
     errorCode: int16,
     errorMessage: nullable(string),
     memberId: nullable(string),
     memberEpoch: int32,
     heartbeatIntervalMs: int32,
-    /** With null the member keeps what it has. */
+    /** Null if the assignment is unchanged. */
     assignment: nullable(
       struct({ topicPartitions: array(struct({ topicId: uuid, partitions: array(int32) })) }),
     ),

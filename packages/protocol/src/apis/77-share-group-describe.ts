@@ -27,9 +27,9 @@ export const shareGroupDescribe = api({
     groups: array(
       struct({
         /**
-         * The error may be GROUP_ID_NOT_FOUND, also for a group of another type · INVALID_GROUP_ID ·
-         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR · UNSUPPORTED_VERSION ·
-         * GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED.
+         * Possible errors: GROUP_ID_NOT_FOUND, also for a group of another type, INVALID_GROUP_ID,
+         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR,
+         * UNSUPPORTED_VERSION, GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),
@@ -51,7 +51,7 @@ export const shareGroupDescribe = api({
             assignment,
           }),
         ),
-        /** Bits of ACL operations; the least int32 if not asked for. */
+        /** Bit field of the authorized operations, or INT32_MIN if not requested. */
         authorizedOperations: int32,
       }),
     ),

@@ -19,7 +19,8 @@ import { acknowledgementBatches, currentLeader, nodeEndpoints } from './share-st
 /**
  * ShareFetch acknowledges records for a member of a share group, and then acquires more (KIP-932).
  *
- * v2 a strict limit of records (KIP-1206), renewal of locks (KIP-1222)
+ * Version history:
+ * - v2: a strict limit of records (KIP-1206), renewal of locks (KIP-1222)
  */
 export const shareFetch = api({
   key: 78,
@@ -37,7 +38,7 @@ export const shareFetch = api({
     maxRecords: int32,
     /** How many records the client would like in one range of `acquiredRecords`. */
     batchSize: int32,
-    /** The modes are: 0 whole batches, even beyond `maxRecords` · 1 no more than `maxRecords`. */
+    /** 0 = whole batches, even beyond `maxRecords`, 1 = no more than `maxRecords`. */
     shareAcquireMode: since('2+', int8),
     /** The request renews locks, and acquires nothing. */
     isRenewAck: since('2+', boolean),
@@ -53,8 +54,10 @@ export const shareFetch = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH: open a new session ·
-     * SHARE_SESSION_LIMIT_REACHED · INVALID_REQUEST · UNSUPPORTED_VERSION · GROUP_AUTHORIZATION_FAILED.
+     * Possible errors:
+     * - SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH: open a new session
+     * - SHARE_SESSION_LIMIT_REACHED, INVALID_REQUEST, UNSUPPORTED_VERSION,
+     *   GROUP_AUTHORIZATION_FAILED
      */
     errorCode: int16,
     errorMessage: nullable(string),
@@ -66,16 +69,19 @@ export const shareFetch = api({
           struct({
             partitionIndex: int32,
             /**
-             * The error may be NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH · UNKNOWN_TOPIC_ID,
-             * UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED.
+             * Possible errors: NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_TOPIC_ID,
+             * UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED.
              */
             errorCode: int16,
             errorMessage: nullable(string),
-            /** The errors are those of a partition in ShareAcknowledge. */
+            /** Same errors as a partition in ShareAcknowledge. */
             acknowledgeErrorCode: int16,
             acknowledgeErrorMessage: nullable(string),
             currentLeader,
-            /** Whole batches as they are stored. Only version 0, which Kafka has dropped, had null on the wire. */
+            /**
+             * Whole batches as they are stored. Only version 0, which Kafka has dropped, had null
+             * on the wire.
+             */
             records: nullable(records, '0'),
             /** The offsets in `records` that the member has acquired. It skips the others. */
             acquiredRecords: array(

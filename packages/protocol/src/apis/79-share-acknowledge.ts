@@ -14,9 +14,10 @@ import {
 import { acknowledgementBatches, currentLeader, nodeEndpoints } from './share-structs.ts'
 
 /**
- * ShareAcknowledge says what became of records that a member of a share group has acquired (KIP-932).
+ * ShareAcknowledge acknowledges records that a share group member has acquired (KIP-932).
  *
- * v2 renewal of locks (KIP-1222)
+ * Version history:
+ * - v2: lock renewal (KIP-1222)
  */
 export const shareAcknowledge = api({
   key: 79,
@@ -28,7 +29,7 @@ export const shareAcknowledge = api({
     memberId: nullable(string),
     /** The next epoch of the session that ShareFetch has opened, or -1 to close it. */
     shareSessionEpoch: int32,
-    /** Some acknowledgement has the type renew. */
+    /** True if any acknowledgement is of type renew. */
     isRenewAck: since('2+', boolean),
     topics: array(
       struct({
@@ -40,8 +41,8 @@ export const shareAcknowledge = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH · INVALID_REQUEST · UNSUPPORTED_VERSION ·
-     * GROUP_AUTHORIZATION_FAILED.
+     * Possible errors: SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, INVALID_REQUEST,
+     * UNSUPPORTED_VERSION, GROUP_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
     errorMessage: nullable(string),
@@ -53,8 +54,10 @@ export const shareAcknowledge = api({
           struct({
             partitionIndex: int32,
             /**
-             * The error may be INVALID_RECORD_STATE: the member does not hold the lock · INVALID_REQUEST ·
-             * NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED.
+             * Possible errors:
+             * - INVALID_RECORD_STATE: the member does not hold the lock
+             * - INVALID_REQUEST, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_ID,
+             *   UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED
              */
             errorCode: int16,
             errorMessage: nullable(string),

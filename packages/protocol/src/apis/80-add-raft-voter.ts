@@ -14,8 +14,11 @@ import {
 } from '../schema.ts'
 
 /**
- * AddRaftVoter makes a replica a voter of the metadata quorum (KIP-853). Brokers pass it on to the
- * leader. v1 need not wait for the commit (KIP-1186)
+ * AddRaftVoter adds a replica as a voter of the metadata quorum (KIP-853). Brokers forward it to
+ * the leader.
+ *
+ * Version history:
+ * - v1: can respond before the change is committed (KIP-1186)
  */
 export const addRaftVoter = api({
   key: 80,
@@ -27,7 +30,10 @@ export const addRaftVoter = api({
     clusterId: nullable(string),
     timeoutMs: int32,
     voterId: int32,
-    /** Id of the directory with the replica's metadata log. A replica with another disk is another voter. */
+    /**
+     * Id of the directory with the replica's metadata log. A replica with another disk is another
+     * voter.
+     */
     voterDirectoryId: uuid,
     listeners: array(
       struct({
@@ -36,14 +42,18 @@ export const addRaftVoter = api({
         port: uint16,
       }),
     ),
-    /** If this is false, the leader answers once it has written the change, committed or not. */
+    /**
+     * If false, the leader responds once it has written the change, without waiting for the commit.
+     */
     ackWhenCommitted: since('1+', boolean, true),
   },
   response: {
     throttleTimeMs,
     /**
-     * The error may be DUPLICATE_VOTER · REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not
-     * committed · INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.
+     * Possible errors:
+     * - REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not committed
+     * - DUPLICATE_VOTER, INCONSISTENT_CLUSTER_ID, INVALID_REQUEST, NOT_CONTROLLER,
+     *   CLUSTER_AUTHORIZATION_FAILED
      */
     errorCode: int16,
     errorMessage: nullable(string),

@@ -1,6 +1,9 @@
 import { api, int16, int32, nullable, string, throttleTimeMs, uuid } from '../schema.ts'
 
-/** RemoveRaftVoter takes a voter out of the metadata quorum (KIP-853). Brokers pass it on to the leader. */
+/**
+ * RemoveRaftVoter removes a voter from the metadata quorum (KIP-853). Brokers forward it to the
+ * leader.
+ */
 export const removeRaftVoter = api({
   key: 81,
   name: 'RemoveRaftVoter',
@@ -15,8 +18,11 @@ export const removeRaftVoter = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be VOTER_NOT_FOUND · REQUEST_TIMED_OUT: another change is not committed, or too few of the other
-     * voters are heard · INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.
+     * Possible errors:
+     * - REQUEST_TIMED_OUT: another change is uncommitted, or too few of the other voters are
+     *   responsive
+     * - VOTER_NOT_FOUND, INCONSISTENT_CLUSTER_ID, INVALID_REQUEST, NOT_CONTROLLER,
+     *   CLUSTER_AUTHORIZATION_FAILED
      */
     errorCode: int16,
     errorMessage: nullable(string),

@@ -13,9 +13,10 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeShareGroupOffsets returns how far share groups have come (KIP-932).
+ * DescribeShareGroupOffsets returns the start offsets of share groups (KIP-932).
  *
- * v1 lag (KIP-1226)
+ * Version history:
+ * - v1: lag (KIP-1226)
  */
 export const describeShareGroupOffsets = api({
   key: 90,
@@ -26,7 +27,7 @@ export const describeShareGroupOffsets = api({
     groups: array(
       struct({
         groupId: string,
-        /** Null asks for every partition that the group has state of. */
+        /** Null means every partition for which the group has state. */
         topics: nullable(array(struct({ topicName: string, partitions: array(int32) }))),
       }),
     ),
@@ -43,10 +44,13 @@ export const describeShareGroupOffsets = api({
             partitions: array(
               struct({
                 partitionIndex: int32,
-                /** Every record before this offset is done with. It is -1 if the group has not begun to read. */
+                /**
+                 * Delivery is complete for every record before this offset. -1 if the group has not
+                 * started reading.
+                 */
                 startOffset: int64,
                 leaderEpoch: int32,
-                /** How many records are not yet done with, or -1 if that is unknown. */
+                /** The number of records whose delivery is not complete, or -1 if it is unknown. */
                 lag: since('1+', int64, -1),
                 errorCode: int16,
                 errorMessage: nullable(string),
@@ -55,8 +59,8 @@ export const describeShareGroupOffsets = api({
           }),
         ),
         /**
-         * The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR · GROUP_ID_NOT_FOUND ·
-         * UNSUPPORTED_VERSION · GROUP_AUTHORIZATION_FAILED.
+         * Possible errors: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+         * NOT_COORDINATOR, GROUP_ID_NOT_FOUND, UNSUPPORTED_VERSION, GROUP_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),

@@ -11,7 +11,7 @@ import {
   uuid,
 } from '../schema.ts'
 
-/** AlterShareGroupOffsets sets where a share group without members reads next (KIP-932). */
+/** AlterShareGroupOffsets resets the start offsets of an empty share group (KIP-932). */
 export const alterShareGroupOffsets = api({
   key: 91,
   name: 'AlterShareGroupOffsets',
@@ -29,8 +29,8 @@ export const alterShareGroupOffsets = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be NON_EMPTY_GROUP · GROUP_ID_NOT_FOUND · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
-     * NOT_COORDINATOR · UNSUPPORTED_VERSION · GROUP_AUTHORIZATION_FAILED.
+     * Possible errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
+     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, UNSUPPORTED_VERSION, GROUP_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
     errorMessage: nullable(string),
@@ -41,7 +41,7 @@ export const alterShareGroupOffsets = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** The error may be UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
+            /** Possible errors: UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED. */
             errorCode: int16,
             errorMessage: nullable(string),
           }),

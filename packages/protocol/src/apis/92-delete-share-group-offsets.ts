@@ -1,6 +1,6 @@
 import { api, array, int16, nullable, string, struct, throttleTimeMs, uuid } from '../schema.ts'
 
-/** DeleteShareGroupOffsets makes a share group without members forget topics (KIP-932). */
+/** DeleteShareGroupOffsets deletes the offsets of topics from an empty share group (KIP-932). */
 export const deleteShareGroupOffsets = api({
   key: 92,
   name: 'DeleteShareGroupOffsets',
@@ -10,8 +10,8 @@ export const deleteShareGroupOffsets = api({
   response: {
     throttleTimeMs,
     /**
-     * The error may be NON_EMPTY_GROUP · GROUP_ID_NOT_FOUND · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
-     * NOT_COORDINATOR · UNSUPPORTED_VERSION · GROUP_AUTHORIZATION_FAILED.
+     * Possible errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
+     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, UNSUPPORTED_VERSION, GROUP_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
     errorMessage: nullable(string),
@@ -19,7 +19,7 @@ export const deleteShareGroupOffsets = api({
       struct({
         topicName: string,
         topicId: uuid,
-        /** The error may be UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
+        /** Possible errors: UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED. */
         errorCode: int16,
         errorMessage: nullable(string),
       }),

@@ -1,9 +1,11 @@
 /**
- * Trimaran's own requests, for what Kafka's protocol cannot tell. They have keys from 32000 on, far from Kafka's.
+ * Trimaran's private APIs, for information that the Kafka protocol does not expose. Their keys
+ * start at 32000, far from Kafka's.
  *
- * A broker closes the connection on a key that it does not know, so a client must not try them. ApiVersions names them
- * in a tagged field, and only to a client whose software is `trimaran`. Other clients get the same bytes as from Kafka,
- * and Kafka's brokers and earlier nodes, which send no such field, are never asked.
+ * A broker closes the connection on an unknown API key, so clients must not probe for them.
+ * ApiVersions advertises them in a tagged field, and only to clients whose software name is
+ * `trimaran`. Other clients get the same response as from Kafka. Kafka brokers and older nodes do
+ * not send that field, so they never receive these requests.
  */
 import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
@@ -14,5 +16,5 @@ const privateKeyMin = 32_000
 
 export const isPrivateKey = (key: number): boolean => key >= privateKeyMin
 
-/** The name of the software (KIP-511) of a client that is told of the private apis. */
+/** The client software name (KIP-511) to which the private APIs are advertised. */
 export const ownSoftwareName = 'trimaran'

@@ -1,9 +1,11 @@
 /**
- * Keys and values of `__consumer_offsets`, a public format: Apache's tools read it. Each begins with its version
- * (int16); a key's version tells its kind: 0 and 1 a committed offset, 2 a group. A null value deletes. Keys of other
- * kinds are left alone here: those of consumer groups and share groups are in group-records.ts.
+ * Keys and values of `__consumer_offsets`. This is a public format, which the Apache Kafka tools
+ * read. Each starts with its version (int16). The key version identifies the record type: 0 and 1
+ * are offset commits, and 2 is group metadata. A null value is a tombstone. The record types of
+ * consumer groups and share groups are in group-records.ts.
  *
- * Values are written in version 3: version 4 is flexible, and formatters before Kafka 4 cannot read it.
+ * Values are written in version 3, because formatters before Kafka 4 cannot read the flexible
+ * version 4.
  */
 import { codecOf } from '../compile.ts'
 import { Reader } from '../reader.ts'
@@ -44,7 +46,13 @@ export const groupMetadataKey = message({
   fields: { group: string },
 })
 
-/** v1 had its own expiry · v2 leaves that to the broker · v3 leader epoch (KIP-320) · v4 flexible, topic id */
+/**
+ * Version history:
+ * - v1: explicit expiry time
+ * - v2: expiry is left to the broker
+ * - v3: leader epoch (KIP-320)
+ * - v4: flexible, topic id
+ */
 export const offsetCommitValue = message({
   name: 'OffsetCommitValue',
   versions: '0-4',
@@ -62,7 +70,13 @@ export const offsetCommitValue = message({
   },
 })
 
-/** v1 rebalance timeout · v2 time of the last change · v3 static members (KIP-345) · v4 flexible */
+/**
+ * Version history:
+ * - v1: rebalance timeout
+ * - v2: time of the last change
+ * - v3: static members (KIP-345)
+ * - v4: flexible
+ */
 export const groupMetadataValue = message({
   name: 'GroupMetadataValue',
   versions: '0-4',
@@ -70,7 +84,7 @@ export const groupMetadataValue = message({
   fields: {
     protocolType: string,
     generation: int32,
-    /** This is null while the group is empty, as is the leader. */
+    /** Null while the group is empty, as is the leader. */
     protocol: nullable(string),
     leader: nullable(string),
     currentStateTimestamp: since('2+', int64, -1),
@@ -80,7 +94,7 @@ export const groupMetadataValue = message({
         groupInstanceId: since('3+', nullable(string)),
         clientId: string,
         clientHost: string,
-        /** The timeout is in milliseconds. Version 0 yields -1, which stands for the session timeout. */
+        /** The timeout is in milliseconds. Version 0 yields -1, which means the session timeout. */
         rebalanceTimeout: since('1+', int32, -1),
         /** The timeout is in milliseconds. */
         sessionTimeout: int32,
@@ -104,7 +118,7 @@ export type ConsumerOffsetsKey =
   | { readonly kind: 'groupMetadata'; readonly group: string }
   | { readonly kind: 'other'; readonly version: number }
 
-/** @throws ProtocolError if it is cut off */
+/** @throws ProtocolError if the input is truncated */
 export function decodeConsumerOffsetsKey(key: Uint8Array): ConsumerOffsetsKey {
   const reader = new Reader(key)
   const version = reader.int16()
@@ -135,10 +149,13 @@ export const encodeGroupMetadataValue = (
   value: Encodable<(typeof groupMetadataValue)['fields']>,
 ): Uint8Array => encodeVersioned(groupMetadataValue, groupMetadataValueVersion, value)
 
-/** @throws ProtocolError if it is cut off or of an unknown version */
+/** @throws ProtocolError if the input is truncated or of an unknown version */
 export const decodeOffsetCommitValue = (value: Uint8Array): OffsetCommitValue =>
   decodeVersioned(offsetCommitValue, value)
 
-/** Byte fields are views on `value`. @throws ProtocolError if it is cut off or of an unknown version */
+/**
+ * Byte fields are views of `value`. @throws ProtocolError if the input is truncated or of an
+ * unknown version
+ */
 export const decodeGroupMetadataValue = (value: Uint8Array): GroupMetadataValue =>
   decodeVersioned(groupMetadataValue, value)

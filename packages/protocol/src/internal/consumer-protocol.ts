@@ -1,7 +1,7 @@
 /**
- * What members of a "consumer" group put into JoinGroup and SyncGroup. The broker passes it on and reads it only for
- * OffsetDelete and DescribeGroups. A version above the last one is read as the last one, since later versions only
- * append fields.
+ * The subscriptions and assignments that members of a "consumer" group embed in JoinGroup and
+ * SyncGroup. The broker relays them, and parses them only for OffsetDelete and DescribeGroups. An
+ * unknown higher version is read as the latest known one, since new versions only append fields.
  */
 import { codecOf } from '../compile.ts'
 import { ProtocolError } from '../errors.ts'
@@ -24,7 +24,12 @@ import { encodeVersioned } from './versioned.ts'
 
 const knownVersionMax = 3
 
-/** v1 owned partitions (KIP-429) · v2 generation (KIP-792) · v3 rack (KIP-881) */
+/**
+ * Version history:
+ * - v1: owned partitions (KIP-429)
+ * - v2: generation (KIP-792)
+ * - v3: rack (KIP-881)
+ */
 export const consumerProtocolSubscription = message({
   name: 'ConsumerProtocolSubscription',
   versions: '0-3',
@@ -52,9 +57,9 @@ export type ConsumerSubscription = Decoded<(typeof consumerProtocolSubscription)
 export type ConsumerAssignment = Decoded<(typeof consumerProtocolAssignment)['fields']>
 
 /**
- * Every version begins with the fields of version 0, and some clients, such as kafka-go 0.4, write a higher one without
- * its fields. Those then have their defaults.
- * @throws ProtocolError if it is not a subscription
+ * Some clients, such as kafka-go 0.4, declare a higher version but write only the version 0 fields.
+ * The missing fields then get their defaults.
+ * @throws ProtocolError if the input is not a subscription
  */
 export function decodeConsumerSubscription(encoded: Uint8Array): ConsumerSubscription {
   try {

@@ -1,6 +1,7 @@
 /**
- * The records of consumer groups (KIP-848) and share groups (KIP-932) in `__consumer_offsets`, a public format:
- * Apache's tools read it. A null value deletes. Offsets and classic groups are in consumer-offsets.ts.
+ * The records of consumer groups (KIP-848) and share groups (KIP-932) in `__consumer_offsets`. This
+ * is a public format, which the Apache Kafka tools read. A null value is a tombstone. Offsets and
+ * classic groups are in consumer-offsets.ts.
  */
 import {
   array,
@@ -33,7 +34,10 @@ const ownedPartitions = array(
   }),
 )
 
-/** Kafka's hashes have 64 bits. One beyond ±2^53 is clamped, so it differs from ours and costs one rebalance. */
+/**
+ * Kafka's hashes have 64 bits. One beyond ±2^53 is clamped, so it differs from ours and costs one
+ * rebalance.
+ */
 const metadataHash = saturatedInt64
 
 const targetMetadata = {
@@ -79,7 +83,7 @@ export const consumerGroupMemberMetadataRecord = recordSchema({
     subscribedTopicRegex: nullable(string),
     rebalanceTimeoutMs: int32,
     serverAssignor: nullable(string),
-    /** This is null unless the member speaks the classic protocol. */
+    /** Null unless the member uses the classic protocol. */
     classicMemberMetadata: tagged(
       0,
       '0+',
@@ -114,7 +118,10 @@ export const consumerGroupCurrentMemberAssignmentRecord = recordSchema({
   value: {
     memberEpoch: int32,
     previousMemberEpoch: int32,
-    /** The states are: 0 stable · 1 has partitions to give up · 2 waits for partitions of others. */
+    /**
+     * 0 = stable, 1 = has unrevoked partitions, 2 = waiting for other members to release
+     * partitions.
+     */
     state: int8,
     assignedPartitions: ownedPartitions,
     partitionsPendingRevocation: ownedPartitions,

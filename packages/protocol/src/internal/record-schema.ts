@@ -1,8 +1,13 @@
-/** A type of record in a coordinator's topic. Its key begins with the type (int16), its value with a version (int16). */
+/**
+ * A type of record in a coordinator's topic. Its key begins with the type (int16), its value with a
+ * version (int16).
+ */
 import { type Decoded, type Encodable, type Message, type Struct, message } from '../schema.ts'
 import { decodeVersioned, encodeVersioned } from './versioned.ts'
 
-/** The decoders throw ProtocolError if the bytes are cut off, or are of another type or version. */
+/**
+ * The decoders throw ProtocolError if the bytes are truncated, or are of another type or version.
+ */
 export interface RecordSchema<K extends Struct = Struct, V extends Struct = Struct> {
   readonly type: number
   /** Kafka's name, without `Key` and `Value`. */
@@ -12,7 +17,7 @@ export interface RecordSchema<K extends Struct = Struct, V extends Struct = Stru
   encodeKey(key: Encodable<K>): Uint8Array
   encodeValue(value: Encodable<V>): Uint8Array
   decodeKey(key: Uint8Array): Decoded<K>
-  /** Byte fields are views on `value`. */
+  /** Byte fields are views of `value`. */
   decodeValue(value: Uint8Array): Decoded<V>
 }
 

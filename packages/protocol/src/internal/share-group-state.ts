@@ -1,4 +1,7 @@
-/** Keys and values of `__share_group_state` (KIP-932), a public format: Apache's tools read it. */
+/**
+ * Keys and values of `__share_group_state` (KIP-932). This is a public format, which the Apache
+ * Kafka tools read.
+ */
 import {
   array,
   int16,
@@ -15,14 +18,17 @@ import { type RecordSchema, recordSchema } from './record-schema.ts'
 
 const key = { groupId: string, topicId: uuid, partition: int32 }
 
-/** How many records from the start offset on are done with (KIP-1226), or -1 if that is unknown. */
+/**
+ * The number of records at or after the start offset whose delivery is complete (KIP-1226), or -1
+ * if it is unknown.
+ */
 const deliveryCompleteCount = tagged(0, '0+', int32, -1)
 
 const stateBatches = array(
   struct({
     firstOffset: int64,
     lastOffset: int64,
-    /** The states are: 0 available · 2 acknowledged · 4 archived. */
+    /** 0 = available, 2 = acknowledged, 4 = archived. */
     deliveryState: int8,
     deliveryCount: int16,
   }),

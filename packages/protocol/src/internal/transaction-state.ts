@@ -1,6 +1,6 @@
 /**
- * Keys and values of `__transaction_state`, a public format: Apache's tools read it. Each begins with its version
- * (int16). A null value deletes the transactional id.
+ * Keys and values of `__transaction_state`. This is a public format, which the Apache Kafka tools
+ * read. Each starts with its version (int16). A null value deletes the transactional id.
  */
 import { Reader } from '../reader.ts'
 import {
@@ -29,7 +29,7 @@ export const transactionLogKey = message({
   fields: { transactionalId: string },
 })
 
-/** v1 flexible, with what a new epoch for each transaction needs (KIP-890) */
+/** v1 is flexible, and adds the fields for bumping the epoch on every transaction (KIP-890). */
 export const transactionLogValue = message({
   name: 'TransactionLogValue',
   versions: '0-1',
@@ -41,7 +41,10 @@ export const transactionLogValue = message({
     producerEpoch: int16,
     /** Only two-phase commit (KIP-939) sets this. */
     nextProducerEpoch: tagged(3, '1+', int16, -1),
-    /** A retry is known by this after a fail-over (KAFKA-20357). The tag is the first that Kafka 4.3 leaves free. */
+    /**
+     * Identifies a retry after a coordinator failover (KAFKA-20357). The tag is the first that
+     * Kafka 4.3 does not use.
+     */
     lastProducerEpoch: tagged(4, '1+', int16, -1),
     transactionTimeoutMs: int32,
     transactionStatus: int8,
@@ -61,12 +64,15 @@ export const encodeTransactionLogValue = (
   value: Encodable<(typeof transactionLogValue)['fields']>,
 ): Uint8Array => encodeVersioned(transactionLogValue, valueVersion, value)
 
-/** Returns the transactional id, or null for a key of another kind. @throws ProtocolError if it is cut off */
+/**
+ * Returns the transactional id, or null for a key of another kind. @throws ProtocolError if the
+ * input is truncated
+ */
 export const decodeTransactionLogKey = (key: Uint8Array): string | null =>
   new Reader(key).int16() === keyVersion
     ? decodeVersioned(transactionLogKey, key).transactionalId
     : null
 
-/** @throws ProtocolError if it is cut off or of an unknown version */
+/** @throws ProtocolError if the input is truncated or of an unknown version */
 export const decodeTransactionLogValue = (value: Uint8Array): TransactionLogValue =>
   decodeVersioned(transactionLogValue, value)

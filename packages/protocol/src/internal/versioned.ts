@@ -16,7 +16,7 @@ export function encodeVersioned<S extends Struct>(
   return writer.finishOne()
 }
 
-/** @throws ProtocolError if it is cut off or of a version that is not known */
+/** @throws ProtocolError if the input is truncated or of a version that is not known */
 export function decodeVersioned<S extends Struct>(
   definition: Message<S>,
   encoded: Uint8Array,

@@ -1,4 +1,7 @@
-/** Encodes and decodes whole batches for clients, coordinators and tools. The produce path never needs this. */
+/**
+ * Encodes and decodes whole batches for clients, coordinators and tools. The produce path never
+ * needs this.
+ */
 import { setInt16, setInt32, setInt64 } from '../big-endian.ts'
 import { ProtocolError } from '../errors.ts'
 import {
@@ -22,8 +25,8 @@ import { compress, decompress } from './compression.ts'
 import { RecordCursor, varintBytes, varlongBytes } from './record.ts'
 
 /**
- * Most that a single batch may unpack to if the caller gives no bound: 64 times the default `max.message.bytes` of 1
- * MiB, beyond what text compresses to.
+ * Default limit on the decompressed size of a batch: 64 times the default `max.message.bytes` of 1
+ * MiB, which exceeds the compression ratio of text.
  */
 export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
@@ -54,18 +57,26 @@ export interface BatchToEncode {
   readonly baseSequence?: number
   readonly isTransactional?: boolean
   readonly isControl?: boolean
-  /** The default is that of the last record; compaction keeps the original one when the last records are gone. */
+  /**
+   * The default is that of the last record; compaction keeps the original one when the last records
+   * are gone.
+   */
   readonly lastOffsetDelta?: number
-  /** When tombstones and markers in it may go (KIP-534). This becomes the base timestamp. */
+  /**
+   * When the batch's tombstones and markers may be removed (KIP-534). Stored as the base timestamp.
+   */
   readonly deleteHorizonMs?: number
-  /** The default is the largest of the records; compaction keeps the original one when no record is left. */
+  /**
+   * The default is the largest of the records; compaction keeps the original one when no record is
+   * left.
+   */
   readonly maxTimestampMs?: number
 }
 
 export interface DecodedRecord {
   readonly offset: number
   readonly timestampMs: number
-  /** Key, value and header values are views on the batch, or on what it unpacked to. */
+  /** Key, value and header values are views of the batch, or of its decompressed data. */
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
@@ -194,9 +205,10 @@ function writeVarlong(bytes: Uint8Array, start: number, value: number): number {
 }
 
 /**
- * Returns the batch at `at` with its records unpacked. It does not check the checksum: see `verifyBatchCrc`.
- * @throws OutputTooLargeError if it unpacks to more than `maxDecompressedBytes`
- * @throws ProtocolError if it is cut off or not of the shape it must have
+ * Decodes the batch at `at`, decompressing its records. It does not verify the checksum: see
+ * `verifyBatchCrc`.
+ * @throws OutputTooLargeError if the decompressed size exceeds `maxDecompressedBytes`
+ * @throws ProtocolError if the batch is truncated or malformed
  */
 export function decodeBatch(
   bytes: Uint8Array,
@@ -211,7 +223,7 @@ export function decodeBatch(
     options.maxDecompressedBytes ?? DECOMPRESSED_BYTES_MAX,
   )
   const records: DecodedRecord[] = []
-  // Grows with the records that are there, not with what the header claims.
+  // Do not preallocate, because the record count in the header is untrusted.
   for (let left = header.recordCount; left > 0; left--) {
     cursor.next()
     records.push({
@@ -231,8 +243,9 @@ export function decodeBatch(
 }
 
 /**
- * Returns a cursor before the first record of the batch at `at`, which is unpacked if it is compressed. With
- * `isTransient` the caller keeps none of its bytes, and unpacks no other batch meanwhile.
+ * Returns a cursor positioned before the first record of the batch at `at`, decompressing it if
+ * needed. With `isTransient` the buffer is reused, so the caller must not retain its bytes or
+ * decompress another batch while using it.
  */
 export function recordCursor(
   bytes: Uint8Array,
@@ -243,12 +256,12 @@ export function recordCursor(
 ): RecordCursor {
   const start = at + BATCH_OVERHEAD
   const end = at + header.sizeBytes
-  if (end > bytes.length) throw new ProtocolError('the record batch is cut off')
+  if (end > bytes.length) throw new ProtocolError('the record batch is truncated')
   switch (header.compression) {
     case 'none':
       return new RecordCursor(bytes, start, end)
     case 'unknown':
-      throw new ProtocolError('the compression of the record batch is not known')
+      throw new ProtocolError('the record batch has an unknown compression codec')
     case 'gzip':
     case 'snappy':
     case 'lz4':

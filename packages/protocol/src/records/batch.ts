@@ -1,6 +1,7 @@
 /**
- * Record batch, format 2 (KIP-98), the only one since KIP-724. The broker reads this header, checks the checksum and
- * stamps offset and leader epoch, both outside of it; the records stay the bytes the producer sent.
+ * Record batch, format 2 (KIP-98), the only one since KIP-724. The broker reads this header, checks
+ * the checksum and stamps offset and leader epoch, both outside of it; the records stay the bytes
+ * the producer sent.
  *
  *   at  bytes
  *    0  8  base offset              23  4  last offset delta
@@ -34,10 +35,10 @@ export const transactionalBit = 0x10
 export const controlBit = 0x20
 export const deleteHorizonBit = 0x40
 
-/** Whether the producer set the timestamps, or the broker gave the whole batch the time when it appended it. */
+/** Whether the producer set the timestamps, or the broker set them to the append time. */
 export type TimestampType = 'createTime' | 'logAppendTime'
 
-/** Sequences count to 2^31 - 1 and begin again at 0. */
+/** Sequence numbers wrap to 0 after 2^31 - 1. */
 const sequenceCount = 2 ** 31
 
 export interface BatchHeader {
@@ -56,7 +57,10 @@ export interface BatchHeader {
   readonly isTransactional: boolean
   /** A control batch holds transaction markers and the like, and is never shown to consumers. */
   readonly isControl: boolean
-  /** Compaction sets this if `baseTimestampMs` is when tombstones and markers may go (KIP-534). */
+  /**
+   * Set by compaction when `baseTimestampMs` holds the delete horizon for tombstones and markers
+   * (KIP-534).
+   */
   readonly hasDeleteHorizon: boolean
   readonly lastOffsetDelta: number
   readonly lastOffset: number
@@ -86,9 +90,10 @@ export function sequenceAfter(sequence: number, delta: number): number {
 }
 
 /**
- * Returns the header of the batch at `at`. The records behind it may be cut off: compare `sizeBytes` with what is
- * there. 64-bit values are exact within ±2^53 and rounded beyond.
- * @throws ProtocolError if the header is cut off, is not of format 2 or claims less than its own size
+ * Returns the header of the batch at `at`. The records may be incomplete, so compare `sizeBytes`
+ * with the available bytes. 64-bit values are exact within ±2^53 and rounded beyond.
+ * @throws ProtocolError if the header is truncated, is not in format 2, or declares a length
+ * smaller than itself
  */
 export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
   if (at < 0 || at + BATCH_OVERHEAD > bytes.length) {
@@ -132,9 +137,9 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
 }
 
 /**
- * Visits the whole batches in `bytes` in order. A batch that is cut off at the end is not visited, since fetch
- * responses may end with one. Returns the bytes that the visited batches take.
- * @throws ProtocolError as `readBatchHeader`
+ * Visits the complete batches in `bytes` in order. A trailing partial batch is skipped, since fetch
+ * responses may end with one. Returns the total size of the visited batches.
+ * @throws ProtocolError as `readBatchHeader` does
  */
 export function forEachBatch(
   bytes: Uint8Array,
@@ -154,7 +159,7 @@ export function forEachBatch(
 export const batchCrc = (bytes: Uint8Array, at: number, sizeBytes: number): number =>
   crc32c(bytes, at + attributesAt, at + sizeBytes)
 
-/** Returns false also if the batch is cut off or too small to be one. */
+/** Also returns false if the batch is truncated or smaller than a header. */
 export function verifyBatchCrc(bytes: Uint8Array, at: number, sizeBytes: number): boolean {
   if (sizeBytes < BATCH_OVERHEAD || at + sizeBytes > bytes.length) return false
   return uint32At(bytes, at + crcAt) === batchCrc(bytes, at, sizeBytes)
@@ -171,7 +176,10 @@ export function stampBatch(
   setInt32(bytes, at + leaderEpochAt, leaderEpoch)
 }
 
-/** Gives every record of the batch the append time (message.timestamp.type=LogAppendTime) and renews the checksum. */
+/**
+ * Sets the append time on the batch (message.timestamp.type=LogAppendTime) and recomputes the
+ * checksum.
+ */
 export function stampAppendTime(bytes: Uint8Array, at: number, timestampMs: number): void {
   setInt16(bytes, at + attributesAt, int16At(bytes, at + attributesAt) | timestampTypeBit)
   setInt64(bytes, at + maxTimestampAt, timestampMs)

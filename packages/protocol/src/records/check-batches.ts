@@ -1,4 +1,4 @@
-/** The part of a Produce request that needs a codec, as a job that may run in another thread. */
+/** The compression work of a Produce request, as a job that can run on a worker thread. */
 import type { Job, Parcel } from '@trimaran/common'
 import { uint32At } from '../big-endian.ts'
 import { errorCodes } from '../errors.ts'
@@ -19,18 +19,26 @@ export interface BatchRules extends ProduceRules {
   readonly level?: number | undefined
 }
 
-/** The result has the bytes of the batches that are `changed`, in their order. */
+/** The job's output bytes are the `changed` batches, in order. */
 export type BatchVerdict = 'same' | 'changed' | Refusal
 
 const MiB = 1024 * 1024
-/** All batches of one request unpack to no more than this, which takes half a second. Java's producer sends 1 MiB, packed. */
+/**
+ * Limit on the total decompressed size of a request, which takes half a second to process. The Java
+ * producer sends 1 MiB, compressed.
+ */
 const requestBytesMax = 256 * MiB
-/** So much is unpacked in about ten milliseconds. */
+/** This much can be decompressed in about 10 ms. */
 const briefBytesMax = 8 * MiB
-/** Packing is slower, and gzip takes 50 ms for this. The largest request of a client with its defaults must fit. */
+/**
+ * Compression is slower: gzip takes 50 ms for this much. It must fit the largest request of a
+ * client with default settings.
+ */
 const briefPackedBytesMax = 2 * MiB
 
-/** Returns false if `validateProduceBatch` alone decides about the bytes, without unpacking them. */
+/**
+ * Returns false if the batch can be validated and stored without decompressing or compressing it.
+ */
 export function needsCodec(batch: Uint8Array, { codec }: BatchRules): boolean {
   if (batch.length < BATCH_OVERHEAD) return false
   const sent = compressions[batch[attributesAt + 1]! & compressionMask]
@@ -38,8 +46,9 @@ export function needsCodec(batch: Uint8Array, { codec }: BatchRules): boolean {
 }
 
 /**
- * Validates each batch by the rules at its index, and encodes it anew if its topic wants that. The only change of its
- * input is the correction of a maximum timestamp, which does not alter the batch that a second run arrives at.
+ * Validates each batch against the rules at the same index, and recompresses it if the topic
+ * requires another codec. The only change to the input is correcting a maximum timestamp, so
+ * running the job again yields the same batch.
  */
 export const checkBatches: Job<readonly BatchRules[], readonly BatchVerdict[]> = {
   name: 'check-batches',
@@ -78,6 +87,6 @@ function check(batch: Uint8Array, rules: BatchRules): Uint8Array | 'same' | Refu
   if (codec === null || codec === header.compression) return header.crc === sentCrc ? 'same' : batch
   const encoded = recompress(batch, header, codec, rules.level)
   if (encoded.length <= maxMessageBytes) return encoded
-  const errorMessage = `The record batch is ${encoded.length} bytes long as ${codec === 'none' ? 'uncompressed' : codec}, which the topic wants; it allows ${maxMessageBytes}.`
+  const errorMessage = `The record batch is ${encoded.length} bytes long after conversion to the topic's compression type (${codec === 'none' ? 'uncompressed' : codec}); the topic allows ${maxMessageBytes}.`
   return { ok: false, errorCode: errorCodes.MESSAGE_TOO_LARGE, errorMessage }
 }

@@ -1,9 +1,11 @@
 /**
- * The codecs of record batches. Output is bounded before it is allocated: half a megabyte of gzip can claim half a
- * gigabyte. The native codecs are loaded when first used; most brokers never touch a compressed byte.
+ * Compression codecs for record batches. Output size is limited before allocation, because half a
+ * megabyte of gzip can expand to half a gigabyte. Native codecs are loaded on first use, since most
+ * brokers never need them.
  */
 import { createRequire } from 'node:module'
-// A named import of zstd would fail in older versions of Node, before they can say which version is needed.
+// A named import of zstd would fail on older Node versions before the version check could report
+// the problem.
 import zlib from 'node:zlib'
 import { concatBytes } from '@trimaran/common'
 import { int32At, setInt32 } from '../big-endian.ts'
@@ -20,12 +22,15 @@ const decoders = {
   zstd: new ZlibDecoder('zstd', () => zlib.createZstdDecompress({ params: zstdParams() })),
 }
 
-/** What snappy-java puts around raw snappy: a magic, two versions, then blocks each with its size (int32). */
+/**
+ * The snappy-java (xerial) framing: a magic number, two versions, then size-prefixed (int32)
+ * blocks.
+ */
 const xerialMagic = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0)
 const xerialHeaderBytes = 16
 /** The block size of snappy-java. */
 const xerialBlockBytes = 32 * 1024
-/** Least bytes a snappy block takes: its preamble. Keeps zero-length blocks from being free. */
+/** Minimum size of a snappy block, its preamble. Zero-length blocks are rejected. */
 const snappyBlockBytesMin = 1
 
 const load = createRequire(import.meta.url)
@@ -35,8 +40,8 @@ const snappy = () => (snappyModule ??= load('snappy') as typeof import('snappy')
 const lz4 = () => (lz4Module ??= load('lz4-napi') as typeof import('lz4-napi'))
 
 /**
- * Packs `content` in the form that Kafka's clients expect inside a batch. `level` is in the codec's own scale, for gzip
- * and zstd; the others have one level.
+ * Compresses `content` in the format that Kafka clients expect inside a batch. `level` uses the
+ * codec's own scale, and applies only to gzip and zstd.
  */
 export function compress(codec: Compression, content: Uint8Array, level?: number): Uint8Array {
   switch (codec) {
@@ -61,9 +66,10 @@ export function compress(codec: Compression, content: Uint8Array, level?: number
 }
 
 /**
- * With `isTransient` the caller does not use the result after the next call, so a codec may use its memory again.
+ * With `isTransient` the result is valid only until the next call, which lets the codec reuse its
+ * buffer.
  * @throws OutputTooLargeError if the content is larger than `maxBytes`
- * @throws ProtocolError if the bytes are not of that codec
+ * @throws ProtocolError if the input is not valid for the codec
  */
 export function decompress(
   codec: Compression,
@@ -98,11 +104,14 @@ function byDecoder(
     return isTransient ? content : content.slice()
   } catch (cause) {
     if (cause instanceof OutputTooLargeError || cause instanceof ProtocolError) throw cause
-    throw new ProtocolError(`${codec}: the data cannot be read`, { cause })
+    throw new ProtocolError(`${codec}: the data cannot be decompressed`, { cause })
   }
 }
 
-/** Unpacks by the documented functions of node:zlib. It is exported for the test that compares both ways. */
+/**
+ * Decompresses with the public functions of node:zlib. Exported for the test that compares both
+ * implementations.
+ */
 export function decompressByFunctions(
   codec: 'gzip' | 'zstd',
   packed: Uint8Array,
@@ -119,11 +128,11 @@ function byZlib(
 ): Uint8Array {
   let content: Buffer
   try {
-    // node:zlib takes no bound of 0.
+    // node:zlib does not accept a limit of 0.
     content = run(Math.max(1, maxBytes))
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'ERR_BUFFER_TOO_LARGE') {
-      throw new ProtocolError(`${codec}: the data cannot be read`, { cause })
+      throw new ProtocolError(`${codec}: the data cannot be decompressed`, { cause })
     }
     throw new OutputTooLargeError(maxBytes)
   }
@@ -131,7 +140,10 @@ function byZlib(
   return asBytes(content)
 }
 
-/** Zstd data may have several frames (RFC 8878, section 3), but Node's function returns only the first one. */
+/**
+ * Zstd data may have several frames (RFC 8878, section 3), but Node's function returns only the
+ * first one.
+ */
 function decompressZstd(packed: Uint8Array, maxBytes: number): Uint8Array {
   const params = zstdParams()
   const parts: Uint8Array[] = []
@@ -169,11 +181,11 @@ function decompressSnappy(packed: Uint8Array, maxBytes: number): Uint8Array {
   let left = maxBytes
   let at = xerialHeaderBytes
   while (at < packed.length) {
-    if (at + 4 > packed.length) throw new ProtocolError('snappy: the block is cut off')
+    if (at + 4 > packed.length) throw new ProtocolError('snappy: the block is truncated')
     const size = int32At(packed, at)
     at += 4
     if (size < snappyBlockBytesMin || at + size > packed.length) {
-      throw new ProtocolError('snappy: the block is cut off')
+      throw new ProtocolError('snappy: the block is truncated')
     }
     const part = decompressSnappyBlock(packed.subarray(at, at + size), left)
     left -= part.length
@@ -186,12 +198,15 @@ function decompressSnappy(packed: Uint8Array, maxBytes: number): Uint8Array {
 const isXerial = (packed: Uint8Array): boolean =>
   packed.length >= xerialHeaderBytes && xerialMagic.every((byte, at) => packed[at] === byte)
 
-/** Raw snappy says its size first; the native code allocates by it, so it is checked here. */
+/**
+ * A raw snappy block starts with its decompressed size. The native code allocates that much, so it
+ * is checked first.
+ */
 function decompressSnappyBlock(block: Uint8Array, maxBytes: number): Uint8Array {
   let size = 0
   let at = 0
   for (let shift = 0; ; shift += 7) {
-    if (at >= block.length || shift > 28) throw new ProtocolError('snappy: the size is cut off')
+    if (at >= block.length || shift > 28) throw new ProtocolError('snappy: the size is truncated')
     const byte = block[at++]!
     size += (byte & 0x7f) * 2 ** shift
     if (byte < 0x80) break
@@ -200,7 +215,7 @@ function decompressSnappyBlock(block: Uint8Array, maxBytes: number): Uint8Array 
   try {
     return asBytes(snappy().uncompressSync(asBuffer(block), { asBuffer: true }) as Buffer)
   } catch (cause) {
-    throw new ProtocolError('snappy: the data cannot be read', { cause })
+    throw new ProtocolError('snappy: the data cannot be decompressed', { cause })
   }
 }
 

@@ -29,7 +29,9 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
   return crc32cByTable(bytes, start, end)
 }
 
-/** Computes the CRC-32C without native code. It is exported for the test that compares both ways. */
+/**
+ * Computes the CRC-32C without native code. It is exported for the test that compares both ways.
+ */
 export function crc32cByTable(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1
   let at = start

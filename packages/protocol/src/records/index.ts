@@ -1,4 +1,6 @@
-/** Reads and writes record batches, for a thread that should not load the schemas of all requests. */
+/**
+ * Reads and writes record batches, for a thread that should not load the schemas of all requests.
+ */
 export { ProtocolError } from '../errors.ts'
 export * from './batch.ts'
 export * from './batch-codec.ts'

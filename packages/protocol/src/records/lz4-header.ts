@@ -1,6 +1,6 @@
 /**
- * What Java's clients require of the headers in an LZ4 frame (KIP-57). They cannot read past a batch that breaks a rule, so
- * a broker must not store it.
+ * Checks the LZ4 frame rules that Java clients enforce (KIP-57). They cannot read past a batch that
+ * violates one, so the broker must not store it.
  */
 export const frameMagic = 0x184d2204
 export const flagContentSize = 0x08
@@ -22,7 +22,9 @@ const prime5 = 0x165667b1
 export const uint32Le = (bytes: Uint8Array, at: number): number =>
   (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
 
-/** Returns what is wrong with the header, null if every client can read the frame. */
+/**
+ * Returns a description of the problem with the header, or null if every client can read the frame.
+ */
 export function lz4HeaderFault(frame: Uint8Array): string | null {
   if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic) return 'no frame'
   const flags = frame[4]!
@@ -32,10 +34,10 @@ export function lz4HeaderFault(frame: Uint8Array): string | null {
     return 'the blocks depend on each other, which Java clients do not read'
   if ((flags & (flagDictionary | flagReserved)) !== 0) return 'dictionaries are not supported'
   if ((blockSize & 0x8f) !== 0 || blockSize >>> 4 < blockSizeCodeMin) {
-    return 'the largest size of a block is not one of the four that there are'
+    return 'the maximum block size is invalid'
   }
   const checksumAt = flags & flagContentSize ? 14 : 6
-  if (frame.length <= checksumAt) return 'the frame is cut off'
+  if (frame.length <= checksumAt) return 'the frame is truncated'
   const checksum = (xxHash32(frame, 4, checksumAt) >>> 8) & 0xff
   return frame[checksumAt] === checksum ? null : 'the checksum of the frame header is wrong'
 }

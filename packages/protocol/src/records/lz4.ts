@@ -1,7 +1,7 @@
 /**
- * Decoder of the LZ4 frame format, by hand because the output must be bounded exactly before it is allocated, which
- * the native binding does not offer. It verifies no checksum: lz4-header.ts does that when a batch
- * is produced, and the batch's CRC-32C covers stored data.
+ * An LZ4 frame decoder. The native binding is not used, because it cannot limit the output size
+ * before allocating. Checksums are not verified here: lz4-header.ts does that at produce time, and
+ * the batch's CRC-32C covers stored data.
  */
 import { OutputTooLargeError, ProtocolError } from '../errors.ts'
 import {
@@ -14,13 +14,13 @@ import {
   uint32Le,
 } from './lz4-header.ts'
 
-/** First size of the output, per byte of input. It doubles when that does not suffice. */
+/** Initial output size as a multiple of the input size. The buffer doubles as needed. */
 const firstGuessRatio = 4
 /** Copies up to this long are cheaper byte by byte. */
 const shortCopyBytes = 32
 const matchBytesMin = 4
 
-/** Largest buffer that one decoding leaves for the next, if its result is not kept: four times a usual batch. */
+/** Largest buffer retained for reuse after a transient decode: four times a typical batch. */
 const scratchBytesMax = 1024 * 1024
 let scratch: Uint8Array = new Uint8Array(0)
 
@@ -40,7 +40,7 @@ class Output {
         : new Uint8Array(Math.min(firstBytes, maxBytes))
   }
 
-  /** Makes room for `count` bytes after the first `size`, which stay. */
+  /** Ensures capacity for `count` more bytes, preserving the first `size`. */
   reserve(size: number, count: number): Uint8Array {
     const needed = size + count
     if (needed <= this.bytes.length) return this.bytes
@@ -78,13 +78,13 @@ export function decompressLz4Frame(
   let at = flags & flagContentSize ? 15 : 7
   const output = new Output(frame.length * firstGuessRatio, maxBytes, isTransient)
   for (;;) {
-    if (at + 4 > frame.length) throw new ProtocolError('lz4: the frame is cut off')
+    if (at + 4 > frame.length) throw new ProtocolError('lz4: the frame is truncated')
     const sizeField = uint32Le(frame, at)
     at += 4
     if (sizeField === 0) return output.content()
     const stored = sizeField >= 0x80000000
     const size = stored ? sizeField - 0x80000000 : sizeField
-    if (at + size > frame.length) throw new ProtocolError('lz4: the block is cut off')
+    if (at + size > frame.length) throw new ProtocolError('lz4: the block is truncated')
     const blockStart = output.size
     const windowStart = flags & flagIndependentBlocks ? blockStart : 0
     if (stored) copyStored(frame, at, size, output)
@@ -101,8 +101,8 @@ function copyStored(frame: Uint8Array, at: number, size: number, output: Output)
 }
 
 /**
- * Sequences of literals and matches (LZ4 block format); the last one has literals only. One loop over local variables:
- * this is where all the time of an lz4 batch goes.
+ * Decodes the LZ4 block format: sequences of literals and matches, the last with literals only.
+ * This is the hot path, so it is a single loop over local variables.
  */
 function decompressBlock(
   bytes: Uint8Array,
@@ -119,12 +119,12 @@ function decompressBlock(
     let literalCount = token >>> 4
     if (literalCount === 15) {
       for (let more = 255; more === 255;) {
-        if (at >= end) throw new ProtocolError('lz4: the length is cut off')
+        if (at >= end) throw new ProtocolError('lz4: the length is truncated')
         more = bytes[at++]!
         literalCount += more
       }
     }
-    if (at + literalCount > end) throw new ProtocolError('lz4: the literals are cut off')
+    if (at + literalCount > end) throw new ProtocolError('lz4: the literals are truncated')
     if (to + literalCount > into.length) into = output.reserve(to, literalCount)
     if (literalCount <= shortCopyBytes) {
       for (const stop = at + literalCount; at < stop;) into[to++] = bytes[at++]!
@@ -134,13 +134,13 @@ function decompressBlock(
       at += literalCount
     }
     if (at === end) break
-    if (at + 2 > end) throw new ProtocolError('lz4: the match is cut off')
+    if (at + 2 > end) throw new ProtocolError('lz4: the match is truncated')
     const distance = bytes[at]! | (bytes[at + 1]! << 8)
     at += 2
     let matchCount = (token & 15) + matchBytesMin
     if (matchCount === 15 + matchBytesMin) {
       for (let more = 255; more === 255;) {
-        if (at >= end) throw new ProtocolError('lz4: the length is cut off')
+        if (at >= end) throw new ProtocolError('lz4: the length is truncated')
         more = bytes[at++]!
         matchCount += more
       }
@@ -153,7 +153,7 @@ function decompressBlock(
       into.copyWithin(to, from, from + matchCount)
       to += matchCount
     } else {
-      // Repeats what was written so many bytes ago; the ranges may overlap.
+      // Copy byte by byte, because the source and destination may overlap.
       for (const stop = to + matchCount; to < stop;) into[to++] = into[from++]!
     }
   }

@@ -1,5 +1,6 @@
 /**
- * The marker that ends a transaction in a partition (KIP-98). It is a control batch with one record:
+ * The marker that ends a transaction in a partition (KIP-98). It is a control batch with one
+ * record:
  *
  *   key    version int16 (0), type int16 (0 abort, 1 commit)
  *   value  version int16 (0), coordinator epoch int32
@@ -14,7 +15,7 @@ const valueBytes = 6
 /** A marker is one record of a few bytes; anything larger is not one. */
 const markerBytesMax = 1024
 
-/** What a log stores of a marker. */
+/** The marker fields that are stored in the log. */
 export interface StoredMarker {
   readonly producerId: number
   readonly producerEpoch: number
@@ -23,17 +24,23 @@ export interface StoredMarker {
   readonly isCommit: boolean
 }
 
-/** A marker on its way from the coordinator to a partition. */
+/** A marker as sent by the coordinator to a partition. */
 export interface TransactionMarker extends StoredMarker {
-  /** From version 2 on, the marker's epoch is higher than that of the transaction that it ends (KIP-1228). */
+  /**
+   * From version 2 on, the marker's epoch is higher than that of the transaction that it ends
+   * (KIP-1228).
+   */
   readonly transactionVersion: number
 }
 
-/** A partition's answer to a marker. */
+/** A partition's response to a marker. */
 export interface MarkerResult {
   /** The code is NONE only when the marker is below the high watermark. */
   readonly errorCode: number
-  /** What the partition has of the producer. It comes with INVALID_PRODUCER_EPOCH and TRANSACTION_COORDINATOR_FENCED. */
+  /**
+   * The partition's state for the producer. Set with INVALID_PRODUCER_EPOCH and
+   * TRANSACTION_COORDINATOR_FENCED.
+   */
   readonly producer?: {
     readonly producerEpoch: number
     /** The epoch is −1 if the partition has no marker of this producer. */
@@ -43,17 +50,24 @@ export interface MarkerResult {
 }
 
 /**
- * Permits one producer to open a transaction in one partition (KIP-890). The guard notes where the log stood when the
- * coordinator was asked, so that the log can refuse the batch if the transaction's marker has overtaken it.
+ * Permits one producer to open a transaction in one partition (KIP-890). The guard records the log
+ * position when verification started, so that the log can reject the batch if the transaction's
+ * marker was appended first.
  */
 export interface TransactionGuard {
   readonly leaderEpoch: number
   readonly logEndOffset: number
-  /** A producer of which the log knows no batch may not begin above this sequence, or an earlier batch would be lost. */
+  /**
+   * Highest sequence at which a producer with no batches in the log may start. A higher one would
+   * skip an earlier batch.
+   */
   readonly firstSequenceMax: number
 }
 
-/** Returns the control batch of a marker. `nowMs` must be the present, because producers expire by this timestamp. */
+/**
+ * Returns the control batch of a marker. `nowMs` must be the current time, because producer
+ * expiration uses this timestamp.
+ */
 export function encodeMarkerBatch(marker: StoredMarker, nowMs: number): Uint8Array {
   const key = new Uint8Array(keyBytes)
   setInt16(key, 2, marker.isCommit ? commitType : abortType)
@@ -69,7 +83,8 @@ export function encodeMarkerBatch(marker: StoredMarker, nowMs: number): Uint8Arr
 }
 
 /**
- * Reads the control batch at `at`. Returns null if it is of another type, or if compaction has emptied it.
+ * Reads the control batch at `at`. Returns null if it is of another type, or if compaction has
+ * emptied it.
  * @throws ProtocolError as `decodeBatch`
  */
 export function decodeMarkerBatch(bytes: Uint8Array, at: number = 0): StoredMarker | null {

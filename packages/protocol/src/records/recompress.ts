@@ -12,10 +12,16 @@ import {
 import { compress, decompress } from './compression.ts'
 
 const batchLengthAt = 8
-/** No bound is needed here: the batch was unpacked before, within the bounds of its topic. */
+/**
+ * No real limit is needed, because validation has already decompressed the batch within the topic's
+ * limit.
+ */
 const unpackedBytesMax = 2 ** 31 - 1
 
-/** Returns a batch that has passed `validateProduceBatch` in another codec. Its records stay byte for byte. */
+/**
+ * Converts a batch that passed `validateProduceBatch` to another codec. The record bytes are
+ * unchanged.
+ */
 export function recompress(
   batch: Uint8Array,
   header: BatchHeader,

@@ -1,13 +1,13 @@
 /**
- * Records inside a batch. Each is: length (varint), attributes (int8, unused), timestamp delta (varlong), offset delta
- * (varint), key and value (varint length, -1 null, bytes), header count (varint), headers (key as key above, never
- * null; value as value above). Varints are zigzag.
+ * Records inside a batch. Each is: length (varint), attributes (int8, unused), timestamp delta
+ * (varlong), offset delta (varint), key and value (varint length, -1 null, bytes), header count
+ * (varint), headers (key as key above, never null; value as value above). Varints are zigzag.
  */
 import { ProtocolError } from '../errors.ts'
 
 /**
- * Steps through records without making an object for any of them: after `next()`, the fields say where the parts of
- * the record are in `bytes`.
+ * Iterates over records without allocating objects. After `next()`, the fields give the positions
+ * of the record's parts in `bytes`.
  */
 export class RecordCursor {
   readonly bytes: Uint8Array
@@ -35,8 +35,8 @@ export class RecordCursor {
   }
 
   /**
-   * Moves to the next record and checks its whole structure.
-   * @throws ProtocolError if it does not fit, in itself or into what remains
+   * Advances to the next record and validates its structure.
+   * @throws ProtocolError if the record is malformed or extends past the end
    */
   next(): void {
     const length = this.#varint()
@@ -65,7 +65,7 @@ export class RecordCursor {
       this.#skip(this.#varint(), end)
     }
     if (this.#at !== end)
-      throw new ProtocolError(`the parts of a record are not of its length, ${length}`)
+      throw new ProtocolError(`the fields of a record do not add up to its declared length of ${length}`)
   }
 
   forEachHeader(
@@ -88,7 +88,7 @@ export class RecordCursor {
   /** Skips `length` bytes. A length of -1 stands for null, which has none. */
   #skip(length: number, end: number): void {
     if (length < -1 || length > end - this.#at)
-      throw new ProtocolError('a part of a record does not fit into it')
+      throw new ProtocolError('a field extends past the end of its record')
     if (length > 0) this.#at += length
   }
 
@@ -123,7 +123,7 @@ export class RecordCursor {
   }
 
   #cutOff(): never {
-    throw new ProtocolError('a record is cut off')
+    throw new ProtocolError('a record is truncated')
   }
 }
 

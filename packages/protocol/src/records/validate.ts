@@ -1,11 +1,15 @@
 /**
- * What a leader checks before it appends what a client sent (KIP-98, KIP-467, KIP-724). The batch is refused as a whole
- * or stored as it is: nothing in it is rewritten but a wrong maximum timestamp.
+ * Validation of produced batches on the leader (KIP-98, KIP-467, KIP-724). A batch is either
+ * rejected entirely or stored unchanged, except that a wrong maximum timestamp is corrected.
  *
- * Deviations from Kafka, on purpose: offset deltas must count 0, 1, 2, … in uncompressed batches too, since stored
- * bytes keep them (Kafka renumbers). An unknown codec is UNSUPPORTED_COMPRESSION_TYPE and data that does not decode
- * INVALID_RECORD, where Kafka answers UNKNOWN_SERVER_ERROR. A batch that unpacks to very much is MESSAGE_TOO_LARGE, so
- * that the producer splits it.
+ * Intentional differences from Kafka:
+ *
+ * - Offset deltas must be 0, 1, 2, … in uncompressed batches too, since the bytes are stored as
+ *   sent. Kafka renumbers them.
+ * - An unknown codec is UNSUPPORTED_COMPRESSION_TYPE and undecodable data is INVALID_RECORD, where
+ *   Kafka returns UNKNOWN_SERVER_ERROR.
+ * - A batch with an excessive decompressed size is MESSAGE_TOO_LARGE, so that the producer splits
+ *   it.
  */
 import { setInt64 } from '../big-endian.ts'
 import { type ErrorCode, OutputTooLargeError, ProtocolError, errorCodes } from '../errors.ts'
@@ -27,16 +31,19 @@ import type { RecordCursor } from './record.ts'
 /** The first version of Produce that allows zstd (KIP-110). */
 const zstdApiVersionMin = 7
 /**
- * Bytes that a batch may unpack to per byte of `maxMessageBytes`: with the default of 1 MiB that is 32 MiB, far above
- * the ratio of 2 to 10 of real data, and takes no more than a tenth of a second to check.
+ * Maximum decompressed size as a multiple of `maxMessageBytes`. With the default of 1 MiB that is
+ * 32 MiB, which takes at most 100 ms to validate. Real data has a ratio of 2 to 10.
  */
 const decompressedRatioMax = 32
-/** Record errors in one answer: enough to see the pattern, and about 10 KiB. */
+/** Maximum record errors per response: enough to show the pattern, and about 10 KiB. */
 const recordErrorsMax = 100
 const maxTimestampAt = 35
-/** A record has at least its length, attributes, timestamp and offset deltas, two lengths and a count, a byte each. */
+/**
+ * A record has at least its length, attributes, timestamp and offset deltas, two lengths and a
+ * count, a byte each.
+ */
 const recordBytesMin = 7
-/** A timestamp of -1 or less is none, and is never refused. */
+/** A timestamp of -1 or less means no timestamp, and is never rejected. */
 const noTimestampMax = -1
 
 export interface ProduceRules {
@@ -44,17 +51,23 @@ export interface ProduceRules {
   readonly maxMessageBytes: number
   /** Compacted topics need a key in every record. */
   readonly compactedTopic: boolean
-  /** The values of message.timestamp.before.max.ms and .after.max.ms, which apply only to createTime. */
+  /**
+   * The values of message.timestamp.before.max.ms and .after.max.ms, which apply only to
+   * createTime.
+   */
   readonly timestampBeforeMaxMs: number
   readonly timestampAfterMaxMs: number
   readonly nowMs: number
   readonly timestampType: TimestampType
   /**
-   * False stores compressed records without a look at them, if the header is plausible. Those of compacted topics are
-   * checked in any case.
+   * If false, compressed batches with a plausible header are stored without being decompressed.
+   * Batches for compacted topics are always inspected.
    */
   readonly inspectCompressed?: boolean
-  /** What all compressed batches of a request may still unpack to. The caller passes the same object for each batch. */
+  /**
+   * The remaining decompression budget of the request. The caller passes the same object for each
+   * batch.
+   */
   readonly unpacking?: { leftBytes: number }
 }
 
@@ -83,8 +96,8 @@ const invalid = (why: string): Refusal => refuse(errorCodes.INVALID_RECORD, why)
 const corrupt = (why: string): Refusal => refuse(errorCodes.CORRUPT_MESSAGE, why)
 
 /**
- * Checks one partition's records of a Produce request. Some clients send a wrong maximum timestamp, which is corrected
- * in place, with the checksum.
+ * Checks one partition's records of a Produce request. Some clients send a wrong maximum timestamp,
+ * which is corrected in place, with the checksum.
  */
 export function validateProduceBatch(
   records: Uint8Array | null,
@@ -97,23 +110,24 @@ export function validateProduceBatch(
   return checkHeader(bytes, header, rules) ?? checkRecords(bytes, header, rules)
 }
 
-/** Refuses anything but exactly one batch of format 2, of the size that it claims. */
+/** Rejects anything other than exactly one format 2 batch of its declared size. */
 function checkFrame(records: Uint8Array | null): Refusal | undefined {
   if (records === null || records.length === 0) {
     return invalid(
       'A produce request must carry exactly one record batch per partition; there is none.',
     )
   }
-  if (records.length <= MAGIC_AT) return invalid('The record batch is cut off.')
+  if (records.length <= MAGIC_AT) return invalid('The record batch is truncated.')
   const magic = records[MAGIC_AT]!
   if (magic < MAGIC) return invalid(`Record format ${magic} is not supported; it must be ${MAGIC}.`)
   if (magic > MAGIC) return corrupt(`There is no record format ${magic}.`)
   const sizeBytes = batchSizeBytes(records, 0)
   if (sizeBytes === records.length && sizeBytes >= BATCH_OVERHEAD) return undefined
-  // Producers send CORRUPT_MESSAGE again and give up on INVALID_RECORD. Missing bytes will be missing again.
+  // Producers retry on CORRUPT_MESSAGE but not on INVALID_RECORD, and a retry would be missing the
+  // same bytes.
   if (sizeBytes > records.length) {
     return invalid(
-      `The record batch says it is ${sizeBytes} bytes long, but ${records.length} bytes came.`,
+      `The record batch declares ${sizeBytes} bytes, but only ${records.length} were received.`,
     )
   }
   if (isBatch(records, sizeBytes)) {
@@ -121,7 +135,7 @@ function checkFrame(records: Uint8Array | null): Refusal | undefined {
       'A produce request must carry exactly one record batch per partition; there is more.',
     )
   }
-  return corrupt(`The record batch says it is ${sizeBytes} bytes long, which it is not.`)
+  return corrupt(`The record batch declares ${sizeBytes} bytes, which does not match its actual size.`)
 }
 
 function isBatch(records: Uint8Array, at: number): boolean {
@@ -155,7 +169,7 @@ function checkHeader(
   if (header.compression === 'unknown') {
     return refuse(
       errorCodes.UNSUPPORTED_COMPRESSION_TYPE,
-      'The compression of the record batch is not known.',
+      'The record batch has an unknown compression codec.',
     )
   }
   if (header.isControl) return invalid('Clients may not write control records.')
@@ -163,7 +177,7 @@ function checkHeader(
     return invalid(`A record batch cannot hold ${header.recordCount} records.`)
   if (header.lastOffsetDelta !== header.recordCount - 1) {
     return invalid(
-      `${header.recordCount} records do not end at the offset delta ${header.lastOffsetDelta}.`,
+      `The record count ${header.recordCount} does not match the last offset delta ${header.lastOffsetDelta}.`,
     )
   }
   if (header.producerId >= 0 && header.baseSequence < 0) {
@@ -202,7 +216,7 @@ function checkRecords(
   if (unseen) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
   try {
     const unpacking = header.compression === 'none' ? undefined : rules.unpacking
-    // A batch that fails to unpack may have taken all that it was allowed.
+    // Charge the full limit up front, because a failed decompression may have used all of it.
     if (unpacking !== undefined) unpacking.leftBytes -= unpackedBytesMax
     const cursor = recordCursor(bytes, 0, header, unpackedBytesMax, true)
     if (unpacking !== undefined) unpacking.leftBytes += unpackedBytesMax - cursor.remaining
@@ -216,14 +230,15 @@ function checkRecords(
 }
 
 /**
- * Returns whether the header of a compressed batch can be believed. Some clients leave the maximum timestamp at 0, and
- * retention goes by it. The records that are counted must also fit into what the batch may unpack to.
+ * Returns whether the header of a compressed batch can be trusted. Some clients leave the maximum
+ * timestamp at 0, which would break retention. The record count must also fit within the
+ * decompression limit.
  */
 const isPlausible = (header: BatchHeader, unpackedBytesMax: number): boolean =>
   header.maxTimestampMs >= header.baseTimestampMs &&
   header.recordCount * recordBytesMin <= unpackedBytesMax
 
-/** Both ends are allowed. A record without a timestamp is never outside: see `noTimestampMax`. */
+/** An inclusive range. A record without a timestamp is always accepted: see `noTimestampMax`. */
 interface TimestampRange {
   readonly earliestMs: number
   readonly latestMs: number
@@ -252,7 +267,7 @@ function checkTimestampOfHeader(header: BatchHeader, rules: ProduceRules): Refus
   return undefined
 }
 
-/** Checks every record, without making an object of it. */
+/** Validates every record without allocating objects. */
 function walk(
   bytes: Uint8Array,
   header: BatchHeader,

@@ -1,7 +1,8 @@
 /**
- * Unpacks gzip and zstd with one decoder and one buffer for all batches. The functions of node:zlib make a stream and a
- * buffer for every 16 KiB anew for each call, which takes three times as long as the decoding. The only synchronous way
- * around them is the handle that they use themselves. It is not documented, so it is used only where it is known.
+ * Decompresses gzip and zstd with one reusable decoder and buffer. The node:zlib functions allocate
+ * a stream per call and a buffer per 16 KiB, which takes three times as long as the decoding. The
+ * only synchronous alternative is their internal handle. It is undocumented, so it is used only on
+ * known Node versions.
  */
 import zlib from 'node:zlib'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
@@ -13,7 +14,7 @@ export const hasDecoder = canUsePrivateApi('zlib-handle')
 
 interface Engine {
   readonly errored: Error | null
-  /** After a write: the bytes that are left of the output, and of the input. */
+  /** After a write: the remaining output and input bytes. */
   readonly _writeState: Uint32Array
   readonly _handle: {
     writeSync(
@@ -35,7 +36,10 @@ const scratchBytes = 1024 * 1024
 const growthFactor = 4
 const zstdSingleSegmentBit = 0x20
 let scratch: Uint8Array | undefined
-/** A larger buffer is used again until it is collected. Otherwise each large batch would leave its own as garbage. */
+/**
+ * A larger buffer is reused until it is garbage collected, so that each large batch need not
+ * allocate its own.
+ */
 let large: WeakRef<Uint8Array> | undefined
 
 const bufferOf = (sizeBytes: number): Uint8Array =>
@@ -67,7 +71,7 @@ export class ZlibDecoder {
    * @throws OutputTooLargeError, or the error of node:zlib
    */
   decode(packed: Uint8Array, maxBytes: number): Uint8Array {
-    // An error is read from `errored`. Without a listener its event would end the process.
+    // Errors are read from `errored`. Without a listener, the error event would crash the process.
     const engine = (this.#engine ??= this.#create().on('error', () => {}) as unknown as Engine)
     try {
       return this.#decode(engine, packed, maxBytes)
@@ -94,7 +98,8 @@ export class ZlibDecoder {
       return size === output.length
     }
     const decodeUpTo = (end: number): void => {
-      // A zstd frame is complete once its input is consumed, and another write would start the next.
+      // A zstd frame is complete once its input is consumed, and another write would start the
+      // next.
       while (write(finish, end - at)) {
         output = grow(output, Math.min(size * growthFactor, maxBytes + 1))
         if (this.#isZstd && at === end) break

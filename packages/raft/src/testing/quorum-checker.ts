@@ -5,7 +5,9 @@ import type { CommittedEntry, DurableVote, QuorumWrite, Snapshot } from '../port
 import { checkQuorumFactor } from '../limits.ts'
 import { decodeVoters, noVoters } from '../voters.ts'
 
-/** A broken invariant of the quorum. The message begins with its id in docs/internals/invariants.md. */
+/**
+ * A broken invariant of the quorum. The message begins with its id in docs/internals/invariants.md.
+ */
 export class Violation extends Error {
   override readonly name = 'Violation'
 }
@@ -24,7 +26,7 @@ function mixEntry(hash: number, entry: Entry): number {
   return mixed
 }
 
-/** A log as the hashes of its prefixes: two logs are equal if their hashes are. */
+/** A log represented by the hashes of its prefixes, so that two logs can be compared by hash. */
 class Chain {
   base = 0
   hashes: {
@@ -113,7 +115,10 @@ interface Watched {
   /** The log as this incarnation has it in memory. */
   readonly memory: Chain
   readonly disk: Chain
-  /** The log on a disk that this node has lost. The leader may still count it, because it hears of the loss later. */
+  /**
+   * The log on a disk that this node has lost. The leader may still count it until it detects the
+   * loss.
+   */
   readonly lostDisk: Chain
   vote: DurableVote
   epochSeen: number
@@ -128,7 +133,10 @@ interface Watched {
 const votersOf = ({ memory }: Watched): readonly number[] =>
   memory.set.voters.map(({ nodeId }) => nodeId)
 
-/** Watches all nodes after every event; draws no randomness and changes nothing. */
+/**
+ * Checks the Raft invariants on all nodes after every event. It uses no randomness and has no side
+ * effects.
+ */
 export class QuorumChecker {
   /** Hash of the log below each committed end, and the epoch in which that was committed. */
   readonly committed: number[] = [0]
@@ -136,7 +144,7 @@ export class QuorumChecker {
   readonly #nodes = new Map<number, Watched>()
   /** The nodes that have sent a vote, by epoch and candidate. */
   readonly #votes = new Map<number, Map<number, Set<number>>>()
-  /** How many requests to make a node a voter may be on their way, by node. */
+  /** Number of add-voter requests that may be in flight, by node. */
   readonly #asked = new Map<number, number>()
   readonly #fetchTimeoutMs: number
   readonly #leaderOf = new Map<number, { nodeId: number; incarnation: number }>()
@@ -150,7 +158,7 @@ export class QuorumChecker {
     this.#fetchTimeoutMs = options.fetchTimeoutMs
   }
 
-  /** The node starts from what its disk has. */
+  /** The node starts from its durable state. */
   started(nodeId: number, driver: RaftDriver): void {
     const node = this.#nodes.get(nodeId) ?? this.#watch(nodeId)
     node.driver = driver
@@ -167,7 +175,7 @@ export class QuorumChecker {
     this.#node(nodeId).driver = null
   }
 
-  /** The node loses its disk and everything on it. From then on it is another node under the old id. */
+  /** The node loses its disk. From then on it is a different voter with the same node id. */
   wiped(nodeId: number): void {
     const node = this.#node(nodeId)
     node.lostDisk.copyOf(node.disk)
@@ -177,8 +185,8 @@ export class QuorumChecker {
   }
 
   /**
-   * An operator asks for this node to become a voter. A leader may do so until `addEnds` says that the request is no
-   * longer on its way.
+   * An operator requests that this node become a voter. A leader may add it until `addEnds` is
+   * called.
    */
   askedToAdd(nodeId: number): void {
     this.#asked.set(nodeId, (this.#asked.get(nodeId) ?? 0) + 1)
@@ -188,7 +196,7 @@ export class QuorumChecker {
     this.#asked.set(nodeId, (this.#asked.get(nodeId) ?? 0) - 1)
   }
 
-  /** The node has asked its disk for this write, which is not durable yet. */
+  /** The node has issued this write, which is not durable yet. */
   writing(nodeId: number, write: QuorumWrite): void {
     const endOffset = write.snapshot?.id.endOffset ?? 0
     const node = this.#node(nodeId)
@@ -201,8 +209,9 @@ export class QuorumChecker {
   }
 
   /**
-   * R16: a leader changes one voter at a time, after all earlier changes and an entry of its own epoch are committed. A
-   * node becomes a voter only if an operator has asked for it, or if it was a voter that lost its disk.
+   * R16: a leader changes one voter at a time, after all earlier changes and an entry of its own
+   * epoch are committed. A node becomes a voter only if an operator has asked for it, or if it was
+   * a voter that lost its disk.
    */
   #checkChange(node: Watched, write: QuorumWrite): void {
     const { nodeId, driver, memory } = node
@@ -226,8 +235,8 @@ export class QuorumChecker {
           `leader ${nodeId} changes the voters again before ${memory.lastChangeOffset} is committed`,
         )
       }
-      // Any committed entry of its epoch will do: a leader that is cut off leads on for a while, when others have
-      // committed more in later epochs.
+      // Any committed entry of its epoch is enough: a partitioned leader keeps leading for a while,
+      // even after others have committed more in later epochs.
       if (!this.#committedInEpoch.includes(epoch)) {
         violated(
           'R16',
@@ -255,7 +264,7 @@ export class QuorumChecker {
     node.vote = write.vote
   }
 
-  /** R12: nothing leaves a node before what it claims is durable. */
+  /** R12: a node sends no message before the state it reports is durable. */
   sending(nodeId: number, to: number, message: Message): void {
     const { vote, disk } = this.#node(nodeId)
     if (message.epoch > vote.epoch) violated('R12', `node ${nodeId} names epoch ${message.epoch}`)
@@ -280,7 +289,7 @@ export class QuorumChecker {
     }
   }
 
-  /** A part of a large message of `from` has reached `to`, which a leader takes as a sign of life. */
+  /** Part of a large message from `from` has reached `to`, which a leader counts as contact. */
   partDelivered(from: number, to: number, nowMs: number): void {
     this.#node(from).heard.set(to, nowMs)
   }
@@ -300,7 +309,10 @@ export class QuorumChecker {
     this.#checkState(node)
   }
 
-  /** R17: a snapshot is what the log below its end makes, and it never takes anything back. */
+  /**
+   * R17: a snapshot equals the result of applying the log up to its end offset, and never rolls
+   * back applied entries.
+   */
   loaded(nodeId: number, snapshot: Snapshot, stateHash: number): void {
     const node = this.#node(nodeId)
     const { endOffset } = snapshot.id
@@ -358,7 +370,8 @@ export class QuorumChecker {
         violated('R11', `node ${node.nodeId} leads epoch ${epoch} again after a restart`)
       }
       this.#leaderOf.set(epoch, { nodeId: node.nodeId, incarnation: node.incarnation })
-      // An elected node may have missed later epochs, so it must only have what was committed before its own.
+      // An elected node may have missed later epochs, so it must only have what was committed
+      // before its own.
       const end = this.#committedInEpoch.findLastIndex(committedIn => committedIn < epoch)
       if (node.memory.hashAt(end) !== this.committed[end]) {
         violated(
@@ -403,7 +416,8 @@ export class QuorumChecker {
     if (node.memory.epochBefore(end) !== state.epoch) {
       violated('R8', `leader ${node.nodeId} commits an entry of an older epoch at ${end - 1}`)
     }
-    // The voters may have changed since an earlier commit, which was judged by those of its time.
+    // The voters may have changed since an earlier commit, which was checked against the voters at
+    // that time.
     if (!hasAdvanced) return
     const voters = votersOf(node)
     const durable = voters.filter(voter => {

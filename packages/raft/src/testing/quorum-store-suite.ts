@@ -5,13 +5,14 @@ import type { DurableState, QuorumStore, QuorumWrite, Snapshot } from '../ports.
 export interface QuorumStoreFixture {
   /** Opens, or opens again after `halt`. */
   open(): Promise<{ readonly store: QuorumStore; readonly durable: DurableState }>
-  /** Ends the store as a killed process does, without closing it. What was durable stays. */
+  /** Simulates a process kill: stops the store without closing it. Durable writes survive. */
   halt(): Promise<void>
 }
 
 /**
- * Lists what every QuorumStore must do, for any test runner: `run` rejects if the store does not. With vitest:
- * `test.each(quorumStoreSuite(make))('level: $name', each => expect(each.run()).resolves.toBeUndefined())`.
+ * The conformance checks for every QuorumStore, for any test runner. `run` rejects if the store
+ * fails the check. With vitest: `test.each(quorumStoreSuite(make))('level: $name', each =>
+ * expect(each.run()).resolves.toBeUndefined())`.
  */
 export function quorumStoreSuite(
   make: () => Promise<QuorumStoreFixture>,

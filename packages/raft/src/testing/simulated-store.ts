@@ -38,8 +38,8 @@ export class DurableLog {
 }
 
 /**
- * A disk of the simulator: writes become durable one after the other, each after a random time. A crash keeps a random
- * prefix of those still on their way, as a real disk does.
+ * A simulated disk: writes become durable in order, each after a random delay. A crash keeps a
+ * random prefix of the pending writes, as a real disk does.
  */
 export class SimulatedStore implements QuorumStore {
   durable = new DurableLog()
@@ -86,7 +86,7 @@ export class SimulatedStore implements QuorumStore {
       const next = this.#queue.shift()
       if (next === undefined) return
       this.#makeDurable(next.write)
-      // `done` may write again, so the next write begins before it.
+      // `done` may issue another write, so start the next queued one first.
       if (this.#queue.length > 0) this.#flush()
       next.done()
     })

@@ -1,6 +1,6 @@
 /**
- * `node find-violation.ts FIRST LAST` runs these seeds and prints the first broken invariant, if there is one. The bug
- * bank runs it on mutated sources (test-cluster/sim/bank/raft-seeds.ts).
+ * `node find-violation.ts FIRST LAST` runs these seeds and prints the first violated invariant, if
+ * any. The mutation tests run it on mutated sources (test-cluster/sim/bank/raft-seeds.ts).
  */
 import { AssertionError } from '@trimaran/common'
 import { Violation } from '../../src/testing/quorum-checker.ts'
@@ -10,7 +10,8 @@ for (let seed = Number(process.argv[2]); seed <= Number(process.argv[3]); seed++
   try {
     simulate(seed)
   } catch (error) {
-    // Any other error is a mistake of the simulator or of the mutation, and must not count as a finding.
+    // Any other error is a mistake of the simulator or of the mutation, and must not count as a
+    // finding.
     if (!(error instanceof Violation || error instanceof AssertionError)) throw error
     process.stdout.write(`seed ${seed}: ${error.message}\n`)
     break

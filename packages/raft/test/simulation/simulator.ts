@@ -20,12 +20,16 @@ export interface Outcome {
   readonly simulatedMs: number
 }
 
-/** This is long enough for a replica that fetches thousands of entries one by one over a slow network. */
+/**
+ * This is long enough for a replica that fetches thousands of entries one by one over a slow
+ * network.
+ */
 const livenessMs = 600_000
 const eventsWithFaults = 3000
 
 /**
- * Runs one seed: a cluster, its faults and its work, all drawn from it (swarm testing). Throws if an invariant breaks.
+ * Runs one seed: a cluster, its faults and its work, all drawn from it (swarm testing). Throws if
+ * an invariant breaks.
  */
 export function simulate(seed: number): Outcome {
   return new Simulation(seed).run(eventsWithFaults)
@@ -47,7 +51,9 @@ class Simulation {
   readonly #directories = new Map<number, string>()
   readonly #recorded = new Map<number, QuorumCheckpoint>()
   #parted: ReadonlySet<number> = new Set()
-  /** Until when a node stands still, as under SIGSTOP: nothing reaches it, no timer wakes it. */
+  /**
+   * Until when a node is paused, as by SIGSTOP: it receives no messages and its timers do not fire.
+   */
   readonly #pausedUntilMs = new Map<number, number>()
   #healed = false
   #events = 0
@@ -126,7 +132,8 @@ class Simulation {
     if (!this.#clock.step()) throw new Violation('liveness: nothing will ever happen again')
     this.#events++
     const { nowMs } = this.#clock
-    // A paused leader cannot know that it has lost its majority. It must know as soon as it runs again.
+    // A paused leader cannot know that it has lost its majority. It must know as soon as it runs
+    // again.
     this.#checker.afterEvent(nowMs, id => (this.#pausedUntilMs.get(id) ?? -1) >= nowMs)
   }
 
@@ -235,8 +242,8 @@ class Simulation {
   }
 
   /**
-   * True if a disk may be lost or a voter removed: the last lost disk is replaced, and all nodes name the same voters,
-   * on disk and in memory.
+   * True if a disk may be lost or a voter removed: the last lost disk is replaced, and all nodes
+   * name the same voters, on disk and in memory.
    */
   #everyDiskIsKnown(atLeast: number): boolean {
     const onDisk = this.#nodeIds.map(id => {
@@ -283,7 +290,7 @@ class Simulation {
     this.#clock.after(pauseMs, () => this.#changeVoters())
   }
 
-  /** A broken connection is noticed within milliseconds where the network tells at all. */
+  /** A broken connection is detected within milliseconds, if the network reports it at all. */
   #notifyOthers(nodeId: number, what: 'gone' | 'reachable'): void {
     if (!this.#swarm.linksTell) return
     for (const other of this.#nodeIds) {
