@@ -1,15 +1,5 @@
 import { assert, emptyBytes, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
-import {
-  type BatchHeader,
-  decodeMarkerBatch,
-  encodeMarkerBatch,
-  type ErrorCode,
-  errorCodes,
-  readBatchHeader,
-  stampAppendTime,
-  stampBatch,
-  type StoredMarker,
-} from '@trimaran/protocol'
+import { appendAsLeader, type AppendResult, writeBatches } from './appending.ts'
 import {
   Compaction,
   compactionLimits,
@@ -36,32 +26,15 @@ import {
   writeCaches,
 } from './log-state.ts'
 import type { AppendTerms, ProducerEntry } from './producers/producer-state.ts'
-import { applyBatch } from './producers/replay.ts'
 import { writeSnapshot } from './producers/snapshots.ts'
 import { removableCount } from './retention.ts'
-import { isRollDue, needsRoll } from './rolling.ts'
+import { isRollDue } from './rolling.ts'
 import { abortedBetween } from './segment/aborted-lookup.ts'
-import { findMaxTimestamp, findTimestamp, type RecordPosition } from './segment/lookups.ts'
+import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
 import { type Reading, readNow } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import { type CutTerms, type KeptTail, keepTail } from './set-aside/kept-tail.ts'
-import { TailCache } from './tail-cache.ts'
 import { cutAt, prepareCut, startOver } from './truncation.ts'
-
-export type AppendResult =
-  | {
-      readonly kind: 'appended' | 'duplicate'
-      readonly baseOffset: Offset
-      readonly lastOffset: Offset
-      /** −1 unless `message.timestamp.type` is LogAppendTime. */
-      readonly logAppendTimeMs: number
-    }
-  | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
-
-interface MarkedBatch {
-  readonly header: BatchHeader
-  readonly marker: StoredMarker | null
-}
 
 /**
  * The log of one partition replica: an append-only sequence of batches in segments, with a single
@@ -207,80 +180,7 @@ export class PartitionLog {
    * further appends.
    */
   appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendTerms): AppendResult {
-    const state = this.#writable()
-    const unstamped = readBatchHeader(batch, 0)
-    assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
-    assert(
-      leaderEpoch >= this.latestEpoch,
-      `append in epoch ${leaderEpoch} after ${this.latestEpoch}`,
-    )
-    // Markers are exempt from the size limit, because nothing else can end their transaction.
-    if (batch.length > this.config.segmentBytes && !unstamped.isControl) {
-      const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`
-      return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
-    }
-    const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
-    if (unstamped.producerId >= 0) {
-      const verdict = state.producers.check(unstamped, marker, leaderEpoch, terms)
-      if (verdict.kind === 'rejected') {
-        const { event, errorMessage } = verdict
-        if (event)
-          this.#context.logEvent('debug', event, { directory: this.directory, errorMessage })
-        return verdict
-      }
-      if (verdict.kind === 'duplicate') {
-        const { lastOffset, offsetDelta, timestampMs } = verdict.batch
-        const logAppendTimeMs = this.config.timestampType === 'LogAppendTime' ? timestampMs : -1
-        const baseOffset = lastOffset - offsetDelta
-        return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
-      }
-      if (unstamped.isTransactional && marker === null) this.#abortOlder(unstamped, leaderEpoch)
-    }
-    stampBatch(batch, 0, state.logEndOffset, leaderEpoch)
-    let logAppendTimeMs = -1
-    if (this.config.timestampType === 'LogAppendTime') {
-      logAppendTimeMs = this.#context.clock.wallMs()
-      stampAppendTime(batch, 0, logAppendTimeMs)
-    }
-    const header = readBatchHeader(batch, 0)
-    this.#write(state, batch, [{ header, marker }])
-    if (marker !== null) state.producers.noteMarker(header, terms?.markerVersion ?? 0)
-    state.tail ??= new TailCache(this.#context.tails)
-    state.tail.append(header.baseOffset, state.logEndOffset, batch)
-    return {
-      kind: 'appended',
-      baseOffset: header.baseOffset,
-      lastOffset: header.lastOffset,
-      logAppendTimeMs,
-    }
-  }
-
-  /**
-   * Aborts a transaction left open by an older epoch of the batch's producer. The coordinator has
-   * completed it and will not resend the marker, and the new transaction must not inherit its
-   * records.
-   */
-  #abortOlder(
-    { producerId, producerEpoch: newEpoch }: BatchHeader,
-    leaderEpoch: LeaderEpoch,
-  ): void {
-    const entry = this.producer(producerId)
-    if (!entry || entry.currentTransactionFirstOffset < 0 || entry.producerEpoch === newEpoch)
-      return
-    const { producerEpoch, coordinatorEpoch, currentTransactionFirstOffset: firstOffset } = entry
-    const abort = { producerId, producerEpoch, coordinatorEpoch, isCommit: false }
-    const batch = encodeMarkerBatch(abort, this.#context.clock.wallMs())
-    assert(
-      this.appendAsLeader(batch, leaderEpoch).kind === 'appended',
-      'the log must accept its own abort marker',
-    )
-    this.#context.logEvent('warn', 'open transaction of an older epoch aborted', {
-      directory: this.directory,
-      producerId,
-      producerEpoch,
-      firstOffset,
-      hint: 'this replica is missing the transaction marker: it was elected uncleanly, or is no longer the leader',
-    })
+    return appendAsLeader(this.#writable(), batch, leaderEpoch, terms)
   }
 
   /**
@@ -309,50 +209,10 @@ export class PartitionLog {
     }
     for (const run of runsOf(batches, this.config.segmentBytes)) {
       const [head, last] = [run[0] as FollowerBatch, run.at(-1) as FollowerBatch]
-      this.#write(state, records.subarray(head.at, last.at + last.header.sizeBytes), run)
+      writeBatches(state, records.subarray(head.at, last.at + last.header.sizeBytes), run)
     }
     state.tail?.clear()
     return { firstOffset: first.header.baseOffset, endOffset: state.logEndOffset }
-  }
-
-  /**
-   * The only path by which records enter the log. In-memory state changes only after a successful
-   * write, and those changes cannot fail.
-   */
-  #write(state: LogState, bytes: Uint8Array, batches: readonly MarkedBatch[]): void {
-    const { header: last } = batches.at(-1) as MarkedBatch
-    let maxTimestampMs = -1
-    for (const { header } of batches)
-      maxTimestampMs = Math.max(maxTimestampMs, header.maxTimestampMs)
-    const nowWallMs = this.#context.clock.wallMs()
-    const incoming = {
-      sizeBytes: bytes.length,
-      lastOffset: last.lastOffset,
-      maxTimestampMs,
-      nowWallMs,
-    }
-    if (needsRoll(state.segments.active, this.config, incoming, this.#context.room)) this.roll()
-    const segment = state.segments.active
-    // Loading may rebuild the indexes, which can fail, so do it before the write.
-    const indexes = state.segments.indexesOf(segment)
-    try {
-      segment.file.append([bytes], bytes.length)
-    } catch (error) {
-      throw this.#context.fail(error, segment.file.path)
-    }
-    segment.writtenAtWallMs = nowWallMs
-    for (const { header, marker } of batches) {
-      segment.note(header, this.config.indexIntervalBytes)
-      // As in recovery, an offset gap before a batch belongs to that batch's epoch.
-      if (header.partitionLeaderEpoch >= 0) {
-        state.epochs.assign(header.partitionLeaderEpoch, state.logEndOffset)
-      }
-      state.logEndOffset = header.lastOffset + 1
-      applyBatch(state.producers, header, marker, indexes)
-    }
-    state.sizeBytes += bytes.length
-    state.written.grewTo(state.logEndOffset, segment.file.unwritten)
-    state.flusher.grewTo(state.logEndOffset)
   }
 
   /**
@@ -406,7 +266,8 @@ export class PartitionLog {
 
   /** Returns true if `offset` is so far from the end that it has probably left the page cache. */
   isCold(offset: Offset): boolean {
-    return this.#state.segments?.isCold(offset) ?? false
+    const { segments } = this.#state
+    return segments !== null && isCold(segments, offset)
   }
 
   /**
@@ -433,7 +294,10 @@ export class PartitionLog {
       this.#state.epochs.truncateFromEnd(offset)
       return
     }
-    assert(offset >= this.logStartOffset, `cannot truncate to ${offset}, which is below the log start offset`)
+    assert(
+      offset >= this.logStartOffset,
+      `cannot truncate to ${offset}, which is below the log start offset`,
+    )
     const state = this.#writable()
     guarded(state, () => cutAt(state, offset, kept?.commit()))
   }

@@ -193,12 +193,15 @@ describe('a loss that has not been accepted', () => {
     return bench
   }
 
-  test.each(Object.entries(stops))('is still attributed to the power loss after %s', async (_, stop) => {
-    const bench = await afterLossOfPower()
-    await stop(bench)
-    bench.open()
-    expect(verdicts(bench)).toEqual([true])
-  })
+  test.each(Object.entries(stops))(
+    'is still attributed to the power loss after %s',
+    async (_, stop) => {
+      const bench = await afterLossOfPower()
+      await stop(bench)
+      bench.open()
+      expect(verdicts(bench)).toEqual([true])
+    },
+  )
 
   test('does not excuse records that are removed later', async () => {
     const bench = await afterLossOfPower()
@@ -259,15 +262,18 @@ test.each([
     encodeProducerSnapshot(new ProducerStates(), { summary: null, epochsCrc: null }),
   ],
   ['is torn', new Uint8Array(7)],
-])('a truncated segment is noticed when a crash has left a snapshot that %s', async (_, snapshot) => {
-  const bench = await fourSegments()
-  await stops['a clean stop'](bench)
-  bench.disk.writeFileAtomic('data/cleaner-offset-checkpoint', Buffer.from('0\n1\norders 0 15\n'))
-  bench.disk.writeFileAtomic(bench.path(10, 'snapshot'), snapshot)
-  shorten(bench, 5, 200)
-  bench.open()
-  expect(findings(bench)).toEqual(holed('3 from 7'))
-})
+])(
+  'a truncated segment is noticed when a crash has left a snapshot that %s',
+  async (_, snapshot) => {
+    const bench = await fourSegments()
+    await stops['a clean stop'](bench)
+    bench.disk.writeFileAtomic('data/cleaner-offset-checkpoint', Buffer.from('0\n1\norders 0 15\n'))
+    bench.disk.writeFileAtomic(bench.path(10, 'snapshot'), snapshot)
+    shorten(bench, 5, 200)
+    bench.open()
+    expect(findings(bench)).toEqual(holed('3 from 7'))
+  },
+)
 
 describe('in a directory of an earlier release', () => {
   async function earlier(): Promise<Bench> {

@@ -106,16 +106,19 @@ test("records below the leader's log start are not kept", async () => {
   expect(foldersOf(behind)).toEqual([])
 })
 
-test.each([true, false])('a copy is removed if its truncation is abandoned (done: %s)', async isDone => {
-  const bench = tenBatches()
-  const kept = must(bench.log.keepTail(termsOf({})), 'there is a tail')
-  if (isDone) await kept.done
-  bench.append()
-  expect(kept.statusFor(termsOf({}))).toBe('outdated')
-  kept.abandon()
-  await kept.done
-  expect(foldersOf(bench)).toEqual([])
-})
+test.each([true, false])(
+  'a copy is removed if its truncation is abandoned (done: %s)',
+  async isDone => {
+    const bench = tenBatches()
+    const kept = must(bench.log.keepTail(termsOf({})), 'there is a tail')
+    if (isDone) await kept.done
+    bench.append()
+    expect(kept.statusFor(termsOf({}))).toBe('outdated')
+    kept.abandon()
+    await kept.done
+    expect(foldersOf(bench)).toEqual([])
+  },
+)
 
 test('a tail expires after a week, and a loss never does', async () => {
   const bench = tenBatches()
@@ -151,5 +154,7 @@ test('a folder of an earlier release is listed, and is no loss', () => {
   bench.disk.rename(bench.logDirectory, `data/orders-0.${topicId}-stray`)
   bench.kill('process')
   expect(straysOf(bench)).toMatchObject([{ reason: 'unknown', topicId, sizeBytes: 1000 }])
-  expect(bench.events.map(({ phrase }) => phrase)).not.toContain('stray folder contains committed records')
+  expect(bench.events.map(({ phrase }) => phrase)).not.toContain(
+    'stray folder contains committed records',
+  )
 })

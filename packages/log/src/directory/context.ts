@@ -260,7 +260,8 @@ export class LogContext {
   /** Resolves when there is free space for a copy of this size, or `isWanted` returns false. */
   async untilRoomFor(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
     const mustWait = (): boolean => isWanted() && this.room.spareBytes('repair') < sizeBytes
-    if (mustWait()) this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
+    if (mustWait())
+      this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
     while (mustWait()) await new Promise<void>(resolve => this.later(roomCheckMs, resolve))
   }
 

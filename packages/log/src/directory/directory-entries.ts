@@ -1,6 +1,7 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
+import type { StrayReason } from '../set-aside/stray-note.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
-import type { LogContext } from './context.ts'
+import type { LogContext, LogIdentity } from './context.ts'
 import * as names from './file-names.ts'
 import type { FormerLife } from './former-life.ts'
 
@@ -43,7 +44,7 @@ export function identify(context: LogContext, name: string, former: FormerLife):
   return { ...log, topicId }
 }
 
-export function hasRecords(disk: ServingDisk, directory: string): boolean {
+function hasRecords(disk: ServingDisk, directory: string): boolean {
   return disk.list(directory).some(name => {
     if (!name.endsWith('.log')) return false
     const file = disk.open(`${directory}/${name}`)
@@ -62,4 +63,53 @@ function isFile(disk: ServingDisk, path: string): boolean {
     if (error instanceof ClusterError) return false
     throw error
   }
+}
+
+/**
+ * Handles a directory without a topic id. It is quarantined if it has records, and otherwise
+ * deleted as the leftover of a crash during its creation.
+ */
+export function retireUnidentified(
+  context: LogContext,
+  path: string,
+  { topicName, partition }: Omit<LogIdentity, 'topicId'>,
+): void {
+  const reason = hasRecords(context.disk, path) ? 'unidentified' : 'delete'
+  const retired = retire(context, path, { topicName, partition, topicId: 'unknown' }, reason)
+  if (reason === 'delete') context.removeDirectory(retired)
+}
+
+/** Renames a partition directory for deletion or quarantine, and returns its new path. */
+export function retire(
+  context: LogContext,
+  path: string,
+  log: LogIdentity,
+  reason: 'delete' | StrayReason,
+): string {
+  const suffix = reason === 'delete' ? reason : 'stray'
+  let retired: string
+  let attempt = 0
+  do {
+    const unique = attempt === 0 ? log.topicId : `${log.topicId}.${attempt}`
+    retired = `${context.directory}/${names.retiredDirectoryName({ ...log, unique, suffix })}`
+    attempt++
+  } while (context.disk.exists(retired))
+  // The inventory update must be written first, or a startup after a kill would report the
+  // directory as lost.
+  context.disk.inOrder(path)
+  if (reason === 'delete') context.disk.rename(path, retired)
+  else context.strays.moveAside({ from: path, to: retired }, log, reason)
+  return retired
+}
+
+/**
+ * Creates the data directory and its missing parents durably, so that a power loss cannot remove
+ * the entire directory.
+ */
+export function makeDurable(disk: ServingDisk, directory: string): void {
+  const isThere = disk.exists(directory)
+  const parent = names.parentOf(directory)
+  if (!isThere && parent !== '.' && parent !== '/') makeDurable(disk, parent)
+  disk.makeDirectory(directory)
+  if (!isThere) disk.queueDirectorySync(parent)
 }

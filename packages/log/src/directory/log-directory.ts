@@ -31,7 +31,7 @@ import {
   type NewLog,
 } from './context.ts'
 import { DirectoryCheckpoints } from './directory-checkpoints.ts'
-import { hasRecords, identify } from './directory-entries.ts'
+import { identify, makeDurable, retire, retireUnidentified } from './directory-entries.ts'
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
 import { FormerLife } from './former-life.ts'
@@ -43,7 +43,7 @@ import {
   firstRecordEndOffset,
   type Loss,
   type NamedLosses,
-  knownLoss,
+  inventoryEntries,
   nameLosses,
   type Resumption,
   skipLostOffsets,
@@ -152,7 +152,7 @@ export class LogDirectory {
    * erases the evidence.
    */
   #recordOpening(brokerEpoch: BrokerEpoch): void {
-    const listed = [...this.#listed()]
+    const listed = [...inventoryEntries(this)]
     if (listed.length > 0 || this.#disk.exists(this.#path(names.inventoryFileName)))
       this.#inventory.replace({ brokerEpoch, isClosed: false }, listed)
     this.#checkpoints.clampHighWatermarks(
@@ -162,39 +162,6 @@ export class LogDirectory {
     // A process that was killed during a truncation may have left checkpoints beyond the log's end.
     for (const log of this.#logs.values())
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
-  }
-
-  /**
-   * Returns every log that has or had a directory. A log with data loss keeps its previous end
-   * offset.
-   */
-  *#listed(): Generator<ListedLog> {
-    for (const log of this.#logs.values()) {
-      const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
-      const lost = this.lossOf(log)
-      const endOffset = Math.max(logEndOffset, lost?.formerEndOffset ?? 0)
-      const loss = lost && knownLoss(lost)
-      if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
-    }
-    for (const {
-      topicId,
-      topicName,
-      partition,
-      formerEndOffset,
-      remains,
-    } of this.#damaged.values())
-      yield {
-        topicId,
-        topicName,
-        partition,
-        startOffset: remains.logStartOffset,
-        endOffset: formerEndOffset,
-      }
-    for (const lost of this.#losses.values()) {
-      const { topicId, topicName, partition, formerEndOffset: endOffset } = lost
-      if (topicId === null || this.log(topicId, partition)?.isOnDisk !== true)
-        yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: knownLoss(lost) }
-    }
   }
 
   /** Returns the size of the volume that holds this directory, or null if it is unknown. */
@@ -390,7 +357,7 @@ export class LogDirectory {
   #makeDirectory(path: string, log: LogIdentity): void {
     // The directory is left over from an earlier topic of the same name that was never deleted on
     // this node.
-    if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')
+    if (this.#disk.exists(path)) retire(this.#context, path, log, 'replaced')
     if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#inventory.beforeFirstWrite(log, path)
     this.#inventory.raise(log, firstRecordEndOffset)
@@ -432,7 +399,7 @@ export class LogDirectory {
     this.#salvages.delete(damaged)
     this.#guarded(damaged.directory, () => {
       this.#inventory.remove(damaged)
-      this.#retire(damaged.directory, damaged, reason)
+      retire(this.#context, damaged.directory, damaged, reason)
     })
     this.#context.names.release(damaged)
     this.#damaged.delete(key)
@@ -484,7 +451,7 @@ export class LogDirectory {
         await Promise.all(logs.splice(0, closesAtOnce).map(log => log.close()))
       if (this.failed === null) {
         this.checkpointRecoveryPoints()
-        this.#inventory.replace({ brokerEpoch, isClosed: true }, [...this.#listed()])
+        this.#inventory.replace({ brokerEpoch, isClosed: true }, [...inventoryEntries(this)])
         // The marker asserts that everything is durable, so all queued writes must finish first.
         await this.#disk.settled()
         this.#disk.replaceFile(
@@ -506,10 +473,10 @@ export class LogDirectory {
     const found = identify(this.#context, name, former)
     if (found === null) return this.#context.strays.open(name)
     const { topicId, topicName, partition } = found
-    if (topicId === null) return this.#retireUnidentified(path, found)
+    if (topicId === null) return retireUnidentified(this.#context, path, found)
     const log = { topicId, topicName, partition, config: options.configFor(topicName) }
     if ((this.log(topicId, partition) ?? this.damagedLog(topicId, partition)) !== undefined) {
-      this.#retire(path, log, 'replaced')
+      retire(this.#context, path, log, 'replaced')
       return
     }
     this.#context.names.found(log, found)
@@ -564,16 +531,6 @@ export class LogDirectory {
     this.#losses.set(keyOf(loss), loss)
   }
 
-  /**
-   * Handles a directory without a topic id. It is quarantined if it has records, and otherwise
-   * deleted as the leftover of a crash during its creation.
-   */
-  #retireUnidentified(path: string, { topicName, partition }: Omit<LogIdentity, 'topicId'>): void {
-    const reason = hasRecords(this.#disk, path) ? 'unidentified' : 'delete'
-    const retired = this.#retire(path, { topicName, partition, topicId: 'unknown' }, reason)
-    if (reason === 'delete') this.#context.removeDirectory(retired)
-  }
-
   /** Returns the new path of the log's directory, or null if the log never had one. */
   #removeLog(log: PartitionLog, reason: 'delete' | StrayReason): string | null {
     this.#logs.delete(log.topicId, log.partition)
@@ -585,26 +542,9 @@ export class LogDirectory {
     const { directory, isOnDisk } = log
     this.#guarded(directory, () => this.#inventory.remove(log))
     const retired = isOnDisk
-      ? this.#guarded(directory, () => this.#retire(directory, log, reason))
+      ? this.#guarded(directory, () => retire(this.#context, directory, log, reason))
       : null
     this.#context.names.release(log)
-    return retired
-  }
-
-  #retire(path: string, log: LogIdentity, reason: 'delete' | StrayReason): string {
-    const suffix = reason === 'delete' ? reason : 'stray'
-    let retired: string
-    let attempt = 0
-    do {
-      const unique = attempt === 0 ? log.topicId : `${log.topicId}.${attempt}`
-      retired = this.#path(names.retiredDirectoryName({ ...log, unique, suffix }))
-      attempt++
-    } while (this.#disk.exists(retired))
-    // The inventory update must be written first, or a startup after a kill would report the
-    // directory as lost.
-    this.#disk.inOrder(path)
-    if (reason === 'delete') this.#disk.rename(path, retired)
-    else this.#context.strays.moveAside({ from: path, to: retired }, log, reason)
     return retired
   }
 
@@ -619,16 +559,4 @@ export class LogDirectory {
       throw this.#context.fail(error, path)
     }
   }
-}
-
-/**
- * Creates the data directory and its missing parents durably, so that a power loss cannot remove
- * the entire directory.
- */
-function makeDurable(disk: ServingDisk, directory: string): void {
-  const isThere = disk.exists(directory)
-  const parent = names.parentOf(directory)
-  if (!isThere && parent !== '.' && parent !== '/') makeDurable(disk, parent)
-  disk.makeDirectory(directory)
-  if (!isThere) disk.queueDirectorySync(parent)
 }

@@ -1,9 +1,9 @@
-import type { BrokerEpoch, ClusterError, LeaderEpoch, Offset } from '@trimaran/common'
+import type { BrokerEpoch, ClusterError, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import { closingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { Remains } from '../recovery/survey.ts'
 import type { LogIdentity, NewLog } from './context.ts'
-import type { KnownLoss, ListedName } from './inventory-file.ts'
+import type { KnownLoss, ListedLog, ListedName } from './inventory-file.ts'
 
 /** A log that ends before an offset it had previously reached. The remaining records are intact. */
 export interface Loss extends ListedName {
@@ -17,7 +17,7 @@ export interface Loss extends ListedName {
   readonly isOfUnsyncedTail: boolean
 }
 
-export const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
+const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
   fromOffset: logEndOffset ?? 0,
   isOfUnsyncedTail,
 })
@@ -82,4 +82,40 @@ export function skipLostOffsets(log: PartitionLog, endOffset: Offset, terms: Res
   if (endOffset <= Math.max(log.logEndOffset, firstRecordEndOffset)) return
   if (log.sizeBytes === 0 && !terms.hasOtherReplicas) log.truncateFullyAndStartAt(endOffset)
   else log.appendAsFollower(closingBatch(endOffset - 1, terms.leaderEpoch, terms.nowWallMs))
+}
+
+/** The part of LogDirectory that `inventoryEntries` reads. */
+interface LogLookup {
+  logs(): Iterable<PartitionLog>
+  log(topicId: TopicId, partition: number): PartitionLog | undefined
+  damaged(): Iterable<DamagedLog>
+  losses(): Iterable<Loss>
+  lossOf(log: LogIdentity): Loss | undefined
+}
+
+/**
+ * Returns every log that has or had a directory. A log with data loss keeps its previous end
+ * offset.
+ */
+export function* inventoryEntries(directory: LogLookup): Generator<ListedLog> {
+  for (const log of directory.logs()) {
+    const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
+    const lost = directory.lossOf(log)
+    const endOffset = Math.max(logEndOffset, lost?.formerEndOffset ?? 0)
+    const loss = lost && knownLoss(lost)
+    if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
+  }
+  for (const { topicId, topicName, partition, formerEndOffset, remains } of directory.damaged())
+    yield {
+      topicId,
+      topicName,
+      partition,
+      startOffset: remains.logStartOffset,
+      endOffset: formerEndOffset,
+    }
+  for (const lost of directory.losses()) {
+    const { topicId, topicName, partition, formerEndOffset: endOffset } = lost
+    if (topicId === null || directory.log(topicId, partition)?.isOnDisk !== true)
+      yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: knownLoss(lost) }
+  }
 }

@@ -1,5 +1,7 @@
 import type { Offset, ProducerId } from '@trimaran/common'
+import { readSnapshot } from '../producers/snapshots.ts'
 import type { Reading } from './reading.ts'
+import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
 import { abortedAt, type AbortedTransaction, abortedCountBelow } from './transaction-index.ts'
 
@@ -29,7 +31,7 @@ function* inMarkerOrder(
 ): Reading<AbortedTransaction[]> {
   const found: AbortedTransaction[] = []
   for (const segment of segments.from(from)) {
-    if (segment.baseOffset >= to && (yield* segments.decidedBelow(segment)) >= to) break
+    if (segment.baseOffset >= to && (yield* decidedBelow(segments, segment)) >= to) break
     if (!(yield* segments.mayHaveAborted(segment))) continue
     const { aborted } = yield* segments.readIndexes(segment)
     for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
@@ -41,4 +43,18 @@ function* inMarkerOrder(
     }
   }
   return found
+}
+
+/**
+ * See `Segment.decidedBelow`. It is derived from the snapshot at the segment's base offset, which
+ * also has the previous segment's summary.
+ */
+function* decidedBelow({ context, directory }: Segments, segment: Segment): Reading<Offset> {
+  segment.decidedBelow ??=
+    (yield* readSnapshot(context.disk, directory, segment.baseOffset))?.entries.reduce(
+      (lowest, { currentTransactionFirstOffset: first }) =>
+        first < 0 ? lowest : Math.min(lowest, first),
+      segment.baseOffset,
+    ) ?? 0
+  return segment.decidedBelow
 }

@@ -69,7 +69,8 @@ export function* scanBatches(
     chunkBytes = Math.min(chunkBytes * 4, wholeChunkBytes)
   }
   while (position < range.to) {
-    if (range.to - position < BATCH_OVERHEAD) return { position, problem: 'incomplete batch header' }
+    if (range.to - position < BATCH_OVERHEAD)
+      return { position, problem: 'incomplete batch header' }
     if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
     const expected = { nextOffset, roomBytes: range.to - position }
     const header = plausibleHeader(chunk, position - chunkStart, expected)

@@ -99,3 +99,13 @@ function recordsOf(batch: ScannedBatch): readonly { offset: Offset; timestampMs:
     return [{ offset: baseOffset, timestampMs: maxTimestampMs }]
   }
 }
+
+/** Returns true if more than `warmBytes` of the log follow `offset`. */
+export function isCold(segments: Segments, offset: Offset): boolean {
+  const number = Math.max(0, segments.floor(offset))
+  const { warmBytes } = segments.context
+  let behindBytes = -segments.at(number).roughPositionOf(offset)
+  for (let at = number; at < segments.all.length && behindBytes < warmBytes; at++)
+    behindBytes += segments.at(at).sizeBytes
+  return behindBytes >= warmBytes
+}

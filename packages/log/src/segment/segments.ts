@@ -367,20 +367,6 @@ export class Segments implements SegmentOwner {
   }
 
   /**
-   * See `Segment.decidedBelow`. It is derived from the snapshot at the segment's base offset, which
-   * also has the previous segment's summary.
-   */
-  *decidedBelow(segment: Segment): Reading<Offset> {
-    segment.decidedBelow ??=
-      (yield* readSnapshot(this.context.disk, this.directory, segment.baseOffset))?.entries.reduce(
-        (lowest, { currentTransactionFirstOffset: first }) =>
-          first < 0 ? lowest : Math.min(lowest, first),
-        segment.baseOffset,
-      ) ?? 0
-    return segment.decidedBelow
-  }
-
-  /**
    * Returns false if the segment has no aborted transaction. Its indexes are loaded only if no
    * summary is available.
    */
@@ -565,16 +551,6 @@ export class Segments implements SegmentOwner {
       if (error instanceof ClusterError && error.code === 'CORRUPT') this.#reportDamage(error)
       throw error
     }
-  }
-
-  /** Returns true if more than `warmBytes` of the log follow `offset`. */
-  isCold(offset: Offset): boolean {
-    const number = Math.max(0, this.floor(offset))
-    const { warmBytes } = this.context
-    let behindBytes = -this.at(number).roughPositionOf(offset)
-    for (let at = number; at < this.#list.length && behindBytes < warmBytes; at++)
-      behindBytes += this.at(at).sizeBytes
-    return behindBytes >= warmBytes
   }
 
   #reportDamage(err: ClusterError): void {

@@ -124,7 +124,10 @@ export class KeptTail {
    * result specifies.
    */
   commit(): SegmentsAside {
-    assert(this.#status === 'durable' && this.#isOfThisLog, 'records must be quarantined before they are truncated')
+    assert(
+      this.#status === 'durable' && this.#isOfThisLog,
+      'records must be quarantined before they are truncated',
+    )
     this.#status = 'over'
     this.#state.context.strays.add(this.path, this.note)
     return { directory: this.path, fromOffset: this.#renamedFrom }

@@ -65,7 +65,9 @@ export class RecordCursor {
       this.#skip(this.#varint(), end)
     }
     if (this.#at !== end)
-      throw new ProtocolError(`the fields of a record do not add up to its declared length of ${length}`)
+      throw new ProtocolError(
+        `the fields of a record do not add up to its declared length of ${length}`,
+      )
   }
 
   forEachHeader(

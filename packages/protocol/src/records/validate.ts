@@ -135,7 +135,9 @@ function checkFrame(records: Uint8Array | null): Refusal | undefined {
       'A produce request must carry exactly one record batch per partition; there is more.',
     )
   }
-  return corrupt(`The record batch declares ${sizeBytes} bytes, which does not match its actual size.`)
+  return corrupt(
+    `The record batch declares ${sizeBytes} bytes, which does not match its actual size.`,
+  )
 }
 
 function isBatch(records: Uint8Array, at: number): boolean {

@@ -1,0 +1,162 @@
+import { assert, type LeaderEpoch, type Offset } from '@trimaran/common'
+import {
+  type BatchHeader,
+  decodeMarkerBatch,
+  encodeMarkerBatch,
+  type ErrorCode,
+  errorCodes,
+  readBatchHeader,
+  stampAppendTime,
+  stampBatch,
+  type StoredMarker,
+} from '@trimaran/protocol'
+import type { LogState } from './log-state.ts'
+import type { AppendTerms } from './producers/producer-state.ts'
+import { applyBatch } from './producers/replay.ts'
+import { needsRoll } from './rolling.ts'
+import { TailCache } from './tail-cache.ts'
+
+export type AppendResult =
+  | {
+      readonly kind: 'appended' | 'duplicate'
+      readonly baseOffset: Offset
+      readonly lastOffset: Offset
+      /** −1 unless `message.timestamp.type` is LogAppendTime. */
+      readonly logAppendTimeMs: number
+    }
+  | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
+
+interface MarkedBatch {
+  readonly header: BatchHeader
+  readonly marker: StoredMarker | null
+}
+
+/** See PartitionLog.appendAsLeader. */
+export function appendAsLeader(
+  state: LogState,
+  batch: Uint8Array,
+  leaderEpoch: LeaderEpoch,
+  terms?: AppendTerms,
+): AppendResult {
+  const unstamped = readBatchHeader(batch, 0)
+  assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
+  assert(
+    leaderEpoch >= state.epochs.latestEpoch,
+    `append in epoch ${leaderEpoch} after ${state.epochs.latestEpoch}`,
+  )
+  // Markers are exempt from the size limit, because nothing else can end their transaction.
+  if (batch.length > state.log.config.segmentBytes && !unstamped.isControl) {
+    const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${state.log.config.segmentBytes}`
+    return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
+  }
+  const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
+  if (unstamped.producerId >= 0) {
+    const verdict = state.producers.check(unstamped, marker, leaderEpoch, terms)
+    if (verdict.kind === 'rejected') {
+      const { event, errorMessage } = verdict
+      if (event)
+        state.context.logEvent('debug', event, {
+          directory: state.segments.directory,
+          errorMessage,
+        })
+      return verdict
+    }
+    if (verdict.kind === 'duplicate') {
+      const { lastOffset, offsetDelta, timestampMs } = verdict.batch
+      const logAppendTimeMs = state.log.config.timestampType === 'LogAppendTime' ? timestampMs : -1
+      const baseOffset = lastOffset - offsetDelta
+      return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
+    }
+    if (unstamped.isTransactional && marker === null)
+      abortOlderTransaction(state, unstamped, leaderEpoch)
+  }
+  stampBatch(batch, 0, state.logEndOffset, leaderEpoch)
+  let logAppendTimeMs = -1
+  if (state.log.config.timestampType === 'LogAppendTime') {
+    logAppendTimeMs = state.context.clock.wallMs()
+    stampAppendTime(batch, 0, logAppendTimeMs)
+  }
+  const header = readBatchHeader(batch, 0)
+  writeBatches(state, batch, [{ header, marker }])
+  if (marker !== null) state.producers.noteMarker(header, terms?.markerVersion ?? 0)
+  state.tail ??= new TailCache(state.context.tails)
+  state.tail.append(header.baseOffset, state.logEndOffset, batch)
+  return {
+    kind: 'appended',
+    baseOffset: header.baseOffset,
+    lastOffset: header.lastOffset,
+    logAppendTimeMs,
+  }
+}
+
+/**
+ * Aborts a transaction left open by an older epoch of the batch's producer. The coordinator has
+ * completed it and will not resend the marker, and the new transaction must not inherit its
+ * records.
+ */
+function abortOlderTransaction(
+  state: LogState,
+  { producerId, producerEpoch: newEpoch }: BatchHeader,
+  leaderEpoch: LeaderEpoch,
+): void {
+  const entry = state.producers.get(producerId)
+  if (!entry || entry.currentTransactionFirstOffset < 0 || entry.producerEpoch === newEpoch) return
+  const { producerEpoch, coordinatorEpoch, currentTransactionFirstOffset: firstOffset } = entry
+  const abort = { producerId, producerEpoch, coordinatorEpoch, isCommit: false }
+  const batch = encodeMarkerBatch(abort, state.context.clock.wallMs())
+  assert(
+    appendAsLeader(state, batch, leaderEpoch).kind === 'appended',
+    'the log must accept its own abort marker',
+  )
+  state.context.logEvent('warn', 'open transaction of an older epoch aborted', {
+    directory: state.segments.directory,
+    producerId,
+    producerEpoch,
+    firstOffset,
+    hint: 'this replica is missing the transaction marker: it was elected uncleanly, or is no longer the leader',
+  })
+}
+
+/**
+ * The only path by which records enter the log. In-memory state changes only after a successful
+ * write, and those changes cannot fail.
+ */
+export function writeBatches(
+  state: LogState,
+  bytes: Uint8Array,
+  batches: readonly MarkedBatch[],
+): void {
+  const { header: last } = batches.at(-1) as MarkedBatch
+  let maxTimestampMs = -1
+  for (const { header } of batches) maxTimestampMs = Math.max(maxTimestampMs, header.maxTimestampMs)
+  const nowWallMs = state.context.clock.wallMs()
+  const incoming = {
+    sizeBytes: bytes.length,
+    lastOffset: last.lastOffset,
+    maxTimestampMs,
+    nowWallMs,
+  }
+  if (needsRoll(state.segments.active, state.log.config, incoming, state.context.room))
+    state.log.roll()
+  const segment = state.segments.active
+  // Loading may rebuild the indexes, which can fail, so do it before the write.
+  const indexes = state.segments.indexesOf(segment)
+  try {
+    segment.file.append([bytes], bytes.length)
+  } catch (error) {
+    throw state.context.fail(error, segment.file.path)
+  }
+  segment.writtenAtWallMs = nowWallMs
+  for (const { header, marker } of batches) {
+    segment.note(header, state.log.config.indexIntervalBytes)
+    // As in recovery, an offset gap before a batch belongs to that batch's epoch.
+    if (header.partitionLeaderEpoch >= 0) {
+      state.epochs.assign(header.partitionLeaderEpoch, state.logEndOffset)
+    }
+    state.logEndOffset = header.lastOffset + 1
+    applyBatch(state.producers, header, marker, indexes)
+  }
+  state.sizeBytes += bytes.length
+  state.written.grewTo(state.logEndOffset, segment.file.unwritten)
+  state.flusher.grewTo(state.logEndOffset)
+}
