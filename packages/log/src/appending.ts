@@ -11,7 +11,7 @@ import {
   type StoredMarker,
 } from '@trimaran/protocol'
 import type { LogState } from './log-state.ts'
-import type { AppendTerms } from './producers/producer-state.ts'
+import type { AppendOptions } from './producers/producer-state.ts'
 import { applyBatch } from './producers/replay.ts'
 import { needsRoll } from './rolling.ts'
 import { TailCache } from './tail-cache.ts'
@@ -36,7 +36,7 @@ export function appendAsLeader(
   state: LogState,
   batch: Uint8Array,
   leaderEpoch: LeaderEpoch,
-  terms?: AppendTerms,
+  terms?: AppendOptions,
 ): AppendResult {
   const unstamped = readBatchHeader(batch, 0)
   assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
@@ -51,18 +51,18 @@ export function appendAsLeader(
   }
   const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
   if (unstamped.producerId >= 0) {
-    const verdict = state.producers.check(unstamped, marker, leaderEpoch, terms)
-    if (verdict.kind === 'rejected') {
-      const { event, errorMessage } = verdict
+    const check = state.producers.check(unstamped, marker, leaderEpoch, terms)
+    if (check.kind === 'rejected') {
+      const { event, errorMessage } = check
       if (event)
         state.context.logEvent('debug', event, {
           directory: state.segments.directory,
           errorMessage,
         })
-      return verdict
+      return check
     }
-    if (verdict.kind === 'duplicate') {
-      const { lastOffset, offsetDelta, timestampMs } = verdict.batch
+    if (check.kind === 'duplicate') {
+      const { lastOffset, offsetDelta, timestampMs } = check.batch
       const logAppendTimeMs = state.log.config.timestampType === 'LogAppendTime' ? timestampMs : -1
       const baseOffset = lastOffset - offsetDelta
       return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
@@ -78,7 +78,7 @@ export function appendAsLeader(
   }
   const header = readBatchHeader(batch, 0)
   writeBatches(state, batch, [{ header, marker }])
-  if (marker !== null) state.producers.noteMarker(header, terms?.markerVersion ?? 0)
+  if (marker !== null) state.producers.recordMarker(header, terms?.markerVersion ?? 0)
   state.tail ??= new TailCache(state.context.tails)
   state.tail.append(header.baseOffset, state.logEndOffset, batch)
   return {
@@ -148,7 +148,7 @@ export function writeBatches(
   }
   segment.writtenAtWallMs = nowWallMs
   for (const { header, marker } of batches) {
-    segment.note(header, state.log.config.indexIntervalBytes)
+    segment.indexBatch(header, state.log.config.indexIntervalBytes)
     // As in recovery, an offset gap before a batch belongs to that batch's epoch.
     if (header.partitionLeaderEpoch >= 0) {
       state.epochs.assign(header.partitionLeaderEpoch, state.logEndOffset)

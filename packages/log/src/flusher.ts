@@ -37,7 +37,7 @@ export class Flusher {
    */
   #ends: readonly { end: Offset }[] = noFlushes
   /** The in-flight directory fsync. Every flush waits for it, not only the one that started it. */
-  #namesUnderWay: Promise<void> | null = null
+  #directorySyncInFlight: Promise<void> | null = null
   /** Null until the first flush. */
   #flushes: SharedSync | null = null
 
@@ -62,18 +62,18 @@ export class Flusher {
     this.#context.events.grew(this.#segments.log)
   }
 
-  cutTo(logEndOffset: Offset): void {
+  truncatedTo(logEndOffset: Offset): void {
     this.#logEndOffset = logEndOffset
     this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset)
     for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)
   }
 
-  beganAt(offset: Offset): void {
+  restartedAt(offset: Offset): void {
     this.#logEndOffset = offset
     this.#recoveryPoint = offset
   }
 
-  namesChanged(): void {
+  markDirectoryDirty(): void {
     this.#isDirectoryDirty = true
   }
 
@@ -100,7 +100,7 @@ export class Flusher {
     try {
       if (this.#segments.unwritten !== null) await this.#segments.unwritten
       if (this.#isAbandoned) return
-      await this.#namesSynced()
+      await this.#awaitDirectorySync()
       const startedMs = this.#context.clock.monotonicMs()
       for (const segment of this.#segments.all.slice()) {
         if (this.#needsSync(segment, target)) await this.#sync(segment)
@@ -150,7 +150,7 @@ export class Flusher {
    * Queues the fsyncs that make the log's directory entries durable before any later change to the
    * log is written.
    */
-  syncNames(): void {
+  syncDirectories(): void {
     const { disk } = this.#context
     const { directory } = this.#segments
     if (this.#isNew) {
@@ -167,13 +167,13 @@ export class Flusher {
     }
   }
 
-  async #namesSynced(): Promise<void> {
-    while (this.#namesUnderWay !== null || this.#isNew || this.#isDirectoryDirty) {
+  async #awaitDirectorySync(): Promise<void> {
+    while (this.#directorySyncInFlight !== null || this.#isNew || this.#isDirectoryDirty) {
       if (this.#isAbandoned) return
-      this.#namesUnderWay ??= this.#syncNamesAsync().finally(() => {
-        this.#namesUnderWay = null
+      this.#directorySyncInFlight ??= this.#syncDirectoriesAsync().finally(() => {
+        this.#directorySyncInFlight = null
       })
-      await this.#namesUnderWay
+      await this.#directorySyncInFlight
     }
   }
 
@@ -181,25 +181,25 @@ export class Flusher {
    * Runs off the event loop, because the first flushes of thousands of new logs would block it for
    * seconds.
    */
-  async #syncNamesAsync(): Promise<void> {
+  async #syncDirectoriesAsync(): Promise<void> {
     const isNew = this.#isNew
     this.#isNew = false
     this.#isDirectoryDirty = false
     await Promise.all([
-      this.#context.nameSyncs.run(() => this.#syncOwnNames(isNew)),
-      isNew && this.#context.namesOfLogs.request(),
+      this.#context.directorySyncs.run(() => this.#syncLogDirectory(isNew)),
+      isNew && this.#context.dataDirectorySync.request(),
     ])
   }
 
-  async #syncOwnNames(isNew: boolean): Promise<void> {
+  async #syncLogDirectory(isNew: boolean): Promise<void> {
     if (this.#isAbandoned) return
     const { directory } = this.#segments
     // Open both files before the first await, because the directory may be renamed in the meantime.
     const names = this.#context.disk.syncDirectoryAsync(directory)
-    await Promise.all([names, isNew && this.#syncIdentity(directory)])
+    await Promise.all([names, isNew && this.#syncPartitionMetadata(directory)])
   }
 
-  async #syncIdentity(directory: string): Promise<void> {
+  async #syncPartitionMetadata(directory: string): Promise<void> {
     const metadata = this.#context.disk.open(`${directory}/${metadataFileName}`)
     try {
       await metadata.sync()

@@ -10,7 +10,7 @@ import { ReadError } from './segment/read-error.ts'
 import type { Reading } from './segment/reading.ts'
 import { Segments } from './segment/segments.ts'
 import type { TailCache } from './tail-cache.ts'
-import type { Cut } from './truncation.ts'
+import type { TruncationPlan } from './truncation.ts'
 import { WrittenEnd } from './written-end.ts'
 
 /** The result of recovering a log after an unclean shutdown. */
@@ -64,7 +64,7 @@ export interface LogState extends LogContent {
    */
   compactionSteps: Generator<unknown, void> | null
   /** A truncation being planned (a promise), or its finished plan. */
-  nextCut: Promise<void> | Cut | null
+  nextTruncation: Promise<void> | TruncationPlan | null
 }
 
 /**
@@ -115,7 +115,7 @@ export function logStateOf(content: LogContent, durability: Durability): LogStat
     sizeBytes: segments.sizeBytes,
     compactionPass: 0,
     compactionSteps: null,
-    nextCut: null,
+    nextTruncation: null,
   }
 }
 

@@ -25,7 +25,7 @@ import {
   type RecoveryReport,
   writeCaches,
 } from './log-state.ts'
-import type { AppendTerms, ProducerEntry } from './producers/producer-state.ts'
+import type { AppendOptions, ProducerEntry } from './producers/producer-state.ts'
 import { writeSnapshot } from './producers/snapshots.ts'
 import { removableCount } from './retention.ts'
 import { isRollDue } from './rolling.ts'
@@ -34,7 +34,7 @@ import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './
 import { type Reading, readNow } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import { type CutTerms, type KeptTail, keepTail } from './set-aside/kept-tail.ts'
-import { cutAt, prepareCut, startOver } from './truncation.ts'
+import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
 /**
  * The log of one partition replica: an append-only sequence of batches in segments, with a single
@@ -179,7 +179,7 @@ export class PartitionLog {
    * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log rejects
    * further appends.
    */
-  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendTerms): AppendResult {
+  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendOptions): AppendResult {
     return appendAsLeader(this.#writable(), batch, leaderEpoch, terms)
   }
 
@@ -299,7 +299,7 @@ export class PartitionLog {
       `cannot truncate to ${offset}, which is below the log start offset`,
     )
     const state = this.#writable()
-    guarded(state, () => cutAt(state, offset, kept?.commit()))
+    guarded(state, () => truncateAt(state, offset, kept?.commit()))
   }
 
   /**
@@ -308,7 +308,7 @@ export class PartitionLog {
    */
   prepareTruncation(offset: Offset): Promise<void> | null {
     const state = this.#state
-    return state.segments === null ? null : prepareCut(state, offset)
+    return state.segments === null ? null : prepareTruncation(state, offset)
   }
 
   /**
@@ -326,7 +326,7 @@ export class PartitionLog {
    */
   truncateFullyAndStartAt(offset: Offset, kept: KeptTail | null = null): void {
     const state = this.#writable()
-    guarded(state, () => startOver(state, offset, kept?.commit()))
+    guarded(state, () => truncateFully(state, offset, kept?.commit()))
   }
 
   /**
@@ -469,7 +469,7 @@ export class PartitionLog {
       writeSnapshot(this.#context.disk, target, state.producers, { summary, epochsCrc: null })
       const next = state.segments.create(state.logEndOffset)
       next.decidedBelow = state.producers.firstOpenOffset() ?? state.logEndOffset
-      state.flusher.namesChanged()
+      state.flusher.markDirectoryDirty()
     })
     // Flush the sealed segment in the background. A failure is recorded in the context and fails
     // the next append.

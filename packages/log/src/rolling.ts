@@ -30,7 +30,7 @@ export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number
   if (segment.isEmpty) return false
   const isYoung =
     nowWallMs - segment.openedAtWallMs <= longestMs(config) - jitterMs(segment, config)
-  if (isYoung && !segment.wasThere) return false
+  if (isYoung && !segment.existedAtStartup) return false
   return isTooOld(segment, config, { maxTimestampMs: nowWallMs, nowWallMs })
 }
 

@@ -2,7 +2,7 @@ import { emptyBytes, lend, release, markOwned, share, type Offset } from '@trima
 import type { ReadLimits } from './segment/segment.ts'
 
 /** Default tail cache size per log: twice what a producer has in flight for one partition. */
-const usualBytesMax = 1024 * 1024
+const defaultBytesMax = 1024 * 1024
 /**
  * Maximum tail cache size for a log with lagging readers. With several producers and 1 MB batches,
  * followers lag this far, and reading and verifying the file would cost the leader significant CPU
@@ -41,7 +41,7 @@ interface TailBatch {
  * Placeholder for an evicted batch, so that its block can be freed before the list is next
  * compacted.
  */
-const goneBatch: TailBatch = {
+const evictedBatch: TailBatch = {
   baseOffset: -1,
   endOffset: -1,
   block: { bytes: emptyBytes, used: 0 },
@@ -62,7 +62,7 @@ export class TailCache {
   /** Index of the first live entry in `#batches`. Earlier entries are evicted and await removal. */
   #first = 0
   #sizeBytes = 0
-  #bytesMax = usualBytesMax
+  #bytesMax = defaultBytesMax
   #hasGrown = false
 
   constructor(budget: TailBudget) {
@@ -103,7 +103,7 @@ export class TailCache {
     const bytesPerOffset = this.#sizeBytes / (last.endOffset - first.baseOffset)
     const neededBytes = (last.endOffset - offset) * bytesPerOffset
     if (neededBytes <= this.#bytesMax || neededBytes > this.#budget.logBytesMax) return
-    if (this.#bytesMax === usualBytesMax) this.#narrowWhenQuiet()
+    if (this.#bytesMax === defaultBytesMax) this.#narrowWhenQuiet()
     this.#bytesMax = Math.min(2 * neededBytes, this.#budget.logBytesMax)
   }
 
@@ -111,7 +111,7 @@ export class TailCache {
     this.#hasGrown = false
     this.#budget.later(quietMs, () => {
       if (this.#hasGrown) return this.#narrowWhenQuiet()
-      this.#bytesMax = usualBytesMax
+      this.#bytesMax = defaultBytesMax
       if (this.#batches.length === 0) return undefined
       this.#trim()
       return this.#budget.changed(this)
@@ -203,14 +203,14 @@ export class TailCache {
       last.used += sizeBytes
       return last
     }
-    const block = { bytes: this.#room(last, sizeBytes), used: sizeBytes }
+    const block = { bytes: this.#allocateBlock(last, sizeBytes), used: sizeBytes }
     block.bytes.set(bytes)
     this.#sizeBytes += block.bytes.length
     return block
   }
 
   /** A log's first block is small. Later blocks are allocated at full size. */
-  #room(last: Block | undefined, sizeBytes: number): Uint8Array {
+  #allocateBlock(last: Block | undefined, sizeBytes: number): Uint8Array {
     const usualBytes = last === undefined ? firstBlockBytes : blockBytesMax
     return share(Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes)))
   }
@@ -227,7 +227,7 @@ export class TailCache {
 
   #dropOldest(): void {
     const { block } = this.#batches[this.#first] as TailBatch
-    this.#batches[this.#first++] = goneBatch
+    this.#batches[this.#first++] = evictedBatch
     if (this.#batches[this.#first]?.block !== block) {
       this.#sizeBytes -= block.bytes.length
       release(block.bytes)

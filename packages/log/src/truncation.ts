@@ -4,18 +4,18 @@ import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots } from './producers/snapshots.ts'
 import { whileMarked } from './recovery/truncation-marker.ts'
 import { type Reading, readNow } from './segment/reading.ts'
-import type { Segment, SegmentCut } from './segment/segment.ts'
-import type { SegmentsAside } from './segment/segments.ts'
+import type { Segment, SegmentTruncation } from './segment/segment.ts'
+import type { QuarantineTarget } from './segment/segments.ts'
 
 /** The data that a truncation needs, read in advance. It is valid until the log changes. */
-export interface Cut {
+export interface TruncationPlan {
   readonly offset: Offset
   readonly version: number
   readonly logEndOffset: Offset
   /** The log end offset after the truncation. */
   readonly endOffset: Offset
   readonly segment: Segment
-  readonly ofSegment: SegmentCut
+  readonly ofSegment: SegmentTruncation
   /** The producer state at `endOffset`, or null if the removed batches did not change it. */
   readonly producers: ProducerStates | null
 }
@@ -24,13 +24,13 @@ export interface Cut {
  * Plans the removal of the batches from `offset` onward, without side effects. `offset` must be
  * within the log.
  */
-function* planCut(state: LogState, offset: Offset): Reading<Cut> {
+function* planTruncation(state: LogState, offset: Offset): Reading<TruncationPlan> {
   const { segments, logEndOffset } = state
   const { version } = segments
   const segment = segments.at(segments.floor(offset))
   const position = yield* segment.positionOf(offset)
   const endOffset = Math.min(offset, (yield* segment.headerAt(position))?.baseOffset ?? offset)
-  const ofSegment = yield* segment.planCut(position)
+  const ofSegment = yield* segment.planTruncation(position)
   const isUntouched = state.producers.changedAt <= endOffset
   const producers = isUntouched ? null : yield* segments.producersAt(endOffset)
   // The snapshot with the index checksums is removed with the next segment, so load the indexes
@@ -40,28 +40,28 @@ function* planCut(state: LogState, offset: Offset): Reading<Cut> {
 }
 
 /** Returns the prepared plan, if it is for `offset` and the log has not changed since. */
-function preparedCut(
-  { nextCut: cut, segments, logEndOffset }: LogState,
+function preparedPlan(
+  { nextTruncation: cut, segments, logEndOffset }: LogState,
   offset: Offset,
-): Cut | null {
+): TruncationPlan | null {
   if (cut === null || cut instanceof Promise || cut.offset !== offset) return null
   const isSameLog = cut.version === segments.version && cut.logEndOffset === logEndOffset
   return isSameLog && cut.segment.indexes !== null ? cut : null
 }
 
 /** See PartitionLog.prepareTruncation. */
-export function prepareCut(state: LogState, offset: Offset): Promise<void> | null {
-  if (state.nextCut instanceof Promise) return state.nextCut
-  if (preparedCut(state, offset) !== null) return null
-  let cut: Cut | null = null
+export function prepareTruncation(state: LogState, offset: Offset): Promise<void> | null {
+  if (state.nextTruncation instanceof Promise) return state.nextTruncation
+  if (preparedPlan(state, offset) !== null) return null
+  let cut: TruncationPlan | null = null
   const reading = prepare(state, function* () {
     const isWithin = offset >= state.logStartOffset && offset < state.logEndOffset
-    cut = isWithin ? yield* planCut(state, offset) : null
+    cut = isWithin ? yield* planTruncation(state, offset) : null
   })
   const done = reading?.finally(() => {
-    state.nextCut = cut
+    state.nextTruncation = cut
   })
-  state.nextCut = done ?? cut
+  state.nextTruncation = done ?? cut
   return done ?? null
 }
 
@@ -69,49 +69,49 @@ export function prepareCut(state: LogState, offset: Offset): Promise<void> | nul
  * Returns the plan for truncating at `offset`, which must be within the log. Blocks on the disk
  * unless it was prepared.
  */
-export const cutFor = (state: LogState, offset: Offset): Cut =>
-  preparedCut(state, offset) ?? readNow(planCut(state, offset))
+export const truncationPlanFor = (state: LogState, offset: Offset): TruncationPlan =>
+  preparedPlan(state, offset) ?? readNow(planTruncation(state, offset))
 
 /** Removes the batches from `offset` onward. `offset` must be within the log. */
-export function cutAt(state: LogState, offset: Offset, aside?: SegmentsAside): void {
+export function truncateAt(state: LogState, offset: Offset, aside?: QuarantineTarget): void {
   const { segments } = state
-  const cut = cutFor(state, offset)
-  if (state.nextCut === cut) state.nextCut = null
-  if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset, aside)
+  const cut = truncationPlanFor(state, offset)
+  if (state.nextTruncation === cut) state.nextTruncation = null
+  if (cut.endOffset < state.logStartOffset) return truncateFully(state, state.logStartOffset, aside)
   whileMarked(segments, () => {
     segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs, aside)
     cut.segment.cut(cut.ofSegment)
     state.producers = cut.producers ?? state.producers
-    cutCaches(state, cut.endOffset)
+    truncateDerivedState(state, cut.endOffset)
   })
 }
 
 /** Removes all batches. The log then starts and ends at `offset`. */
-export function startOver(state: LogState, offset: Offset, aside?: SegmentsAside): void {
+export function truncateFully(state: LogState, offset: Offset, aside?: QuarantineTarget): void {
   const { context, segments } = state
   whileMarked(segments, () => {
     segments.removeFrom(0, state.log.config.fileDeleteDelayMs, aside)
     segments.create(offset)
-    state.flusher.namesChanged()
-    state.flusher.syncNames()
+    state.flusher.markDirectoryDirty()
+    state.flusher.syncDirectories()
     state.logStartOffset = offset
     state.epochs.clear()
     removeSnapshots(context.disk, segments.directory, () => true)
     state.producers = new ProducerStates()
-    cutCaches(state, offset)
+    truncateDerivedState(state, offset)
   })
-  state.flusher.beganAt(offset)
-  state.written.beganAt(offset, context.disk.settled(segments.directory))
+  state.flusher.restartedAt(offset)
+  state.written.restartedAt(offset, context.disk.settled(segments.directory))
   context.logEvent('info', 'log emptied', { directory: segments.directory, startOffset: offset })
 }
 
 /** Updates all state that was derived from the truncated batches. */
-function cutCaches(state: LogState, endOffset: Offset): void {
+function truncateDerivedState(state: LogState, endOffset: Offset): void {
   const { context, segments } = state
   state.logEndOffset = endOffset
   state.sizeBytes = segments.sizeBytes
-  state.flusher.cutTo(endOffset)
-  state.written.cutTo(endOffset)
+  state.flusher.truncatedTo(endOffset)
+  state.written.truncatedTo(endOffset)
   state.compactionPass++
   state.firstDirtyOffset = Math.min(state.firstDirtyOffset, endOffset)
   state.epochs.truncateFromEnd(endOffset)

@@ -12,7 +12,7 @@ interface Group {
  */
 export class WrittenEnd {
   #end: Offset
-  readonly #underWay = new Set<Group>()
+  readonly #inFlight = new Set<Group>()
   #last: Group | null = null
 
   constructor(end: Offset) {
@@ -39,11 +39,11 @@ export class WrittenEnd {
   }
 
   #await(group: Group): void {
-    this.#underWay.add(group)
+    this.#inFlight.add(group)
     this.#last = group
     group.written.then(
       () => {
-        this.#underWay.delete(group)
+        this.#inFlight.delete(group)
         if (this.#last === group) this.#last = null
         this.#end = Math.max(this.#end, group.end)
       },
@@ -53,16 +53,16 @@ export class WrittenEnd {
   }
 
   /** The truncation is applied after the in-flight writes, so they count only up to `end`. */
-  cutTo(end: Offset): void {
+  truncatedTo(end: Offset): void {
     this.#end = Math.min(this.#end, end)
-    for (const group of this.#underWay) group.end = Math.min(group.end, end)
+    for (const group of this.#inFlight) group.end = Math.min(group.end, end)
   }
 
   /**
    * Until `written` resolves, a restart after a kill may find any part of the old log, or nothing.
    */
-  beganAt(offset: Offset, written: Promise<void>): void {
-    this.cutTo(0)
+  restartedAt(offset: Offset, written: Promise<void>): void {
+    this.truncatedTo(0)
     this.grewTo(offset, written)
   }
 }

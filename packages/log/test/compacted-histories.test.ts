@@ -1,4 +1,4 @@
-/* oxlint-disable vitest/no-standalone-expect -- the driver is a class, and all of it runs within the one test */
+/* oxlint-disable vitest/no-standalone-expect -- the driver class runs inside the test */
 import { must, type Offset, Prng } from '@trimaran/common'
 import { decodeBatch, type DecodedRecord, encodeBatch, forEachBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'

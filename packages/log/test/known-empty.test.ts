@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { formatBlock } from '../src/directory/inventory-file.ts'
-import { inventoryFileName, lifeFileName } from '../src/directory/file-names.ts'
+import { inventoryFileName, incarnationFileName } from '../src/directory/file-names.ts'
 import { crashModes } from '../src/testing/index.ts'
 import { Bench, topicId } from './support.ts'
 
@@ -51,7 +51,7 @@ test.each([
     'ignores the inventory after a kill',
     (bench: Bench) => {
       const life = JSON.stringify({ version: 0, brokerEpoch: 8, pageCacheId: 'before the reboot' })
-      bench.disk.writeFileAtomic(`data/${lifeFileName}`, Buffer.from(life))
+      bench.disk.writeFileAtomic(`data/${incarnationFileName}`, Buffer.from(life))
     },
   ],
 ])('a rollback to a release that %s ends the guarantee', async (_, runOldRelease) => {

@@ -67,16 +67,16 @@ export class Authorizer {
     for (const acl of acls) this.#add(acl)
   }
 
-  decide(question: AccessQuestion): AccessDecision {
+  decide(request: AccessQuestion): AccessDecision {
     const { superUsers, allowsIfNoAclFound } = this.#settings
-    if (superUsers.has(question.principal)) return { isAllowed: true, rule: 'superUser' }
-    const patterns = this.#aclsOn(question.resourceType, question.resourceName)
+    if (superUsers.has(request.principal)) return { isAllowed: true, rule: 'superUser' }
+    const patterns = this.#aclsOn(request.resourceType, request.resourceName)
     if (patterns.length === 0) return { isAllowed: allowsIfNoAclFound, rule: 'noAclFound' }
-    const host = canonicalHost(question.host)
+    const host = canonicalHost(request.host)
     let allowing: Acl | undefined
     for (const acls of patterns) {
       for (const acl of acls) {
-        if (!isFor(acl, question.principal, host) || !covers(acl, question.operation)) continue
+        if (!isFor(acl, request.principal, host) || !covers(acl, request.operation)) continue
         if (isDeny(acl)) return { isAllowed: false, rule: 'acl', acl }
         allowing ??= acl
       }
@@ -90,13 +90,13 @@ export class Authorizer {
    * True if the operation is allowed on at least one resource of the type, whether that exists or
    * not.
    */
-  allowsOnAny(question: Omit<AccessQuestion, 'resourceName'>): boolean {
-    const { principal, operation, resourceType } = question
+  allowsOnAny(request: Omit<AccessQuestion, 'resourceName'>): boolean {
+    const { principal, operation, resourceType } = request
     // Only wildcard ACLs match the empty name, so it represents all names without a specific ACL.
-    if (this.decide({ ...question, resourceName: '' }).isAllowed) return true
+    if (this.decide({ ...request, resourceName: '' }).isAllowed) return true
     const patterns = this.#byType.get(resourceType)
     if (patterns === undefined) return false
-    const host = canonicalHost(question.host)
+    const host = canonicalHost(request.host)
     const applies = (acl: Acl): boolean => isFor(acl, principal, host) && covers(acl, operation)
     const isCancelled = (allow: Acl): boolean =>
       this.#aclsOn(resourceType, allow.resourceName).some(acls =>

@@ -89,14 +89,15 @@ function lengthMethod(context: Context, nullable: boolean): string {
 }
 
 /** Returns the minimum encoded size of a value, which is used to validate array lengths. */
-function leastBytes(context: Context, field: Field): number {
+function minEncodedBytes(context: Context, field: Field): number {
   const { wire } = field
   if (typeof wire === 'string')
     return context.flexible && variableLength.has(wire) ? 1 : fixedBytes[wire]
   if ('array' in wire) return context.flexible ? 1 : 4
   if (mayBeNull(context, field)) return 1
   let sum = context.flexible ? 1 : 0
-  for (const [, member] of untaggedFields(context, wire.struct)) sum += leastBytes(context, member)
+  for (const [, member] of untaggedFields(context, wire.struct))
+    sum += minEncodedBytes(context, member)
   return sum
 }
 
@@ -120,7 +121,7 @@ function decodeValue(context: Context, field: Field): string {
   if (typeof wire === 'string') {
     context.lines.push(`const v${id} = r.${scalarMethod(context, field, wire)}()`)
   } else if ('array' in wire) {
-    const least = Math.max(1, leastBytes(context, wire.array))
+    const least = Math.max(1, minEncodedBytes(context, wire.array))
     context.lines.push(
       `const n${id} = r.${lengthMethod(context, nullable)}(${least})`,
       `const v${id} = ${nullable ? `n${id} < 0 ? null : []` : '[]'}`,

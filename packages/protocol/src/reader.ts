@@ -228,7 +228,7 @@ export class Reader {
   openTag(): number {
     const outerEnd = this.#end
     const size = this.uvarint()
-    if (size > this.remaining) this.#cutOff(size)
+    if (size > this.remaining) this.#throwTruncated(size)
     this.#end = this.position + size
     return outerEnd
   }
@@ -263,12 +263,12 @@ export class Reader {
   /** Moves past the next `count` bytes and returns their position. Throws if there are fewer. */
   #take(count: number): number {
     const at = this.position
-    if (count > this.#end - at) this.#cutOff(count)
+    if (count > this.#end - at) this.#throwTruncated(count)
     this.position = at + count
     return at
   }
 
-  #cutOff(count: number): never {
+  #throwTruncated(count: number): never {
     throw new ProtocolError(`${count} bytes expected, but only ${this.remaining} remain`)
   }
 }

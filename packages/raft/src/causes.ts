@@ -47,11 +47,11 @@ export class LeaderWatch {
       if (this.#leader?.id === sender) this.#leader.heardMs = nowMs
       else this.#leader = { id: sender, heardMs: nowMs }
       this.#loss = null
-    } else this.#noteLoss(q, input, before)
+    } else this.#recordLoss(q, input, before)
     return null
   }
 
-  #noteLoss(q: Quorum, input: Input, before: Role): void {
+  #recordLoss(q: Quorum, input: Input, before: Role): void {
     const leader = this.#leader
     if (leader === null) return
     if (input.kind === 'peerGone' && input.nodeId === leader.id) {

@@ -14,7 +14,7 @@ import type {
 import { changesAtEnd, LeaderWatch } from './causes.ts'
 import type { Effects, Envelope, Input, Notice } from './effects.ts'
 import type { HistoryName } from './history-name.ts'
-import { isFounding } from './history.ts'
+import { isBootstrapping } from './history.ts'
 import { defaultLimits, entryOverheadBytes, type Limits } from './limits.ts'
 import { describe as describeMajority } from './majority.ts'
 import type { Message, SnapshotId } from './messages.ts'
@@ -124,7 +124,7 @@ export class RaftDriver {
    * Cancels the delivery of notices deferred to the next event loop iteration. Null if none is
    * scheduled.
    */
-  #cancelNextTurn: (() => void) | null = null
+  #cancelDeferredNotify: (() => void) | null = null
   /**
    * How many more bytes of committed entries the listener may receive before the driver yields to
    * the event loop.
@@ -210,8 +210,8 @@ export class RaftDriver {
    */
   changeVoters(change: VoterChange): Proposal | VoterRefusal {
     if (this.#stopped) return 'notLeading'
-    const refusal = this.#raft.refusalOf(change, this.#options.clock.monotonicMs())
-    if (refusal !== null) return refusal
+    const rejection = this.#raft.rejectionOf(change, this.#options.clock.monotonicMs())
+    if (rejection !== null) return rejection
     const { epoch, log } = this.#raft.state
     const baseOffset = log.endOffset
     this.#feed({ kind: 'changeVoters', change })
@@ -234,10 +234,10 @@ export class RaftDriver {
    */
   resign(): Promise<void> {
     const { clock, config } = this.#options
-    const hadToHandOver =
+    const mustTransferLeadership =
       this.#raft.state.role.kind === 'leader' && this.#raft.state.peers.length > 0
     this.#feed({ kind: 'resign' })
-    if (!hadToHandOver || this.#stopped) return Promise.resolve()
+    if (!mustTransferLeadership || this.#stopped) return Promise.resolve()
     return new Promise(resolve => {
       const cancel = clock.wakeAt(clock.monotonicMs() + config.electionTimeoutMs, resolve)
       this.#resigning.push(() => {
@@ -251,7 +251,7 @@ export class RaftDriver {
   stop(): void {
     this.#stopped = true
     this.#disarm()
-    this.#cancelNextTurn?.()
+    this.#cancelDeferredNotify?.()
     this.#settleResigning()
   }
 
@@ -259,12 +259,12 @@ export class RaftDriver {
     const q = this.#raft.state
     return {
       history: q.history,
-      isFounding: isFounding(q),
+      isFounding: isBootstrapping(q),
       directoryId: q.directoryId,
       isVoter: q.isVoter,
       hasHeardLeader: q.hasHeardLeader,
       hasCaughtUp: this.#hasCaughtUp,
-      asideBecause: q.aside,
+      asideBecause: q.withdrawal,
       strangers: q.strangers,
       epoch: q.epoch,
       leaderId: q.leaderId,
@@ -288,7 +288,7 @@ export class RaftDriver {
   }
 
   get standsAside(): boolean {
-    return this.#raft.state.aside !== null
+    return this.#raft.state.withdrawal !== null
   }
 
   /**
@@ -347,14 +347,14 @@ export class RaftDriver {
   }
 
   #notify(): void {
-    if (this.#notifying || this.#cancelNextTurn !== null) return
+    if (this.#notifying || this.#cancelDeferredNotify !== null) return
     this.#notifying = true
     try {
       for (let next = this.#notices.shift(); next !== undefined; next = this.#notices.shift()) {
         if (this.#stopped) return
-        this.#deliver(next.kind === 'committed' ? this.#partForThisTurn(next) : next)
+        this.#deliver(next.kind === 'committed' ? this.#takeWithinBudget(next) : next)
         if (this.#bytesLeft > 0) continue
-        this.#notifyInNextTurn()
+        this.#deferNotify()
         return
       }
       this.#hasCaughtUp = this.#raft.state.hasCaughtUp
@@ -367,7 +367,7 @@ export class RaftDriver {
    * Splits a large set of committed entries across event loop iterations, so that applying them
    * does not delay votes and heartbeats.
    */
-  #partForThisTurn(notice: Committed): Committed {
+  #takeWithinBudget(notice: Committed): Committed {
     const { entries, endOffset } = notice
     let count = 0
     while (count < entries.length && this.#bytesLeft > 0) {
@@ -379,10 +379,10 @@ export class RaftDriver {
     return { kind: 'committed', entries: entries.slice(0, count), endOffset: next.offset }
   }
 
-  #notifyInNextTurn(): void {
+  #deferNotify(): void {
     const { clock } = this.#options
-    this.#cancelNextTurn = clock.wakeAt(clock.monotonicMs(), () => {
-      this.#cancelNextTurn = null
+    this.#cancelDeferredNotify = clock.wakeAt(clock.monotonicMs(), () => {
+      this.#cancelDeferredNotify = null
       this.#bytesLeft = this.#bytesPerTurn
       this.#notify()
     })
@@ -462,8 +462,8 @@ export class RaftDriver {
   }
 
   get #trouble(): string {
-    const { aside, strangers, directoryId } = this.#raft.state
-    return `${aside?.cause} ${strangers.size} ${directoryId}`
+    const { withdrawal, strangers, directoryId } = this.#raft.state
+    return `${withdrawal?.cause} ${strangers.size} ${directoryId}`
   }
 
   #reportHistory(): void {

@@ -1,16 +1,16 @@
 import type { NodeId } from '@trimaran/common'
 import { compareLogs } from './history-name.ts'
-import { waitsToFound } from './history.ts'
-import { deferenceMs, lostRoundBackoffMs, refusedRoundMs, staggerMs } from './limits.ts'
+import { mustDelayBootstrap } from './history.ts'
+import { preVoteDeferralMs, lostRoundBackoffMs, rejectedRoundMs, staggerMs } from './limits.ts'
 import type { Message, MessageBody } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import {
-  askForVote,
+  requestVote,
   becomeCandidate,
   becomeLeader,
   becomeProspective,
   becomeUnattached,
-  standAsSuccessor,
+  runAsSuccessor,
 } from './transitions.ts'
 
 /**
@@ -30,16 +30,16 @@ type EndQuorumEpoch = Extract<Message, { kind: 'endQuorumEpoch' }>
  */
 export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): void {
   const upToDate = isUpToDate(q, request)
-  const isValid = request.epoch === q.epoch && hasRightDisk(q, from, request)
+  const isValid = request.epoch === q.epoch && hasMatchingDirectory(q, from, request)
   const granted = isValid && upToDate && (request.preVote ? mayPreVote(q, from) : mayVote(q, from))
   if (granted && !request.preVote) {
     q.voteFor(from)
     becomeUnattached(q)
-  } else if (granted) deferOwnRound(q)
-  else if (!upToDate) standSoon(q)
+  } else if (granted) deferOwnElection(q)
+  else if (!upToDate) startElectionSoon(q)
   // A candidate follows any leader named in the response, so do not name one that this node has
   // lost contact with.
-  const leaderId = granted || (request.preVote && !hearsLeader(q, from)) ? null : q.vouchedLeaderId
+  const leaderId = granted || (request.preVote && !hasLiveLeader(q, from)) ? null : q.liveLeaderId
   const response: MessageBody = {
     kind: 'voteResponse',
     epoch: q.epoch,
@@ -65,8 +65,8 @@ export function onVoteResponse(q: Quorum, from: NodeId, response: VoteResponse):
     countVotes(q)
     return
   }
-  role.refused.add(from)
-  const waitMs = canStillWin(q, role) ? refusedRoundMs + q.backoffMs() : q.backoffMs()
+  role.rejected.add(from)
+  const waitMs = canStillWin(q, role) ? rejectedRoundMs + q.backoffMs() : q.backoffMs()
   role.roundEndsAtMs = Math.min(role.roundEndsAtMs, q.nowMs + waitMs)
 }
 
@@ -78,7 +78,8 @@ export function countVotes(q: Quorum): void {
   const votes = q.voters.current.filter(voter => role.granted.has(voter.nodeId)).length
   if (votes < q.majority) return
   if (role.kind === 'candidate') becomeLeader(q)
-  else if (!waitsToFound(q, id => role.granted.has(id) || role.refused.has(id))) becomeCandidate(q)
+  else if (!mustDelayBootstrap(q, id => role.granted.has(id) || role.rejected.has(id)))
+    becomeCandidate(q)
 }
 
 export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoch): void {
@@ -87,7 +88,7 @@ export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoc
   if (role.kind === 'leader' || role.kind === 'candidate' || role.kind === 'resigned') return
   if (q.leaderOfEpoch !== null && q.leaderOfEpoch !== from) return
   q.leaderOfEpoch = from
-  standAsSuccessor(q, message.preferredSuccessors)
+  runAsSuccessor(q, message.preferredSuccessors)
 }
 
 export function onPeerGone(q: Quorum, nodeId: NodeId): void {
@@ -103,7 +104,7 @@ export function onPeerLost(q: Quorum, nodeId: NodeId): void {
   q.unreachable.add(nodeId)
   const { role } = q
   if (role.kind === 'follower' && role.leaderId === nodeId) {
-    if (!q.mayStand) becomeUnattached(q)
+    if (!q.mayStartElection) becomeUnattached(q)
     else {
       const soonMs = q.nowMs + q.random.between(staggerMs.min, staggerMs.max)
       role.timesOutAtMs = Math.min(role.timesOutAtMs, soonMs)
@@ -118,17 +119,17 @@ export function onPeerLost(q: Quorum, nodeId: NodeId): void {
 export function onPeerReachable(q: Quorum, nodeId: NodeId): void {
   q.unreachable.delete(nodeId)
   q.linked.add(nodeId)
-  repeatTo(q, nodeId)
+  resendTo(q, nodeId)
 }
 
 /** Resends any message that the peer may have missed or ignored. */
-export function repeatTo(q: Quorum, nodeId: NodeId): void {
+export function resendTo(q: Quorum, nodeId: NodeId): void {
   const { role } = q
   const isPeer = q.peers.includes(nodeId)
   switch (role.kind) {
     case 'prospective':
     case 'candidate':
-      if (isPeer && !role.granted.has(nodeId)) askForVote(q, nodeId)
+      if (isPeer && !role.granted.has(nodeId)) requestVote(q, nodeId)
       break
     case 'leader':
       if (isPeer || q.lostPeers.includes(nodeId))
@@ -138,7 +139,7 @@ export function repeatTo(q: Quorum, nodeId: NodeId): void {
       if (role.leaderId === nodeId) role.fetchesAtMs = q.nowMs
       break
     case 'unattached':
-      if (role.asksAtMs !== Infinity) role.asksAtMs = q.nowMs
+      if (role.leaderQueryAtMs !== Infinity) role.leaderQueryAtMs = q.nowMs
       break
     case 'resigned':
       break
@@ -154,7 +155,7 @@ export function onElectionTime(q: Quorum): void {
   switch (role.kind) {
     case 'unattached':
     case 'resigned':
-      if (q.nowMs >= role.standsAtMs) becomeProspective(q)
+      if (q.nowMs >= role.electionAtMs) becomeProspective(q)
       break
     case 'prospective':
     case 'candidate':
@@ -178,7 +179,11 @@ const isUpToDate = (q: Quorum, request: VoteRequest): boolean => compareLogs(req
  * by an entry that this node has not seen yet. A candidate whose directory id differs from the one
  * in the voter set has lost its disk and gets no vote (KIP-853).
  */
-function hasRightDisk(q: Quorum, from: NodeId, { candidateDirectoryId }: VoteRequest): boolean {
+function hasMatchingDirectory(
+  q: Quorum,
+  from: NodeId,
+  { candidateDirectoryId }: VoteRequest,
+): boolean {
   const named = q.voters.current.some(voter => voter.nodeId === from)
   return !named || q.voters.has(from, candidateDirectoryId)
 }
@@ -189,7 +194,7 @@ function mayVote(q: Quorum, from: NodeId): boolean {
 }
 
 function mayPreVote(q: Quorum, from: NodeId): boolean {
-  return q.role.kind !== 'candidate' && !hearsLeader(q, from)
+  return q.role.kind !== 'candidate' && !hasLiveLeader(q, from)
 }
 
 /**
@@ -197,7 +202,7 @@ function mayPreVote(q: Quorum, from: NodeId): boolean {
  * the connection is up. A pre-vote request from the leader itself means that it is no longer the
  * leader.
  */
-function hearsLeader(q: Quorum, from: NodeId | null): boolean {
+function hasLiveLeader(q: Quorum, from: NodeId | null): boolean {
   const { role } = q
   if (role.kind === 'leader') return true
   if (role.kind !== 'follower' || role.leaderId === from) return false
@@ -205,10 +210,10 @@ function hearsLeader(q: Quorum, from: NodeId | null): boolean {
 }
 
 /** Postpones this node's own election, because concurrent elections would split the vote. */
-function deferOwnRound(q: Quorum): void {
-  const untilMs = q.nowMs + q.random.between(deferenceMs.min, deferenceMs.max)
+function deferOwnElection(q: Quorum): void {
+  const untilMs = q.nowMs + q.random.between(preVoteDeferralMs.min, preVoteDeferralMs.max)
   const { role } = q
-  if (role.kind === 'unattached') role.standsAtMs = Math.max(role.standsAtMs, untilMs)
+  if (role.kind === 'unattached') role.electionAtMs = Math.max(role.electionAtMs, untilMs)
   else if (role.kind === 'follower') role.timesOutAtMs = Math.max(role.timesOutAtMs, untilMs)
 }
 
@@ -216,12 +221,12 @@ function deferOwnRound(q: Quorum): void {
  * The candidate's log is behind this node's, so this node starts its own election soon instead of
  * waiting for its timeout.
  */
-function standSoon(q: Quorum): void {
-  if (!q.mayStand || hearsLeader(q, null)) return
+function startElectionSoon(q: Quorum): void {
+  if (!q.mayStartElection || hasLiveLeader(q, null)) return
   const atMs = q.nowMs + q.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
   const { role } = q
-  if (role.kind === 'unattached' && role.standsAtMs !== Infinity) {
-    role.standsAtMs = Math.min(role.standsAtMs, atMs)
+  if (role.kind === 'unattached' && role.electionAtMs !== Infinity) {
+    role.electionAtMs = Math.min(role.electionAtMs, atMs)
   } else if (role.kind === 'follower' && q.unreachable.has(role.leaderId)) {
     role.timesOutAtMs = Math.min(role.timesOutAtMs, atMs)
   }
@@ -229,13 +234,13 @@ function standSoon(q: Quorum): void {
 
 function canStillWin(
   q: Quorum,
-  role: { readonly granted: ReadonlySet<NodeId>; readonly refused: ReadonlySet<NodeId> },
+  role: { readonly granted: ReadonlySet<NodeId>; readonly rejected: ReadonlySet<NodeId> },
 ): boolean {
   const open = q.voters.current.filter(
     ({ nodeId }) =>
       nodeId === q.nodeId ||
       role.granted.has(nodeId) ||
-      (!role.refused.has(nodeId) && !q.unreachable.has(nodeId)),
+      (!role.rejected.has(nodeId) && !q.unreachable.has(nodeId)),
   )
   return open.length >= q.majority
 }

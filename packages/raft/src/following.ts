@@ -1,6 +1,6 @@
 import { backoffMs, type NodeId, type Offset } from '@trimaran/common'
-import { keepCommitted } from './history.ts'
-import { askLeaderMs, lostRoundBackoffMs } from './limits.ts'
+import { withdrawToKeepCommitted } from './history.ts'
+import { leaderQueryBackoffMs, lostRoundBackoffMs } from './limits.ts'
 import type { Message, MessageBody, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import { parkedFetchMs } from './replication.ts'
@@ -20,17 +20,17 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
   // On a slow link, each parked fetch may be retried before its response arrives. The late response
   // still shows that the leader is alive.
   if (response.fetchId === role.fetchId - 1 && response.outcome === 'entries')
-    role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.patienceMs)
+    role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.timeoutMs)
   // A stale or duplicate response describes an earlier state of the log, and could truncate entries
   // fetched since.
   if (response.fetchId !== role.fetchId) return
   if (response.outcome === 'notLeader') {
     // The leader has resigned or restarted, and will never lead this epoch again.
-    if (q.mayStand) becomeProspective(q)
+    if (q.mayStartElection) becomeProspective(q)
     else becomeUnattached(q)
     return
   }
-  noteLeaderAlive(q, role)
+  recordLeaderContact(q, role)
   switch (response.outcome) {
     case 'entries':
       appendEntries(q, role, response)
@@ -47,11 +47,11 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
 /**
  * Handles any response from the leader: resets the fetch timeout and schedules the next request.
  */
-export function noteLeaderAlive(q: Quorum, role: Follower): void {
+export function recordLeaderContact(q: Quorum, role: Follower): void {
   q.losses = 0
   q.hasHeardLeader = true
   role.hasFetched = true
-  role.timesOutAtMs = q.nowMs + role.patienceMs
+  role.timesOutAtMs = q.nowMs + role.timeoutMs
   role.fetchesAtMs = q.nowMs
 }
 
@@ -62,15 +62,15 @@ export function noteLeaderAlive(q: Quorum, role: Follower): void {
 export function onPartReceived(q: Quorum, from: NodeId): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId) return
-  role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.patienceMs)
-  role.fetchesAtMs = Math.max(role.fetchesAtMs, q.nowMs + role.patienceMs - parkedFetchMs(q.config))
+  role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.timeoutMs)
+  role.fetchesAtMs = Math.max(role.fetchesAtMs, q.nowMs + role.timeoutMs - parkedFetchMs(q.config))
 }
 
 /** Sends the request that is due, at the end of each step. */
 export function fetchIfDue(q: Quorum): void {
   const { role } = q
   if (role.kind === 'unattached') {
-    if (q.nowMs >= role.asksAtMs) askWhoLeads(q)
+    if (q.nowMs >= role.leaderQueryAtMs) queryForLeader(q)
     return
   }
   if (role.kind !== 'follower' || q.nowMs < role.fetchesAtMs) return
@@ -130,9 +130,9 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
   const isInSnapshot = hint !== null && q.log.endOffsetForEpoch(hint.epoch) === null
-  if (isInSnapshot) keepCommitted(q, role.leaderId)
+  if (isInSnapshot) withdrawToKeepCommitted(q, role.leaderId)
   else if (target >= q.log.endOffset) retryLater(q, role)
-  else if (target < q.committedOffset) keepCommitted(q, role.leaderId)
+  else if (target < q.committedOffset) withdrawToKeepCommitted(q, role.leaderId)
   else q.truncate(target)
 }
 
@@ -141,7 +141,7 @@ function beginDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
   // The snapshot ends within this log's committed range but with an epoch that this log lacks, so
   // the two conflict.
   else if (id.endOffset <= q.committedOffset && id.epoch > q.log.lastEpoch)
-    keepCommitted(q, role.leaderId)
+    withdrawToKeepCommitted(q, role.leaderId)
   else if (id.endOffset > q.highWatermark) role.download = { id, chunks: [], position: 0 }
   else retryLater(q, role)
 }
@@ -152,7 +152,7 @@ function retryLater(q: Quorum, role: Follower): void {
 }
 
 /** An observer without a leader queries the known nodes round-robin, with exponential backoff. */
-function askWhoLeads(q: Quorum): void {
+function queryForLeader(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'unattached') return
   const { bootstrapNodeIds, bootstrapVoters } = q.config
@@ -163,11 +163,11 @@ function askWhoLeads(q: Quorum): void {
   ])
   known.delete(q.nodeId)
   if (known.size === 0) for (const nodeId of q.linked) known.add(nodeId)
-  const to = [...known][role.asked % Math.max(1, known.size)]
-  const once = q.random.between(askLeaderMs.min, askLeaderMs.max)
-  const rounds = Math.floor(role.asked / Math.max(1, known.size))
-  role.asksAtMs = q.nowMs + backoffMs(once, rounds, q.config.electionBackoffMaxMs)
-  role.asked++
+  const to = [...known][role.leaderQueryCount % Math.max(1, known.size)]
+  const once = q.random.between(leaderQueryBackoffMs.min, leaderQueryBackoffMs.max)
+  const rounds = Math.floor(role.leaderQueryCount / Math.max(1, known.size))
+  role.leaderQueryAtMs = q.nowMs + backoffMs(once, rounds, q.config.electionBackoffMaxMs)
+  role.leaderQueryCount++
   // A high watermark of −1 makes a leader respond immediately.
   if (to !== undefined) q.sendWhenDurable(to, fetchRequest(q, q.nextFetchId(), -1))
 }

@@ -21,14 +21,14 @@ export interface LogEnd {
 }
 
 /** `part` is a new name, and `end` the end of the survivor's log. */
-export const recoveredName = (former: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
-  `${former}.${part}+${end.lastEpoch}+${end.endOffset}`
+export const recoveredName = (previous: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
+  `${previous}.${part}+${end.lastEpoch}+${end.endOffset}`
 
 /** True if `name` descends from `previous` through one or more quorum recoveries. */
-export const continues = (name: HistoryName, former: HistoryName): boolean =>
-  name.startsWith(`${former}.`)
+export const continues = (name: HistoryName, previous: HistoryName): boolean =>
+  name.startsWith(`${previous}.`)
 
-export const shareFounding = (a: HistoryName, b: HistoryName): boolean =>
+export const shareBootstrap = (a: HistoryName, b: HistoryName): boolean =>
   a.split('.', 1)[0] === b.split('.', 1)[0]
 
 /** Raft §5.4.1: the log with the later last epoch is more up to date, then the longer one. */
@@ -39,9 +39,9 @@ export const compareLogs = (a: LogEnd, b: LogEnd): number =>
  * True if a log of history `previous` that ends at `end` has entries that were dropped by a
  * recovery leading to `name`.
  */
-export function isLeftBehindBy(name: HistoryName, former: HistoryName, end: LogEnd): boolean {
+export function isLeftBehindBy(name: HistoryName, previous: HistoryName, end: LogEnd): boolean {
   return name
-    .slice(former.length + 1)
+    .slice(previous.length + 1)
     .split('.')
     .some(part => {
       const [, lastEpoch = 0, endOffset = 0] = part.split('+').map(Number)

@@ -5,7 +5,7 @@ import {
   type HistoryName,
   isLeftBehindBy,
   prevails,
-  shareFounding,
+  shareBootstrap,
   unnamedHistory,
 } from './history-name.ts'
 import type { Message } from './messages.ts'
@@ -46,31 +46,31 @@ export function checkStore(q: Quorum): void {
 export function admits(q: Quorum, from: NodeId, message: Message): boolean {
   const { history: theirs = null } = message
   // Nodes with metadata format 1 send no history name, and are trusted for compatibility.
-  if (theirs === null) return q.aside === null
-  if (theirs !== '') meet(q, from, theirs, message)
-  if (q.aside === null && theirs === (q.history ?? '')) {
+  if (theirs === null) return q.withdrawal === null
+  if (theirs !== '') onPeerHistory(q, from, theirs, message)
+  if (q.withdrawal === null && theirs === (q.history ?? '')) {
     q.strangers.delete(from)
     return true
   }
   // Reply only to requests, or two nodes of different histories would loop forever.
   const isRequest = message.kind !== 'history' && !message.kind.endsWith('Response')
   if (isRequest && theirs !== q.history) {
-    q.send(from, { kind: 'history', epoch: q.epoch, leaderId: q.vouchedLeaderId })
+    q.send(from, { kind: 'history', epoch: q.epoch, leaderId: q.liveLeaderId })
   }
   return false
 }
 
-function meet(q: Quorum, from: NodeId, theirs: HistoryName, message: Message): void {
+function onPeerHistory(q: Quorum, from: NodeId, theirs: HistoryName, message: Message): void {
   const own = q.history
-  if (q.aside !== null || theirs === own) return
+  if (q.withdrawal !== null || theirs === own) return
   if (own === null) join(q, theirs)
   else if (continues(theirs, own)) followRecovery(q, from, own, theirs)
   else if (!continues(own, theirs)) {
     q.strangers.set(from, theirs)
     const hasLeader =
       message.kind === 'beginQuorumEpoch' || ('leaderId' in message && message.leaderId !== null)
-    if (hasLeader && givesWay(q, from, own, theirs, message)) {
-      standAside(q, { cause: 'otherHistory', peer: from, history: theirs })
+    if (hasLeader && mustYield(q, from, own, theirs, message)) {
+      withdraw(q, { cause: 'otherHistory', peer: from, history: theirs })
     }
   }
 }
@@ -80,15 +80,15 @@ function meet(q: Quorum, from: NodeId, theirs: HistoryName, message: Message): v
  * history and is now in another has lost its disk and bootstrapped again. That shows which history
  * came first more reliably than the timestamps in their names.
  */
-function givesWay(
+function mustYield(
   q: Quorum,
   from: NodeId,
   own: HistoryName,
   theirs: HistoryName,
   { knowsReceiver }: Message,
 ): boolean {
-  const isTold = !shareFounding(own, theirs) && knowsReceiver !== q.knows(from)
-  return isTold ? knowsReceiver : prevails(theirs, own)
+  const isConclusive = !shareBootstrap(own, theirs) && knowsReceiver !== q.knows(from)
+  return isConclusive ? knowsReceiver : prevails(theirs, own)
 }
 
 /**
@@ -108,7 +108,7 @@ function join(q: Quorum, history: HistoryName): void {
 /** Follows a quorum recovery that an operator performed on a surviving node. */
 function followRecovery(q: Quorum, from: NodeId, own: HistoryName, theirs: HistoryName): void {
   if (isLeftBehindBy(theirs, own, q.log)) {
-    standAside(q, { cause: 'aheadOfRecovery', peer: from, history: theirs })
+    withdraw(q, { cause: 'aheadOfRecovery', peer: from, history: theirs })
     return
   }
   q.setHistory(theirs)
@@ -125,31 +125,36 @@ function forgetLeader(q: Quorum): void {
 }
 
 /** Withdraws the node from the quorum until it is restarted, leaving its log untouched. */
-export function standAside(q: Quorum, why: StandingAside): void {
+export function withdraw(q: Quorum, why: StandingAside): void {
   q.leaving = true
   if (q.role.kind === 'leader') becomeResigned(q)
-  q.aside = why
-  q.become({ kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 })
+  q.withdrawal = why
+  q.become({
+    kind: 'unattached',
+    electionAtMs: Infinity,
+    leaderQueryAtMs: Infinity,
+    leaderQueryCount: 0,
+  })
 }
 
 /**
  * Withdraws the node because the leader is missing committed entries, which happens only if voters
  * were restored from a backup. This log may be the last copy of those entries.
  */
-export function keepCommitted(q: Quorum, leaderId: NodeId): void {
+export function withdrawToKeepCommitted(q: Quorum, leaderId: NodeId): void {
   const history = q.history ?? unnamedHistory
-  standAside(q, { cause: 'committedEntriesLost', peer: leaderId, history })
+  withdraw(q, { cause: 'committedEntriesLost', peer: leaderId, history })
 }
 
 /**
  * Before bootstrapping, a voter waits for responses from all other voters, since any of them may
  * belong to an existing quorum. After a timeout, a majority is enough.
  */
-export function waitsToFound(q: Quorum, heard: (nodeId: NodeId) => boolean): boolean {
-  return isFounding(q) && q.nowMs < q.foundsAloneAtMs && !q.peers.every(heard)
+export function mustDelayBootstrap(q: Quorum, hasResponded: (nodeId: NodeId) => boolean): boolean {
+  return isBootstrapping(q) && q.nowMs < q.bootstrapDeadlineMs && !q.peers.every(hasResponded)
 }
 
-export const isFounding = (q: Quorum): boolean =>
+export const isBootstrapping = (q: Quorum): boolean =>
   q.history === null && compareLogs(q.log, { lastEpoch: 0, endOffset: 1 }) === 0
 
 /**
@@ -157,7 +162,7 @@ export const isFounding = (q: Quorum): boolean =>
  * delay the bootstrap.
  */
 export function onPeerOfOtherCluster(q: Quorum, nodeId: NodeId): void {
-  if (q.peers.includes(nodeId)) q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
+  if (q.peers.includes(nodeId)) q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
 }
 
 /**
@@ -167,8 +172,8 @@ export function onPeerOfOtherCluster(q: Quorum, nodeId: NodeId): void {
  */
 export function onLookingUp(q: Quorum, nodeId: NodeId): void {
   const { role, config } = q
-  if (!isFounding(q)) return
-  if (q.peers.includes(nodeId)) q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
+  if (!isBootstrapping(q)) return
+  if (q.peers.includes(nodeId)) q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
   else if (q.peers.length === 0 && role.kind === 'unattached' && config.foundingDelayMs > 0)
-    role.standsAtMs = Math.max(role.standsAtMs, q.nowMs + 2 * config.foundingDelayMs)
+    role.electionAtMs = Math.max(role.electionAtMs, q.nowMs + 2 * config.foundingDelayMs)
 }

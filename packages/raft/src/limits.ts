@@ -29,7 +29,7 @@ export const defaultLimits = {
    * How long voters with empty logs wait for all configured voters before a majority bootstraps the
    * quorum.
    */
-  foundingPatienceMs: 5_000,
+  bootstrapWaitMs: 5_000,
 }
 
 export type Limits = Readonly<typeof defaultLimits>
@@ -83,13 +83,13 @@ export const lostRoundBackoffMs = { min: 20, max: 80 } as const
  * How long an election continues after a rejection. It can still be won, but waiting a full
  * election timeout for unresponsive voters is pointless.
  */
-export const refusedRoundMs = 100
+export const rejectedRoundMs = 100
 
 /**
  * After granting a pre-vote, a node delays its own election by this long, so that the requester can
  * finish.
  */
-export const deferenceMs = { min: 50, max: 100 } as const
+export const preVoteDeferralMs = { min: 50, max: 100 } as const
 
 /**
  * Time between the attempts of a resigned leader's preferred successors, long enough for a whole
@@ -101,4 +101,4 @@ export const successorStepMs = 50
  * Initial backoff of an observer that is looking for the leader. It doubles up to
  * `electionBackoffMaxMs`.
  */
-export const askLeaderMs = { min: 50, max: 100 } as const
+export const leaderQueryBackoffMs = { min: 50, max: 100 } as const

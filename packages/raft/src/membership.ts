@@ -16,13 +16,13 @@ import { encodeVoters } from './voters.ts'
  *   committed, adds the new one.
  */
 
-export function refusalOf(q: Quorum, change: VoterChange): VoterRefusal | null {
+export function rejectionOf(q: Quorum, change: VoterChange): VoterRefusal | null {
   const { role } = q
   if (role.kind !== 'leader' || !role.announced) return 'notLeading'
   if (!mayChange(q, role)) return 'changePending'
   return change.kind === 'add'
-    ? objectionToAdding(q, role, change.voter)
-    : objectionToRemoving(q, role, change)
+    ? checkAddVoter(q, role, change.voter)
+    : checkRemoveVoter(q, role, change)
 }
 
 export function votersAfter(q: Quorum, change: VoterChange): VoterSet {
@@ -58,15 +58,15 @@ function mayChange(q: Quorum, role: Leader): boolean {
   return role.announced && q.voters.lastChangeOffset < q.highWatermark
 }
 
-function objectionToAdding(q: Quorum, role: Leader, voter: Voter): VoterRefusal | null {
+function checkAddVoter(q: Quorum, role: Leader, voter: Voter): VoterRefusal | null {
   if (q.voters.current.some(({ nodeId }) => nodeId === voter.nodeId)) return 'duplicate'
   const replica = role.replicas.get(voter.nodeId)
   if (replica === undefined || replica.directoryId !== voter.directoryId) return 'notFetching'
-  if (!isHeard(q, replica)) return 'notFetching'
+  if (!hasFetchedRecently(q, replica)) return 'notFetching'
   return q.nowMs - replica.lastCaughtUpMs < q.config.fetchTimeoutMs ? null : 'lagging'
 }
 
-function objectionToRemoving(
+function checkRemoveVoter(
   q: Quorum,
   role: Leader,
   { nodeId, directoryId }: { readonly nodeId: NodeId; readonly directoryId: Uuid | null },
@@ -79,13 +79,13 @@ function objectionToRemoving(
   if (voter.directoryId !== directoryId) return 'notFound'
   const others = voters.filter(each => each !== voter)
   if (others.length === 0) return 'lastVoter'
-  const heard = others.filter(each => {
+  const responsive = others.filter(each => {
     if (each.nodeId === q.nodeId) return true
     const replica = role.replicas.get(each.nodeId)
     if (replica === undefined || !q.voters.has(each.nodeId, replica.directoryId)) return false
-    return isHeard(q, replica)
+    return hasFetchedRecently(q, replica)
   })
-  return heard.length >= majorityOf(others.length) ? null : 'noMajority'
+  return responsive.length >= majorityOf(others.length) ? null : 'noMajority'
 }
 
 /** Fills in unknown directory ids from the voters' fetch requests. */
@@ -143,7 +143,7 @@ function withReturned(q: Quorum, role: Leader): VoterSet | null {
  * that it does not delay commits.
  */
 const isCaughtUp = (q: Quorum, replica: ReplicaProgress): boolean =>
-  replica.endOffset >= q.highWatermark && isHeard(q, replica)
+  replica.endOffset >= q.highWatermark && hasFetchedRecently(q, replica)
 
-const isHeard = (q: Quorum, { hasFetched, lastFetchMs }: ReplicaProgress): boolean =>
+const hasFetchedRecently = (q: Quorum, { hasFetched, lastFetchMs }: ReplicaProgress): boolean =>
   hasFetched && q.nowMs - lastFetchMs < q.config.fetchTimeoutMs

@@ -58,17 +58,22 @@ export class Quorum {
   history: HistoryName | null
   /** The node's identity as a voter. */
   directoryId: Uuid
-  aside: StandingAside | null = null
+  withdrawal: StandingAside | null = null
   hasHeardLeader = false
   /** At some point since startup, the node had all committed entries. */
   hasCaughtUp = false
   /** After this time, a majority of the voters may bootstrap the quorum without the rest. */
-  foundsAloneAtMs = Infinity
+  bootstrapDeadlineMs = Infinity
   /** The entries below this offset were committed before the node started. */
   knownCommittedOffset: Offset = 0
   /** The monotonic time of the current step. */
   nowMs = 0
-  role: Role = { kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 }
+  role: Role = {
+    kind: 'unattached',
+    electionAtMs: Infinity,
+    leaderQueryAtMs: Infinity,
+    leaderQueryCount: 0,
+  }
   /**
    * The latest epoch that this node knows. Invariant: log.lastEpoch <= epoch, and it never
    * decreases.
@@ -137,7 +142,7 @@ export class Quorum {
     this.voters = new VoterHistory(
       durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters),
     )
-    durable.entries.forEach((entry, at) => this.#noteVoters(snapshotEnd + at, entry))
+    durable.entries.forEach((entry, at) => this.#trackVoters(snapshotEnd + at, entry))
     this.highWatermark = snapshotEnd
     this.durableEndOffset = this.log.endOffset
     this.#durableEpoch = this.epoch
@@ -190,10 +195,10 @@ export class Quorum {
    * committed, because it may have the longest log, in which case no other node can be elected
    * (Raft §4.2.2). Such a node does not count its own vote.
    */
-  get mayStand(): boolean {
+  get mayStartElection(): boolean {
     if (this.isVoter) return true
     const isPending = this.voters.lastChangeOffset >= this.highWatermark
-    return isPending && this.#isNamedIn(this.voters.formerSet.voters)
+    return isPending && this.#isNamedIn(this.voters.previousSet.voters)
   }
 
   get peers(): readonly NodeId[] {
@@ -224,7 +229,7 @@ export class Quorum {
   }
 
   /** The leader to report to other nodes. Null if this node suspects that it has failed. */
-  get vouchedLeaderId(): NodeId | null {
+  get liveLeaderId(): NodeId | null {
     if (this.role.kind === 'prospective') return null
     const { leaderId } = this
     return leaderId !== null && this.unreachable.has(leaderId) ? null : leaderId
@@ -232,8 +237,8 @@ export class Quorum {
 
   /** Sends a message as soon as its epoch is durable, which is usually immediately. */
   send(to: NodeId, message: MessageBody): void {
-    if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#signed(to, message))
-    else this.out.sendAfterWrite(to, this.#signed(to, message))
+    if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#withHistory(to, message))
+    else this.out.sendAfterWrite(to, this.#withHistory(to, message))
   }
 
   /**
@@ -241,10 +246,10 @@ export class Quorum {
    * durable.
    */
   sendWhenDurable(to: NodeId, message: MessageBody): void {
-    this.out.sendAfterWrite(to, this.#signed(to, message))
+    this.out.sendAfterWrite(to, this.#withHistory(to, message))
   }
 
-  #signed(to: NodeId, message: MessageBody): Message {
+  #withHistory(to: NodeId, message: MessageBody): Message {
     return { ...message, history: this.history ?? '', knowsReceiver: this.knows(to) }
   }
 
@@ -315,8 +320,8 @@ export class Quorum {
       kind: 'fetchResponse',
       fetchId,
       epoch: this.epoch,
-      leaderId: this.vouchedLeaderId,
-      leaderAddress: this.addressOf(this.vouchedLeaderId),
+      leaderId: this.liveLeaderId,
+      leaderAddress: this.addressOf(this.liveLeaderId),
       outcome: 'notLeader',
       highWatermark: this.highWatermark,
       logStartOffset: this.log.startOffset,
@@ -330,7 +335,7 @@ export class Quorum {
     const offset = this.log.endOffset
     this.log.append(entry)
     this.out.append(offset, entry)
-    this.#noteVoters(offset, entry)
+    this.#trackVoters(offset, entry)
   }
 
   truncate(offset: Offset): void {
@@ -404,7 +409,7 @@ export class Quorum {
   }
 
   /** Records that this write and all earlier ones are durable. A repeated id has no effect. */
-  notePersisted(writeId: number): void {
+  markPersisted(writeId: number): void {
     while (this.#outstanding[0] !== undefined && this.#outstanding[0].id <= writeId) {
       const { epoch, history, endOffset } = this.#outstanding[0]
       this.#durableHistory = history
@@ -449,7 +454,7 @@ export class Quorum {
     })
   }
 
-  #noteVoters(offset: Offset, entry: Entry): void {
+  #trackVoters(offset: Offset, entry: Entry): void {
     if (entry.kind === 'voters') this.voters.append(offset, decodeVoters(entry.payload))
   }
 

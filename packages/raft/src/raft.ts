@@ -10,19 +10,19 @@ import {
   onPeerReachable,
   onVoteRequest,
   onVoteResponse,
-  repeatTo,
+  resendTo,
 } from './election.ts'
 import { fetchIfDue, onFetchResponse, onPartReceived } from './following.ts'
 import {
   admits,
   checkStore,
-  isFounding,
-  keepCommitted,
+  isBootstrapping,
+  withdrawToKeepCommitted,
   onLookingUp,
   onPeerOfOtherCluster,
 } from './history.ts'
 import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
-import { refusalOf } from './membership.ts'
+import { rejectionOf } from './membership.ts'
 import type { Message } from './messages.ts'
 import type { DurableState, RaftConfig } from './ports.ts'
 import { Quorum } from './quorum.ts'
@@ -70,9 +70,9 @@ export class Raft {
   }
 
   /** Returns why this voter change cannot start now, or null if it can. */
-  refusalOf(change: VoterChange, nowMs: number): VoterRefusal | null {
+  rejectionOf(change: VoterChange, nowMs: number): VoterRefusal | null {
     this.#q.nowMs = nowMs
-    return refusalOf(this.#q, change)
+    return rejectionOf(this.#q, change)
   }
 
   /** Callers may read the state, but only `step` may change it. */
@@ -100,7 +100,7 @@ export class Raft {
     const { role } = this.#q
     switch (role.kind) {
       case 'unattached':
-        return Math.min(role.standsAtMs, role.asksAtMs)
+        return Math.min(role.electionAtMs, role.leaderQueryAtMs)
       case 'follower':
         return Math.min(role.timesOutAtMs, role.fetchesAtMs)
       case 'prospective':
@@ -113,7 +113,7 @@ export class Raft {
         return soonest
       }
       case 'resigned':
-        return role.standsAtMs
+        return role.electionAtMs
     }
   }
 
@@ -143,7 +143,7 @@ export class Raft {
         changeVoters(q, input.change)
         break
       case 'persisted':
-        q.notePersisted(input.writeId)
+        q.markPersisted(input.writeId)
         countVotes(q)
         advanceHighWatermark(q)
         break
@@ -174,7 +174,7 @@ export class Raft {
       case 'resign':
         q.leaving = true
         if (q.role.kind === 'leader') becomeResigned(q)
-        else if (q.role.kind !== 'follower' && q.aside === null) becomeUnattached(q)
+        else if (q.role.kind !== 'follower' && q.withdrawal === null) becomeUnattached(q)
         break
       case 'deadline':
         break
@@ -195,8 +195,8 @@ function start(q: Quorum): void {
     const voters = bootstrapVoters.map(voter => ({ directoryId: null, ...voter }))
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
   }
-  q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
-  const delayMs = isFounding(q) && q.peers.length === 0 ? foundingDelayMs : 0
+  q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
+  const delayMs = isBootstrapping(q) && q.peers.length === 0 ? foundingDelayMs : 0
   // Even a previous leader starts unattached. It may have sent entries that it lost in the crash,
   // and continuing to lead would write different entries with the same epoch and offsets.
   becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max) + delayMs)
@@ -206,10 +206,10 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
   q.unreachable.delete(from)
   if (!admits(q, from, message)) return
   adoptEpoch(q, from, message)
-  if (q.aside !== null) return
+  if (q.withdrawal !== null) return
   switch (message.kind) {
     case 'history':
-      repeatTo(q, from)
+      resendTo(q, from)
       break
     case 'voteRequest':
       onVoteRequest(q, from, message)
@@ -258,7 +258,7 @@ function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
     // An epoch can have a second leader only if voters were restored from backups that predate the
     // first.
     if ((q.leaderOfEpoch ?? known) === known) becomeFollower(q, known)
-    else keepCommitted(q, known)
+    else withdrawToKeepCommitted(q, known)
   }
 }
 

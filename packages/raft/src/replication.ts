@@ -1,7 +1,7 @@
 import { nextRunMs, type NodeId, type Offset, type VoterChange } from '@trimaran/common'
 import { checkQuorumFactor, observerSessionMs, parkedFetchMaxMs } from './limits.ts'
 import { majorityReached } from './majority.ts'
-import { appendVoters, votersAfter, changeVotersIfDue, refusalOf } from './membership.ts'
+import { appendVoters, votersAfter, changeVotersIfDue, rejectionOf } from './membership.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { RaftConfig } from './ports.ts'
 import type { Quorum } from './quorum.ts'
@@ -36,13 +36,13 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
     q.send(from, q.notLeader(request.fetchId))
     return
   }
-  const replica = noteContact(q, role, from, request.replicaDirectoryId)
+  const replica = recordContact(q, role, from, request.replicaDirectoryId)
   replica.formatVersion = request.formatVersion
   const { fetchId, fetchOffset } = request
   // A replica has at most one parked fetch. The leader cannot know which of two the replica is
   // waiting for, so it responds to both.
   if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from)
-  else answerParked(q, role, from)
+  else completeParkedFetch(q, role, from)
   const divergence =
     divergenceAtEntryZero(q, from, request) ??
     divergenceInSameEpoch(q, request) ??
@@ -55,7 +55,7 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
     respond(q, from, { fetchId, fetchOffset, outcome: 'snapshot', hint: q.snapshot?.id ?? null })
     return
   }
-  noteProgress(q, replica, fetchOffset)
+  recordProgress(q, replica, fetchOffset)
   advanceHighWatermark(q)
   if (q.role !== role) {
     // This fetch has committed the removal of this leader, so it has resigned.
@@ -78,7 +78,7 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
  * Records that a replica is alive, on any fetch of entries or a snapshot. Unknown nodes become
  * observers.
  */
-export function noteContact(
+export function recordContact(
   q: Quorum,
   role: Leader,
   from: NodeId,
@@ -86,7 +86,7 @@ export function noteContact(
 ): ReplicaProgress {
   let replica = role.replicas.get(from)
   if (replica === undefined || (directoryId !== null && replica.directoryId !== directoryId)) {
-    if (replica === undefined) makeRoomForObserver(q, role)
+    if (replica === undefined) evictObserverIfFull(q, role)
     // A replica with a new disk starts at 0, because the lost disk's acknowledgements no longer
     // count.
     const endOffset = replica?.directoryId === null ? replica.endOffset : 0
@@ -129,7 +129,7 @@ export function advanceHighWatermark(q: Quorum): void {
     role.announced = true
     q.out.notice({ kind: 'leading', epoch: q.epoch })
   }
-  for (const nodeId of role.parked.keys()) answerParked(q, role, nodeId)
+  for (const nodeId of role.parked.keys()) completeParkedFetch(q, role, nodeId)
   // A leader that was removed leads until its removal is committed (KIP-853).
   if (!q.isVoter && q.voters.lastChangeOffset < q.highWatermark) becomeResigned(q)
 }
@@ -137,7 +137,7 @@ export function advanceHighWatermark(q: Quorum): void {
 /** Starts a voter change requested by an operator, if it is allowed. */
 export function changeVoters(q: Quorum, change: VoterChange): void {
   const { role } = q
-  if (role.kind !== 'leader' || refusalOf(q, change) !== null) return
+  if (role.kind !== 'leader' || rejectionOf(q, change) !== null) return
   appendVoters(q, role, votersAfter(q, change))
   wakeVoters(q, role)
 }
@@ -147,7 +147,7 @@ export function onLeaderTime(q: Quorum): void {
   if (role.kind !== 'leader') return
   for (const [nodeId, parked] of role.parked) {
     if (parked.deadlineMs > q.nowMs) break
-    answerParked(q, role, nodeId)
+    completeParkedFetch(q, role, nodeId)
   }
   if (q.nowMs >= role.remindsVotersAtMs) remindVoters(q, role)
   if (q.nowMs >= role.checksQuorumAtMs) checkQuorum(q, role)
@@ -167,7 +167,7 @@ function voterProgress(q: Quorum, role: Leader, nodeId: NodeId): ReplicaProgress
   return replica && q.voters.has(nodeId, replica.directoryId) ? replica : undefined
 }
 
-function noteProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset): void {
+function recordProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset): void {
   replica.downloadingSinceMs = null
   // A duplicate or delayed request must not move the offset back.
   replica.endOffset = Math.max(replica.endOffset, fetchOffset)
@@ -213,10 +213,10 @@ function needsSnapshot(q: Quorum, { fetchOffset, lastFetchedEpoch }: FetchReques
 }
 
 function wakeVoters(q: Quorum, role: Leader): void {
-  for (const nodeId of q.peers) answerParked(q, role, nodeId)
+  for (const nodeId of q.peers) completeParkedFetch(q, role, nodeId)
 }
 
-function answerParked(q: Quorum, role: Leader, nodeId: NodeId): void {
+function completeParkedFetch(q: Quorum, role: Leader, nodeId: NodeId): void {
   const parked = role.parked.get(nodeId)
   if (parked === undefined) return
   role.parked.delete(nodeId)
@@ -265,11 +265,11 @@ function respond(
  * leader, so they would never contact it.
  */
 function remindVoters(q: Quorum, role: Leader): void {
-  const silentMs = q.config.fetchTimeoutMs / 2
-  role.remindsVotersAtMs = nextRunMs(q.nowMs, silentMs)
+  const intervalMs = q.config.fetchTimeoutMs / 2
+  role.remindsVotersAtMs = nextRunMs(q.nowMs, intervalMs)
   for (const peer of [...q.peers, ...q.lostPeers]) {
     const replica = role.replicas.get(peer)
-    if (replica?.hasFetched && q.nowMs - replica.lastFetchMs < silentMs) continue
+    if (replica?.hasFetched && q.nowMs - replica.lastFetchMs < intervalMs) continue
     q.send(peer, { kind: 'beginQuorumEpoch', epoch: q.epoch })
   }
 }
@@ -279,11 +279,11 @@ function remindVoters(q: Quorum, role: Leader): void {
  * still in contact with it would block a new election. The same timer expires inactive observers.
  */
 function checkQuorum(q: Quorum, role: Leader): void {
-  const patienceMs = checkQuorumFactor * q.config.fetchTimeoutMs
+  const timeoutMs = checkQuorumFactor * q.config.fetchTimeoutMs
   const contacts = q.voters.current.map(({ nodeId }) =>
     nodeId === q.nodeId ? q.nowMs : (voterProgress(q, role, nodeId)?.lastFetchMs ?? 0),
   )
-  role.checksQuorumAtMs = majorityReached(contacts) + patienceMs
+  role.checksQuorumAtMs = majorityReached(contacts) + timeoutMs
   if (role.checksQuorumAtMs <= q.nowMs) {
     becomeResigned(q)
     return
@@ -294,7 +294,7 @@ function checkQuorum(q: Quorum, role: Leader): void {
   }
 }
 
-function makeRoomForObserver(q: Quorum, role: Leader): void {
+function evictObserverIfFull(q: Quorum, role: Leader): void {
   if (role.replicas.size < q.limits.replicasMax) return
   let oldest: ReplicaProgress | null = null
   for (const replica of role.replicas.values()) {

@@ -21,14 +21,14 @@ export type Role = Unattached | Follower | Prospective | Candidate | Leader | Re
 export interface Unattached {
   readonly kind: 'unattached'
   /** When a voter starts an election; Infinity for an observer. */
-  standsAtMs: number
+  electionAtMs: number
   /**
    * When an observer next queries for the leader; Infinity for a voter, which discovers the leader
    * through pre-votes.
    */
-  asksAtMs: number
+  leaderQueryAtMs: number
   /** Number of leader queries so far. It selects the next node to query and the backoff. */
-  asked: number
+  leaderQueryCount: number
 }
 
 export interface Follower {
@@ -42,7 +42,7 @@ export interface Follower {
    * The fetch timeout after which the leader is considered lost. It has jitter, so that followers
    * do not start elections simultaneously.
    */
-  readonly patienceMs: number
+  readonly timeoutMs: number
   timesOutAtMs: number
   fetchesAtMs: number
   /** Id of the fetch whose response is awaited. */
@@ -58,14 +58,14 @@ export interface Prospective {
   /** The leader of this epoch, if the node knows one. It may still be alive. */
   readonly leaderId: NodeId | null
   readonly granted: Set<NodeId>
-  readonly refused: Set<NodeId>
+  readonly rejected: Set<NodeId>
   roundEndsAtMs: number
 }
 
 export interface Candidate {
   readonly kind: 'candidate'
   readonly granted: Set<NodeId>
-  readonly refused: Set<NodeId>
+  readonly rejected: Set<NodeId>
   roundEndsAtMs: number
 }
 
@@ -99,7 +99,7 @@ export interface Leader {
  */
 export interface Resigned {
   readonly kind: 'resigned'
-  standsAtMs: number
+  electionAtMs: number
 }
 
 export interface ReplicaProgress {

@@ -26,11 +26,11 @@ const outageMs = 9_000
  * Check interval while a probe is outstanding. It is short so that the detector notices pauses of
  * its own process.
  */
-const lookEveryMs = 125
+const checkIntervalMs = 125
 /** A peer's timeout is this multiple of its typical longest gap between messages. */
 const margin = 2
 const halfLifeMs = 120_000
-const silencesMax = 8
+const gapsMax = 8
 
 export interface Suspicion {
   /** When the last message from the peer arrived, in monotonic time. */
@@ -40,14 +40,14 @@ export interface Suspicion {
 }
 
 /** The longest recent gaps between messages. Each decays exponentially with age. */
-class PastSilences {
-  #silences: { readonly lengthMs: number; readonly endMs: number }[] = []
+class RecentGaps {
+  #gaps: { readonly lengthMs: number; readonly endMs: number }[] = []
 
   add(lengthMs: number, nowMs: number): void {
     if (lengthMs < probeAfterMs || lengthMs >= outageMs) return
-    this.#silences = [...this.#silences, { lengthMs, endMs: nowMs }]
-      .sort((a, b) => faded(b, nowMs) - faded(a, nowMs))
-      .slice(0, silencesMax)
+    this.#gaps = [...this.#gaps, { lengthMs, endMs: nowMs }]
+      .sort((a, b) => decayed(b, nowMs) - decayed(a, nowMs))
+      .slice(0, gapsMax)
   }
 
   /**
@@ -55,14 +55,14 @@ class PastSilences {
    * one counts.
    */
   usualMs(nowMs: number): number {
-    const at = (this.#silences[0]?.lengthMs ?? 0) >= patienceMinMs ? 1 : 0
-    const silence = this.#silences[at]
-    return silence === undefined ? 0 : faded(silence, nowMs)
+    const at = (this.#gaps[0]?.lengthMs ?? 0) >= patienceMinMs ? 1 : 0
+    const gap = this.#gaps[at]
+    return gap === undefined ? 0 : decayed(gap, nowMs)
   }
 }
 
-const faded = (silence: { lengthMs: number; endMs: number }, nowMs: number): number =>
-  silence.lengthMs * 2 ** ((silence.endMs - nowMs) / halfLifeMs)
+const decayed = (gap: { lengthMs: number; endMs: number }, nowMs: number): number =>
+  gap.lengthMs * 2 ** ((gap.endMs - nowMs) / halfLifeMs)
 
 interface Peer {
   heardMs: number
@@ -70,10 +70,10 @@ interface Peer {
   quietFromMs: number
   /** `gone` means that the connection broke, so there is nothing left to detect. */
   state: 'heard' | 'probed' | 'suspected' | 'gone'
-  readonly past: PastSilences
+  readonly past: RecentGaps
 }
 
-export interface SilenceEffects {
+export interface DetectorEffects {
   /** Peers to send a probe request to. */
   readonly probe: readonly NodeId[]
   readonly suspected: readonly NodeId[]
@@ -87,10 +87,10 @@ export class SilenceDetector {
   readonly #peers = new Map<NodeId, Peer>()
   readonly #suspects = new Map<NodeId, Suspicion>()
   /** Pauses of this process. An overloaded machine is likely to pause other nodes too. */
-  readonly #standstills = new PastSilences()
-  #stoodMs = 0
+  readonly #pauses = new RecentGaps()
+  #pausedMs = 0
   #deadlineMs = Infinity
-  #judgesFromMs = -Infinity
+  #suspectsFromMs = -Infinity
 
   /** Infinity while no peer is watched. */
   get deadlineMs(): number {
@@ -120,11 +120,11 @@ export class SilenceDetector {
   }
 
   /** `watched` are the peers from which this node expects messages. */
-  look(watched: ReadonlySet<NodeId>, nowMs: number): SilenceEffects {
+  look(watched: ReadonlySet<NodeId>, nowMs: number): DetectorEffects {
     const lateMs = Math.max(0, nowMs - this.#deadlineMs)
-    this.#stoodMs += lateMs
-    this.#standstills.add(lateMs, nowMs)
-    const runningMs = nowMs - this.#stoodMs
+    this.#pausedMs += lateMs
+    this.#pauses.add(lateMs, nowMs)
+    const runningMs = nowMs - this.#pausedMs
     this.#watch(watched, nowMs, runningMs)
     const probe: NodeId[] = []
     for (const [nodeId, peer] of this.#peers) {
@@ -134,14 +134,14 @@ export class SilenceDetector {
     }
     // If most peers are unresponsive, this node is probably the one that is partitioned. Allow time
     // for its connections to recover one by one.
-    if (this.#missesMost()) this.#judgesFromMs = runningMs + patienceMinMs
-    const suspected = runningMs >= this.#judgesFromMs ? this.#judge(nowMs, runningMs) : []
-    this.#deadlineMs = nowMs + this.#nextLookInMs(runningMs)
+    if (this.#isMajorityUnresponsive()) this.#suspectsFromMs = runningMs + patienceMinMs
+    const suspected = runningMs >= this.#suspectsFromMs ? this.#findSuspects(nowMs, runningMs) : []
+    this.#deadlineMs = nowMs + this.#nextCheckInMs(runningMs)
     return { probe, suspected }
   }
 
   #runningMs(nowMs: number): number {
-    return Math.min(nowMs, this.#deadlineMs) - this.#stoodMs
+    return Math.min(nowMs, this.#deadlineMs) - this.#pausedMs
   }
 
   #watch(watched: ReadonlySet<NodeId>, nowMs: number, runningMs: number): void {
@@ -152,21 +152,21 @@ export class SilenceDetector {
     }
     for (const nodeId of watched) {
       if (this.#peers.has(nodeId)) continue
-      const past = new PastSilences()
+      const past = new RecentGaps()
       this.#peers.set(nodeId, { heardMs: nowMs, quietFromMs: runningMs, state: 'heard', past })
     }
   }
 
-  #missesMost(): boolean {
+  #isMajorityUnresponsive(): boolean {
     const missed = [...this.#peers.values()].filter(({ state }) => state !== 'heard')
     return missed.length > (this.#peers.size + 1) / 2
   }
 
-  #judge(nowMs: number, runningMs: number): NodeId[] {
+  #findSuspects(nowMs: number, runningMs: number): NodeId[] {
     const suspected: NodeId[] = []
     for (const [nodeId, peer] of this.#peers) {
       if (peer.state !== 'probed') continue
-      const usualMs = Math.max(peer.past.usualMs(nowMs), this.#standstills.usualMs(nowMs))
+      const usualMs = Math.max(peer.past.usualMs(nowMs), this.#pauses.usualMs(nowMs))
       const patienceMs = Math.round(Math.max(patienceMinMs, margin * usualMs))
       if (runningMs - peer.quietFromMs < patienceMs) continue
       peer.state = 'suspected'
@@ -176,10 +176,10 @@ export class SilenceDetector {
     return suspected
   }
 
-  #nextLookInMs(runningMs: number): number {
+  #nextCheckInMs(runningMs: number): number {
     let inMs = this.#peers.size === 0 ? Infinity : probeAfterMs
     for (const { state, quietFromMs } of this.#peers.values()) {
-      if (state === 'probed') inMs = Math.min(inMs, lookEveryMs)
+      if (state === 'probed') inMs = Math.min(inMs, checkIntervalMs)
       else if (state === 'heard')
         inMs = Math.min(inMs, Math.ceil(quietFromMs + probeAfterMs - runningMs))
     }

@@ -1,10 +1,10 @@
 import { assert, concatBytes, type NodeId, type Offset } from '@trimaran/common'
-import { noteLeaderAlive } from './following.ts'
+import { recordLeaderContact } from './following.ts'
 import { snapshotBytesMax, snapshotHoldMaxMs } from './limits.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { Snapshot } from './ports.ts'
 import type { Quorum } from './quorum.ts'
-import { noteContact } from './replication.ts'
+import { recordContact } from './replication.ts'
 
 /**
  * Followers fetch a snapshot from the leader in chunks, by position (KIP-630). The transferred
@@ -45,14 +45,14 @@ export function onFetchSnapshotRequest(
   const leads = role.kind === 'leader' && request.epoch === q.epoch
   const found = leads && snapshot !== null && sameId(snapshot.id, snapshotId)
   if (leads) {
-    const replica = noteContact(q, role, from, null)
+    const replica = recordContact(q, role, from, null)
     if (found) replica.downloadingSinceMs ??= q.nowMs
   }
   q.send(from, {
     kind: 'fetchSnapshotResponse',
     fetchId,
     epoch: q.epoch,
-    leaderId: q.vouchedLeaderId,
+    leaderId: q.liveLeaderId,
     found,
     snapshotId,
     position,
@@ -71,7 +71,7 @@ export function onFetchSnapshotResponse(
   const { download } = role
   // Stale and duplicate chunks carry an older fetch id.
   if (download === null || response.fetchId !== role.fetchId) return
-  noteLeaderAlive(q, role)
+  recordLeaderContact(q, role)
   const { chunk, position, sizeBytes } = response
   const fits =
     response.found &&

@@ -6,13 +6,13 @@ import { encodeLeaderChange } from './voters.ts'
 
 /** Role transitions, with the actions taken on entering each role. */
 
-export function becomeUnattached(q: Quorum, standsInMs: number = q.electionTimeoutMs()): void {
-  const stands = q.mayStand && !q.leaving
+export function becomeUnattached(q: Quorum, electionInMs: number = q.electionTimeoutMs()): void {
+  const stands = q.mayStartElection && !q.leaving
   q.become({
     kind: 'unattached',
-    standsAtMs: stands ? q.nowMs + standsInMs : Infinity,
-    asksAtMs: q.mayStand ? Infinity : q.nowMs,
-    asked: 0,
+    electionAtMs: stands ? q.nowMs + electionInMs : Infinity,
+    leaderQueryAtMs: q.mayStartElection ? Infinity : q.nowMs,
+    leaderQueryCount: 0,
   })
 }
 
@@ -25,17 +25,17 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
   assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, 'one leader per epoch')
   q.leaderOfEpoch = leaderId
   const { fetchTimeoutMs } = q.config
-  const patienceMs = fetchTimeoutMs + q.random.between(0, Math.floor(fetchTimeoutMs / 8))
+  const timeoutMs = fetchTimeoutMs + q.random.between(0, Math.floor(fetchTimeoutMs / 8))
   // The connection to the leader is down, but other voters may still reach it. Retry the pre-vote
   // soon, with backoff.
   const linkIsBroken = q.unreachable.has(leaderId)
-  const timesOutInMs = linkIsBroken ? q.backoffMs() : patienceMs
+  const timesOutInMs = linkIsBroken ? q.backoffMs() : timeoutMs
   if (linkIsBroken) q.losses++
   q.become({
     kind: 'follower',
     leaderId,
     hasFetched: false,
-    patienceMs,
+    timeoutMs,
     timesOutAtMs: q.nowMs + timesOutInMs,
     fetchesAtMs: q.nowMs,
     fetchId: 0,
@@ -48,7 +48,7 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
  * the pre-vote.
  */
 export function becomeProspective(q: Quorum): void {
-  if (!q.mayStand || q.leaving) {
+  if (!q.mayStartElection || q.leaving) {
     becomeUnattached(q)
     return
   }
@@ -56,10 +56,10 @@ export function becomeProspective(q: Quorum): void {
     kind: 'prospective',
     leaderId: q.leaderId,
     granted: new Set([q.nodeId]),
-    refused: new Set(),
+    rejected: new Set(),
     roundEndsAtMs: q.nowMs + q.electionTimeoutMs(),
   })
-  for (const peer of q.peers) askForVote(q, peer)
+  for (const peer of q.peers) requestVote(q, peer)
   if (q.majority === 1 && q.isVoter) becomeCandidate(q)
 }
 
@@ -70,13 +70,13 @@ export function becomeCandidate(q: Quorum): void {
   q.become({
     kind: 'candidate',
     granted: new Set(),
-    refused: new Set(),
+    rejected: new Set(),
     roundEndsAtMs: q.nowMs + q.electionTimeoutMs(),
   })
-  for (const peer of q.peers) askForVote(q, peer)
+  for (const peer of q.peers) requestVote(q, peer)
 }
 
-export function askForVote(q: Quorum, peer: NodeId): void {
+export function requestVote(q: Quorum, peer: NodeId): void {
   const preVote = q.role.kind === 'prospective'
   const message = {
     kind: 'voteRequest',
@@ -131,7 +131,7 @@ export function becomeResigned(q: Quorum): void {
   }
   q.become({
     kind: 'resigned',
-    standsAtMs: q.leaving ? Infinity : q.nowMs + q.electionTimeoutMs(),
+    electionAtMs: q.leaving ? Infinity : q.nowMs + q.electionTimeoutMs(),
   })
 }
 
@@ -139,7 +139,7 @@ export function becomeResigned(q: Quorum): void {
  * The leader has resigned, so its first preferred successor becomes a candidate immediately,
  * without a pre-vote. The others wait according to their rank.
  */
-export function standAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
+export function runAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
   const at = preferredSuccessors.indexOf(q.nodeId)
   if (at === 0 && q.isVoter && !q.leaving) {
     becomeCandidate(q)

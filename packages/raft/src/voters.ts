@@ -25,7 +25,7 @@ export class VoterHistory {
   }
 
   /** The set that the last change replaced. */
-  get formerSet(): VoterSet {
+  get previousSet(): VoterSet {
     return this.#changes.at(-2)?.set ?? this.#base
   }
 

@@ -83,7 +83,7 @@ function rig(
     limits: {
       ...defaultLimits,
       committedBytesPerTurn: options.committedBytesPerTurn ?? defaultLimits.committedBytesPerTurn,
-      foundingPatienceMs: 0,
+      bootstrapWaitMs: 0,
     },
     logEvent: (level, phrase, fields) => made.roles.push([level, phrase, fields]),
   })

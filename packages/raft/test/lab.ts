@@ -94,7 +94,7 @@ export class Lab {
    * Requests a voter change from a leader, as an operator would. Returns null if it has started.
    */
   changeVoters(nodeId: NodeId, change: VoterChange): VoterRefusal | null {
-    const refusal = this.node(nodeId).raft.refusalOf(change, this.nowMs)
+    const refusal = this.node(nodeId).raft.rejectionOf(change, this.nowMs)
     if (refusal === null) this.step(nodeId, { kind: 'changeVoters', change })
     return refusal
   }
@@ -184,7 +184,7 @@ export class Lab {
   /** Makes the node start an election now, regardless of its timers. */
   stand(nodeId: NodeId): void {
     const { role } = this.state(nodeId)
-    if (role.kind === 'unattached') role.standsAtMs = this.nowMs
+    if (role.kind === 'unattached') role.electionAtMs = this.nowMs
     else if (role.kind === 'follower') role.timesOutAtMs = this.nowMs
     else if (role.kind === 'prospective' || role.kind === 'candidate') {
       role.roundEndsAtMs = this.nowMs

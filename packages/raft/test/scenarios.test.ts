@@ -58,7 +58,7 @@ const isNewEntry = ({ message }: Parcel): boolean =>
 test('an entry of an older epoch on a majority is not committed by counting (figure 8)', () => {
   const lab = new Lab({
     voters: [1, 2, 3, 4, 5],
-    limits: { fetchResponseBytesMax: 1, foundingPatienceMs: 0 },
+    limits: { fetchResponseBytesMax: 1, bootstrapWaitMs: 0 },
   })
   figure8(lab)
   // The leader knows that three of five have the entry, so counting alone would commit it.
@@ -216,7 +216,7 @@ test('a follower whose own connection broke does not disrupt a leader that the o
 })
 
 test('logs that diverge over several epochs become the leader’s', () => {
-  const lab = new Lab({ voters: [1, 2, 3, 4, 5], limits: { foundingPatienceMs: 0 } })
+  const lab = new Lab({ voters: [1, 2, 3, 4, 5], limits: { bootstrapWaitMs: 0 } })
   lab.settle()
   // Each epoch's leader writes its first entry for itself alone; node 1 leads 1, 3, 5, node 2 leads
   // 2, 4.
@@ -287,13 +287,13 @@ function deliverDivergence(
 }
 
 test('a stale, duplicate divergence response truncates nothing that was fetched since', () => {
-  const { aside, log } = deliverDivergence('an old fetch').state(2)
-  expect({ aside, endOffset: log.endOffset }).toEqual({ aside: null, endOffset: 4 })
+  const { withdrawal, log } = deliverDivergence('an old fetch').state(2)
+  expect({ withdrawal, endOffset: log.endOffset }).toEqual({ withdrawal: null, endOffset: 4 })
 })
 
 test('a follower withdraws instead of truncating committed entries', () => {
-  const { aside, log } = deliverDivergence('the awaited fetch').state(2)
-  expect(aside).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
+  const { withdrawal, log } = deliverDivergence('the awaited fetch').state(2)
+  expect(withdrawal).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
   expect(log.endOffset).toBe(4)
 })
 
@@ -302,7 +302,7 @@ test('a follower withdraws if its leader’s snapshot conflicts with its committ
     deliverDivergence('the awaited fetch', {
       outcome: 'snapshot',
       hint: { epoch, endOffset: 3 },
-    }).state(2).aside
+    }).state(2).withdrawal
   expect(asideAt(2)).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
   expect(asideAt(1)).toBeNull()
 })
@@ -312,7 +312,7 @@ test('a node withdraws if its epoch has a second leader, as after voters were re
   lab.run(100)
   lab.step(9, { kind: 'peerGone', nodeId: 1 })
   lab.deliver({ from: 2, to: 9, message: { kind: 'beginQuorumEpoch', epoch: 1 } })
-  expect(lab.state(9).aside).toMatchObject({ cause: 'committedEntriesLost', peer: 2 })
+  expect(lab.state(9).withdrawal).toMatchObject({ cause: 'committedEntriesLost', peer: 2 })
 })
 
 test('a node that does not know that it is a voter votes for a good candidate all the same', () => {

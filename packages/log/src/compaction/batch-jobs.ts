@@ -17,7 +17,7 @@ import { SipHash } from './sip-hash.ts'
  * Maximum decompressed size of a stored batch. The leader limited it to 32 times
  * `max.message.bytes`, but that setting may have been much larger at the time.
  */
-const unpackedBytesMax = 1024 ** 3
+const decompressedBytesMax = 1024 ** 3
 /**
  * A job starts no new batch after this many records. Their digests take 1.5 MB, and the pass needs
  * a few milliseconds to process them.
@@ -73,7 +73,7 @@ class KeyWriter {
   }
 
   add(batch: Uint8Array): void {
-    forEachStoredRecord(batch, unpackedBytesMax, record => {
+    forEachStoredRecord(batch, decompressedBytesMax, record => {
       if (this.length === this.words.length) this.#grow()
       const { words, length: at } = this
       this.length += keyWords
@@ -119,7 +119,7 @@ export const rewriteBatches: Job<readonly Rewrite[], null> = {
 }
 
 export const recordsOf = (batch: Uint8Array): readonly DecodedRecord[] =>
-  storedRecords(batch, unpackedBytesMax)
+  storedRecords(batch, decompressedBytesMax)
 
 export function rewritten(
   header: BatchHeader,

@@ -3,7 +3,7 @@ import type { BatchHeader } from '@trimaran/protocol'
 import { fromDisk, type Reading } from '../segment/reading.ts'
 import { type BatchKeys, digestKeys, keyWords, type Rewrite, rewriteBatches } from './batch-jobs.ts'
 
-export interface WholeBatch {
+export interface BatchWithHeader {
   readonly header: BatchHeader
   readonly bytes: Uint8Array
 }
@@ -29,9 +29,9 @@ export class BatchWork {
    * @throws ClusterError CORRUPT on reaching a wanted batch that cannot be decompressed
    */
   *withKeys(
-    batches: readonly WholeBatch[],
+    batches: readonly BatchWithHeader[],
     wanted: (header: BatchHeader) => boolean,
-    visit: (batch: WholeBatch, keys: BatchKeys | null) => boolean,
+    visit: (batch: BatchWithHeader, keys: BatchKeys | null) => boolean,
   ): Reading<boolean> {
     const opened = batches.filter(({ header }) => wanted(header))
     let words: Int32Array = new Int32Array(0)

@@ -53,7 +53,7 @@ export class AbortedData {
 }
 
 /** The result of scanning the keys of the dirty records (Kafka's offset map). */
-export interface NotedKeys {
+export interface ScannedKeys {
   readonly newest: NewestByKey
   /**
    * The table covers the records from `fromOffset` up to `endOffset`. Either offset may be inside a
@@ -68,7 +68,7 @@ export interface NotedKeys {
 }
 
 export interface FilterRules {
-  readonly noted: NotedKeys
+  readonly scanned: ScannedKeys
   readonly aborted: AbortedData
   readonly producers: ProducerStates
   readonly epochs: LeaderEpochs
@@ -92,11 +92,11 @@ export interface SegmentRules extends FilterRules {
  * Returns whether the batch's delete horizon has passed, so that its tombstones or marker can be
  * removed.
  */
-const isPast = (header: BatchHeader, rules: FilterRules): boolean =>
+const isPastDeleteHorizon = (header: BatchHeader, rules: FilterRules): boolean =>
   rules.deletionsMayGo && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
 /** Returns false if the batch can be filtered from its header alone. */
-export function needsKeys(header: BatchHeader, { aborted, noted }: FilterRules): boolean {
+export function needsKeys(header: BatchHeader, { aborted, scanned: noted }: FilterRules): boolean {
   if (header.isControl || aborted.has(header)) return false
   if (header.recordCount === 0) return true
   if (header.baseOffset >= noted.endOffset) return false
@@ -126,11 +126,11 @@ function changeOf(
   keys: BatchKeys,
   rules: FilterRules,
 ): Rewrite | 'none' | 'emptied' {
-  const { newest, endOffset } = rules.noted
-  const isPastHorizon = isPast(header, rules)
+  const { newest, endOffset } = rules.scanned
+  const isPastHorizon = isPastDeleteHorizon(header, rules)
   // A tombstone beyond the key table has not deleted anything yet, and the delete horizon applies
   // to the entire batch.
-  const isNoted = header.lastOffset < endOffset
+  const isScanned = header.lastOffset < endOffset
   const stays = new Uint8Array(keys.length / keyWords)
   let keptCount = 0
   let needsHorizon = false
@@ -138,7 +138,7 @@ function changeOf(
     const kind = keys[at + kindWord]
     const offset = header.baseOffset + (keys[at + offsetDeltaWord] as number)
     if (kind === recordKinds.keyless || newest.isSuperseded(keys, at, offset)) continue
-    if (kind === recordKinds.tombstone && isNoted) {
+    if (kind === recordKinds.tombstone && isScanned) {
       if (isPastHorizon) continue
       needsHorizon ||= !header.hasDeleteHorizon
     }
@@ -167,7 +167,8 @@ function filterMarker(
   if (!header.hasDeleteHorizon) {
     return rewritten(header, recordsOf(bytes), rules.nowWallMs + rules.deleteRetentionMs)
   }
-  const isNeeded = !isPast(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules)
+  const isNeeded =
+    !isPastDeleteHorizon(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules)
   return isNeeded ? bytes : endOfEpoch(header, rules)
 }
 
@@ -191,8 +192,8 @@ function isLastOfProducer(header: BatchHeader, rules: FilterRules): boolean {
  */
 function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {
   const producer = header.producerId < 0 ? undefined : rules.producers.get(header.producerId)
-  const mayReturn = producer?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset)
-  if (mayReturn !== true) return endOfEpoch(header, rules)
+  const mayBeRetried = producer?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset)
+  if (mayBeRetried !== true) return endOfEpoch(header, rules)
   // A replay opens the transaction at this batch, so its marker must be retained.
   if (header.isTransactional) rules.withData.add(header.producerId)
   return rewritten(header, [], null)

@@ -7,7 +7,7 @@ import { corrupt } from '../segment/batch-scan.ts'
 import type { IndexEntries } from '../segment/index-entries.ts'
 import {
   type DiskRead,
-  type Outcome,
+  type ReadOutcome,
   outcomeAsync,
   outcomeNow,
   type Reading,
@@ -24,14 +24,14 @@ import {
   recordKinds,
   type Rewrite,
 } from './batch-jobs.ts'
-import { BatchWork, type WholeBatch } from './batch-work.ts'
+import { BatchWork, type BatchWithHeader } from './batch-work.ts'
 import {
   AbortedData,
   closingBatch,
   filterBatch,
   type FilterRules,
   needsKeys,
-  type NotedKeys,
+  type ScannedKeys,
   type SegmentRules,
 } from './compaction-filter.ts'
 import { NewestByKey } from './newest-by-key.ts'
@@ -166,15 +166,15 @@ export class Compaction implements CompactionPass {
   }
 
   step(): boolean {
-    let next = this.#goOn({ value: undefined })
-    while (typeof next !== 'boolean') next = this.#goOn(outcomeNow(next))
+    let next = this.#resume({ value: undefined })
+    while (typeof next !== 'boolean') next = this.#resume(outcomeNow(next))
     return next
   }
 
   async stepAsync(): Promise<boolean> {
     const { context, segments } = this.#state
-    let next = this.#goOn({ value: undefined })
-    while (typeof next !== 'boolean') next = this.#goOn(await outcomeAsync(next, segments))
+    let next = this.#resume({ value: undefined })
+    while (typeof next !== 'boolean') next = this.#resume(await outcomeAsync(next, segments))
     // Apply backpressure: on a slow disk the output would accumulate in memory and delay appends to
     // the log.
     await context.disk.settled(segments.directory)
@@ -186,7 +186,7 @@ export class Compaction implements CompactionPass {
   }
 
   /** Resumes the pass. Returns the next read or, at the end of a step, whether work remains. */
-  #goOn(outcome: Outcome): DiskRead | boolean {
+  #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
     // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null
@@ -208,9 +208,9 @@ export class Compaction implements CompactionPass {
       yield
     }
     const ends = sources.map((_, number) => segments.endOffset(number, Infinity))
-    const noted = yield* this.#noteKeys({ sources, ends }, dirtyFrom, aborted)
+    const scanned = yield* this.#scanKeys({ sources, ends }, dirtyFrom, aborted)
     const rules: FilterRules = {
-      noted,
+      scanned,
       aborted,
       producers,
       epochs,
@@ -219,7 +219,7 @@ export class Compaction implements CompactionPass {
       deleteRetentionMs: config.deleteRetentionMs,
       withData: new Set(),
     }
-    const reached = { sources: sources.filter(each => each.baseOffset < noted.endOffset), ends }
+    const reached = { sources: sources.filter(each => each.baseOffset < scanned.endOffset), ends }
     const segmentBytes = Math.min(config.segmentBytes, state.context.room.segmentBytesMax)
     for (let done = 0; done < reached.sources.length; yield) {
       const group = groupFrom(done, reached, segmentBytes)
@@ -227,7 +227,7 @@ export class Compaction implements CompactionPass {
       // Merging small neighbors does not justify copying a larger segment until they add up to its
       // size.
       const mayStay = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
-      if (mayStay && (yield* this.#staysWhole(first, ends[done] as Offset, rules))) {
+      if (mayStay && (yield* this.#isUnchanged(first, ends[done] as Offset, rules))) {
         // Recovery assumes that segments below the cleaner checkpoint are durable.
         if ((ends[done] as Offset) > state.flusher.recoveryPoint) first.file.queueSync()
         done++
@@ -238,7 +238,7 @@ export class Compaction implements CompactionPass {
       const atEnd = yield* segments.keptAt(endOffset)
       this.#replace(group, yield* this.#copy(group, endOffset, rules), atEnd)
     }
-    state.firstDirtyOffset = noted.endOffset
+    state.firstDirtyOffset = scanned.endOffset
     state.context.logEvent('debug', 'log compacted', {
       directory: segments.directory,
       endOffset: state.firstDirtyOffset,
@@ -275,15 +275,15 @@ export class Compaction implements CompactionPass {
   }
 
   /** Builds the key table from `fromOffset` until the sources end or the table is full. */
-  *#noteKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<NotedKeys> {
+  *#scanKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<ScannedKeys> {
     const newest = new NewestByKey(this.#state.context.compactionKeyBytesMax())
     // Each additional pass would copy the log again. A log that has grown this much has mostly
     // unique keys, which need no slot when the Bloom filter is used.
     const mayFilter = isMostlyDirty(all.sources, fromOffset)
     const plain = { readFrom: fromOffset, fromOffset, endsForFilter: mayFilter }
-    const noted = yield* this.#fill(newest, all, plain, aborted)
-    if (noted.endOffset === all.ends.at(-1) || !mayFilter || !newest.keepOnlyRepeated())
-      return noted
+    const scanned = yield* this.#fill(newest, all, plain, aborted)
+    if (scanned.endOffset === all.ends.at(-1) || !mayFilter || !newest.keepOnlyRepeated())
+      return scanned
     return yield* this.#fill(
       newest,
       all,
@@ -295,15 +295,15 @@ export class Compaction implements CompactionPass {
   *#fill(
     newest: NewestByKey,
     { sources, ends }: Sources,
-    { readFrom, fromOffset, endsForFilter }: Filling,
+    { readFrom, fromOffset, endsForFilter }: FillOptions,
     aborted: AbortedData,
-  ): Steps<NotedKeys> {
+  ): Steps<ScannedKeys> {
     let endOffset = ends.at(-1) as Offset
     let firstDeletion = Infinity
     const note = (keys: BatchKeys, at: number, offset: Offset): boolean => {
       const kind = keys[at + kindWord]
       if (offset < fromOffset) {
-        if (kind !== recordKinds.keyless) newest.meet(keys, at)
+        if (kind !== recordKinds.keyless) newest.markSeen(keys, at)
         return true
       }
       if (kind !== recordKinds.value) firstDeletion = Math.min(firstDeletion, offset)
@@ -314,25 +314,25 @@ export class Compaction implements CompactionPass {
     }
     const isWanted = (header: BatchHeader): boolean =>
       header.lastOffset >= readFrom && !header.isControl && !aborted.has(header)
-    const fits = ({ header }: WholeBatch, keys: BatchKeys | null): boolean => {
+    const fits = ({ header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       if (keys === null) return true
       for (let at = 0; at < keys.length; at += keyWords)
         if (!note(keys, at, header.baseOffset + (keys[at + offsetDeltaWord] as number)))
           return false
       return true
     }
-    let hasRoom = true
+    let hasCapacity = true
     for (const [number, segment] of sources.entries()) {
       if ((ends[number] as Offset) <= readFrom) continue
-      for (let position = 0; hasRoom && position < segment.sizeBytes; yield) {
+      for (let position = 0; hasCapacity && position < segment.sizeBytes; yield) {
         const step = yield* this.#read(segment, position)
-        hasRoom = yield* this.#work.withKeys(step.batches, isWanted, fits)
+        hasCapacity = yield* this.#work.withKeys(step.batches, isWanted, fits)
         position = step.endPosition
         const readEnd = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
-        if (!hasRoom || !endsForFilter || readEnd <= fromOffset) continue
+        if (!hasCapacity || !endsForFilter || readEnd <= fromOffset) continue
         if (!newest.needsFilter((readEnd - fromOffset) / (endOffset - fromOffset))) continue
         endOffset = readEnd
-        hasRoom = false
+        hasCapacity = false
       }
     }
     const liveEndOffset = Math.min(endOffset, firstDeletion, newest.firstSuperseded)
@@ -343,12 +343,12 @@ export class Compaction implements CompactionPass {
    * Returns true if compaction would leave the segment unchanged. Only in that case is the
    * transaction state in `rulesOfPass` updated.
    */
-  *#staysWhole(segment: Segment, endOffset: Offset, rulesOfPass: FilterRules): Steps<boolean> {
+  *#isUnchanged(segment: Segment, endOffset: Offset, rulesOfPass: FilterRules): Steps<boolean> {
     const withData = new Set(rulesOfPass.withData)
     const rules = { ...rulesOfPass, withData, openAtStart: new Set<ProducerId>() }
-    let knowsOpen = false
+    let isOpenLoaded = false
     let nextOffset = segment.baseOffset
-    const stays = ({ bytes, header }: WholeBatch, keys: BatchKeys | null): boolean => {
+    const stays = ({ bytes, header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       const losesEntry =
         header.isControl && !withData.has(header.producerId) && rules.aborted.of(header) !== null
       const kept = filterBatch(bytes, header, keys, rules)
@@ -360,7 +360,7 @@ export class Compaction implements CompactionPass {
     }
     for (let position = 0; position < segment.sizeBytes; yield) {
       const step = yield* this.#read(segment, position)
-      knowsOpen ||= yield* this.#learnOpen(segment.baseOffset, step.batches, rules)
+      isOpenLoaded ||= yield* this.#loadOpenTransactions(segment.baseOffset, step.batches, rules)
       if (!(yield* this.#work.withKeys(step.batches, header => needsKeys(header, rules), stays)))
         return false
       position = step.endPosition
@@ -375,9 +375,9 @@ export class Compaction implements CompactionPass {
    * If the batches include a marker, fills `openAtStart` and returns true. Loading it lazily avoids
    * reading snapshots for logs without transactions.
    */
-  *#learnOpen(
+  *#loadOpenTransactions(
     baseOffset: Offset,
-    batches: readonly WholeBatch[],
+    batches: readonly BatchWithHeader[],
     rules: SegmentRules,
   ): Reading<boolean> {
     if (!batches.some(({ header }) => header.isControl)) return false
@@ -395,14 +395,14 @@ export class Compaction implements CompactionPass {
     const { config } = this.#limits
     const cleaned = yield* segments.detached(group)
     const rules = { ...rulesOfPass, openAtStart: new Set<ProducerId>() }
-    let knowsOpen = false
+    let isOpenLoaded = false
     let nextOffset = cleaned.baseOffset
     let last = { maxTimestampMs: -1, partitionLeaderEpoch: -1 }
-    let isWhole = false
+    let isComplete = false
     const append = (parts: readonly Uint8Array[]): void => {
       for (const part of parts) {
         const header = readBatchHeader(part, 0)
-        cleaned.note(header, config.indexIntervalBytes)
+        cleaned.indexBatch(header, config.indexIntervalBytes)
         nextOffset = header.lastOffset + 1
       }
       const sizeBytes = totalLength(parts)
@@ -414,7 +414,11 @@ export class Compaction implements CompactionPass {
       for (const segment of group) {
         for (let position = 0; position < segment.sizeBytes; yield) {
           const step = yield* this.#read(segment, position)
-          knowsOpen ||= yield* this.#learnOpen(cleaned.baseOffset, step.batches, rules)
+          isOpenLoaded ||= yield* this.#loadOpenTransactions(
+            cleaned.baseOffset,
+            step.batches,
+            rules,
+          )
           append(yield* this.#filter(step.batches, rules, aborted))
           last = step.batches.at(-1)?.header ?? last
           position = step.endPosition
@@ -428,23 +432,23 @@ export class Compaction implements CompactionPass {
         append([closingBatch(lastOffset, epoch, last.maxTimestampMs)])
       }
       cleaned.file.queueSync()
-      isWhole = true
+      isComplete = true
     } finally {
-      if (!isWhole) segments.discard(cleaned)
+      if (!isComplete) segments.discard(cleaned)
     }
     return cleaned
   }
 
   /** Returns the filtered batches, and adds the aborted transactions among them to `aborted`. */
   *#filter(
-    batches: readonly WholeBatch[],
+    batches: readonly BatchWithHeader[],
     rules: SegmentRules,
     aborted: IndexEntries,
   ): Reading<Uint8Array[]> {
     const parts: (Uint8Array | Rewrite)[] = []
     const changed: Uint8Array[] = []
     const rewrites: Rewrite[] = []
-    const filter = ({ bytes, header }: WholeBatch, keys: BatchKeys | null): boolean => {
+    const filter = ({ bytes, header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       // An index entry is removed with the last batch of its transaction. If it outlived the
       // marker, consumers would skip the producer's later records.
       const endsData = header.isControl && rules.withData.has(header.producerId)
@@ -473,7 +477,7 @@ const isRewrite = (kept: Uint8Array | Rewrite | null): kept is Rewrite =>
  * Keys from `readFrom` up to `fromOffset` go into the Bloom filter only. Later keys also go into
  * the table.
  */
-interface Filling {
+interface FillOptions {
   readonly readFrom: Offset
   readonly fromOffset: Offset
   /**
@@ -501,8 +505,8 @@ function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean 
 function* readStep(
   segment: Segment,
   position: number,
-): Reading<{ readonly batches: readonly WholeBatch[]; readonly endPosition: number }> {
-  const batches: WholeBatch[] = []
+): Reading<{ readonly batches: readonly BatchWithHeader[]; readonly endPosition: number }> {
+  const batches: BatchWithHeader[] = []
   let endPosition = position
   yield* segment.scan({ from: position, wantsBytes: () => true }, batch => {
     const bytes = batch.bytes()

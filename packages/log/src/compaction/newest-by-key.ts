@@ -107,9 +107,9 @@ export class NewestByKey {
    * Adds a key to the Bloom filter only, for an earlier record that a record passed to `set` may
    * supersede.
    */
-  meet(words: Int32Array, from: number): void {
+  markSeen(words: Int32Array, from: number): void {
     const { filter } = this.#shardOf(words, from)
-    if (filter !== null) enter(filter, words, from)
+    if (filter !== null) addToFilter(filter, words, from)
   }
 
   /** Records the offset of a key. Returns false if the table is full. */
@@ -120,32 +120,32 @@ export class NewestByKey {
     if (offset < baseOffset) return true
     const shard = this.#shardOf(words, from)
     if (shard.filter !== null) {
-      if (enter(shard.filter, words, from)) return true
+      if (addToFilter(shard.filter, words, from)) return true
       // The filter does not store the offset of the earlier occurrence.
       this.firstSuperseded = baseOffset
     }
-    const hasRoom = hasRoomIn(shard) || this.#grow(shard)
+    const hasCapacity = hasCapacityIn(shard) || this.#grow(shard)
     const { slots } = shard
     const at = find(slots, words, from)
-    const former = slots[at + 4] as number
-    const noted = offset - baseOffset + 1
-    if (former === 0) {
-      if (!hasRoom) return false
+    const previous = slots[at + 4] as number
+    const stored = offset - baseOffset + 1
+    if (previous === 0) {
+      if (!hasCapacity) return false
       for (let word = 0; word < 4; word++) slots[at + word] = words[from + word] as number
       shard.keyCount++
     } else {
-      const older = baseOffset + Math.min(former, noted) - 1
+      const older = baseOffset + Math.min(previous, stored) - 1
       this.firstSuperseded = Math.min(this.firstSuperseded, older)
     }
-    slots[at + 4] = Math.max(former, noted)
+    slots[at + 4] = Math.max(previous, stored)
     return true
   }
 
   isSuperseded(words: Int32Array, from: number, offset: Offset): boolean {
     const { slots, keyCount } = this.#shardOf(words, from)
     if (keyCount === 0) return false
-    const noted = slots[find(slots, words, from) + 4] as number
-    return noted !== 0 && (this.#baseOffset as Offset) + noted - 1 > offset
+    const stored = slots[find(slots, words, from) + 4] as number
+    return stored !== 0 && (this.#baseOffset as Offset) + stored - 1 > offset
   }
 
   #shardOf(words: Int32Array, from: number): Shard {
@@ -173,20 +173,20 @@ export class NewestByKey {
   }
 }
 
-const hasRoomIn = ({ slots, keyCount }: Shard): boolean =>
+const hasCapacityIn = ({ slots, keyCount }: Shard): boolean =>
   (keyCount + 1) * slotWords <= slots.length * loadMax
 
 /**
  * Adds a key, and returns true if it was definitely absent. Its four bits are in one word, so this
  * costs one cache miss.
  */
-function enter(filter: Int32Array, words: Int32Array, from: number): boolean {
+function addToFilter(filter: Int32Array, words: Int32Array, from: number): boolean {
   const at = ((words[from + 2] as number) >>> 1) % filter.length
   const pick = words[from + 3] as number
   const bits = (1 << pick) | (1 << (pick >>> 5)) | (1 << (pick >>> 10)) | (1 << (pick >>> 15))
-  const former = filter[at] as number
-  filter[at] = former | bits
-  return (former & bits) !== bits
+  const previous = filter[at] as number
+  filter[at] = previous | bits
+  return (previous & bits) !== bits
 }
 
 /**

@@ -79,7 +79,7 @@ export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
 }
 
 /** What the clean shutdown marker or the incarnation marker records about the previous process. */
-export interface Farewell {
+export interface ProcessMarker {
   readonly brokerEpoch: number
   /** False for Kafka and for older Trimaran releases, which keep no inventory. */
   readonly hasInventory: boolean
@@ -93,7 +93,7 @@ export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
  * Returns null for an invalid marker. The epoch is −1 if the marker has none, as in the empty file
  * that old brokers write.
  */
-export function parseCleanShutdown(bytes: Uint8Array): Farewell | null {
+export function parseCleanShutdown(bytes: Uint8Array): ProcessMarker | null {
   if (bytes.length === 0) return { brokerEpoch: -1, hasInventory: false }
   try {
     const marker: unknown = JSON.parse(textOf(bytes))

@@ -47,9 +47,9 @@ const compactionKeyBytesMax = 128 * 1024 * 1024
  * Directory fsyncs may use only a quarter of the file system thread pool, because each can block
  * for a second.
  */
-const nameSyncsAtOnce = 4
+const concurrentDirectorySyncsMax = 4
 
-const roomCheckMs = 1000
+const spaceCheckIntervalMs = 1000
 
 export interface LogDirectoryOptions {
   readonly disk: ServingDisk
@@ -152,12 +152,12 @@ export class LogContext {
    */
   readonly activeIndexes: LoadedIndexes<Segments>
   /** Limits concurrent directory fsyncs, each of which holds two descriptors and a pool thread. */
-  readonly nameSyncs = new Slots(nameSyncsAtOnce)
+  readonly directorySyncs = new Slots(concurrentDirectorySyncsMax)
   /**
    * Fsyncs the data directory off the event loop, making new partition directories durable.
    * Concurrent callers share one fsync.
    */
-  readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
+  readonly dataDirectorySync = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
   readonly strays: StrayFolders
   readonly directory: string
   readonly names: DirectoryNames
@@ -258,11 +258,11 @@ export class LogContext {
   }
 
   /** Resolves when there is free space for a copy of this size, or `isWanted` returns false. */
-  async untilRoomFor(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
+  async waitForFreeSpace(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
     const mustWait = (): boolean => isWanted() && this.room.spareBytes('repair') < sizeBytes
     if (mustWait())
       this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
-    while (mustWait()) await new Promise<void>(resolve => this.later(roomCheckMs, resolve))
+    while (mustWait()) await new Promise<void>(resolve => this.later(spaceCheckIntervalMs, resolve))
   }
 
   /** Calls `work` after the delay, unless `stop` is called first. */

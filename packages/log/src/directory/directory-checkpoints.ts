@@ -23,7 +23,7 @@ class OffsetsFile {
    * The partitions removed by each in-flight write. The file on disk lists them until that write
    * completes.
    */
-  readonly #deletionsUnderWay = new Set<ReadonlySet<string>>()
+  readonly #deletionsInFlight = new Set<ReadonlySet<string>>()
 
   constructor(disk: ServingDisk, path: string, logEvent: LogEvent) {
     this.#disk = disk
@@ -68,8 +68,8 @@ class OffsetsFile {
     const keys = this.#deletedKeys
     if (keys.size === 0) return
     this.#deletedKeys = new Set()
-    this.#deletionsUnderWay.add(keys)
-    void this.#disk.settled(this.#path).then(() => this.#deletionsUnderWay.delete(keys))
+    this.#deletionsInFlight.add(keys)
+    void this.#disk.settled(this.#path).then(() => this.#deletionsInFlight.delete(keys))
   }
 
   /**
@@ -79,7 +79,7 @@ class OffsetsFile {
   deleteDurably(topicName: string, partition: number): boolean {
     this.delete(topicName, partition)
     const key = keyOf(topicName, partition)
-    if (!this.#deletedKeys.has(key)) return [...this.#deletionsUnderWay].some(keys => keys.has(key))
+    if (!this.#deletedKeys.has(key)) return [...this.#deletionsInFlight].some(keys => keys.has(key))
     this.write()
     return true
   }
@@ -158,16 +158,16 @@ export class DirectoryCheckpoints {
     logs: Iterable<PartitionLog>,
     mayBeOlder: (log: PartitionLog) => boolean,
   ): void {
-    let hasFallen = false
+    let hasDecreased = false
     for (const log of logs) {
       const { topicName, partition, logStartOffset } = log
       const stored = this.highWatermark(topicName, partition)
       const offsetMax = mayBeOlder(log) ? logStartOffset : log.logEndOffset
-      hasFallen ||= stored > offsetMax
+      hasDecreased ||= stored > offsetMax
       const clamped = Math.min(Math.max(stored, logStartOffset), offsetMax)
       this.#highWatermarks.set(topicName, partition, clamped)
     }
-    if (hasFallen) this.#highWatermarks.write()
+    if (hasDecreased) this.#highWatermarks.write()
   }
 
   writeHighWatermarks(entries: Iterable<CheckpointEntry>): void {
@@ -186,7 +186,7 @@ export class DirectoryCheckpoints {
       } else {
         this.#firstDirtyOffsets.delete(log.topicName, log.partition)
       }
-      this.#noteStart(log)
+      this.#recordStartOffset(log)
     }
     this.#firstDirtyOffsets.write()
     this.#logStartOffsets.write()
@@ -194,11 +194,16 @@ export class DirectoryCheckpoints {
   }
 
   writeLogStarts(logs: Iterable<PartitionLog>): void {
-    for (const log of logs) if (log.isOnDisk) this.#noteStart(log)
+    for (const log of logs) if (log.isOnDisk) this.#recordStartOffset(log)
     this.#logStartOffsets.write()
   }
 
-  #noteStart({ topicName, partition, startsInsideSegment, logStartOffset }: PartitionLog): void {
+  #recordStartOffset({
+    topicName,
+    partition,
+    startsInsideSegment,
+    logStartOffset,
+  }: PartitionLog): void {
     if (startsInsideSegment) this.#logStartOffsets.set(topicName, partition, logStartOffset)
     else this.#logStartOffsets.delete(topicName, partition)
   }

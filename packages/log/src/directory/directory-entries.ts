@@ -3,7 +3,7 @@ import type { StrayReason } from '../set-aside/stray-note.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
 import type { LogContext, LogIdentity } from './context.ts'
 import * as names from './file-names.ts'
-import type { FormerLife } from './former-life.ts'
+import type { PreviousRun } from './former-life.ts'
 
 /** A partition directory found at startup. */
 export interface FoundLog {
@@ -19,7 +19,11 @@ export interface FoundLog {
  * partition directory. If a non-empty log has lost its `partition.metadata`, the file is recreated
  * from the inventory.
  */
-export function identify(context: LogContext, name: string, former: FormerLife): FoundLog | null {
+export function identify(
+  context: LogContext,
+  name: string,
+  previous: PreviousRun,
+): FoundLog | null {
   const { disk } = context
   const parsed = names.parsePartitionDirectoryName(name)
   if (parsed === null) return null
@@ -34,7 +38,7 @@ export function identify(context: LogContext, name: string, former: FormerLife):
   const stored = names.parsePartitionMetadata(text)
   if (isOwn(stored)) return { ...log, topicId: stored }
   if (isFile(disk, directory)) return null
-  const topicId = former.topicIdOf(log)
+  const topicId = previous.topicIdOf(log)
   if (!isOwn(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
   disk.replaceFile(
     path,
@@ -98,7 +102,7 @@ export function retire(
   // directory as lost.
   context.disk.inOrder(path)
   if (reason === 'delete') context.disk.rename(path, retired)
-  else context.strays.moveAside({ from: path, to: retired }, log, reason)
+  else context.strays.quarantineLog({ from: path, to: retired }, log, reason)
   return retired
 }
 

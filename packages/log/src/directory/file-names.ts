@@ -12,7 +12,7 @@ export const cleanShutdownFileName = '.kafka_cleanshutdown'
 /**
  * The incarnation marker, which records the broker epoch and the page cache id. See life-marker.ts.
  */
-export const lifeFileName = '.trimaran_life'
+export const incarnationFileName = '.trimaran_life'
 /** An empty file that exists in a log's directory during truncation. See truncation-marker.ts. */
 export const truncatingFileName = '.trimaran_truncating'
 /** Lists the logs and their end offsets. See inventory.ts. */

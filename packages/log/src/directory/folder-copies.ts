@@ -8,7 +8,7 @@ import { parseStrayName } from '../set-aside/stray-note.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'
-import type { FormerLife } from './former-life.ts'
+import type { PreviousRun } from './former-life.ts'
 import type { ListedLog } from './inventory-file.ts'
 import { repairMistakenFolders } from './mistaken-folder.ts'
 
@@ -22,10 +22,10 @@ interface Folder {
 /**
  * Restores the names of renamed partition directories, and returns the entries that are not copies.
  */
-export function entriesWithoutCopies(context: LogContext, former: FormerLife): string[] {
+export function entriesWithoutCopies(context: LogContext, previous: PreviousRun): string[] {
   const { disk, directory } = context
-  repairMistakenFolders(context, former)
-  const listed = Map.groupBy(former.listed(), log => log.topicId)
+  repairMistakenFolders(context, previous)
+  const listed = Map.groupBy(previous.listed(), log => log.topicId)
   const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
   // Once the topic is removed from this node, only this file identifies the remaining folder as a
   // copy.
@@ -34,7 +34,7 @@ export function entriesWithoutCopies(context: LogContext, former: FormerLife): s
   const known = new Set(knownText.split('\n'))
   const copies = new Map<string, string>()
   for (const [topicId, ofTopic] of Map.groupBy(folders, folder => folder.topicId)) {
-    const topic = new TopicFolders(context, former, ofTopic, listed.get(topicId) ?? [])
+    const topic = new TopicFolders(context, previous, ofTopic, listed.get(topicId) ?? [])
     for (const folder of topic.resolve(known)) {
       const { name } = folder
       copies.set(name, lineOf(folder))
@@ -85,13 +85,13 @@ const usualName = (log: NonNullable<Folder['named']>): string =>
 /** All folders with the same topic id. Segments are read only if the names are ambiguous. */
 class TopicFolders {
   readonly #context: LogContext
-  readonly #former: FormerLife
+  readonly #previous: PreviousRun
   readonly #folders: readonly Folder[]
   readonly #listed: readonly ListedLog[]
 
-  constructor(context: LogContext, former: FormerLife, folders: Folder[], listed: ListedLog[]) {
+  constructor(context: LogContext, previous: PreviousRun, folders: Folder[], listed: ListedLog[]) {
     this.#context = context
-    this.#former = former
+    this.#previous = previous
     this.#folders = folders
     this.#listed = listed
   }
@@ -111,7 +111,7 @@ class TopicFolders {
     for (const log of missing.values()) this.#restoreName(log, unlisted)
     // An unlisted partition of the right topic may have been brought from another node.
     const isOfSibling = (folder: Folder): boolean =>
-      this.#former.isInventoryComplete &&
+      this.#previous.isInventoryComplete &&
       originals.some(original => this.#files(original).continues(this.#files(folder)))
     return [...unlisted].filter(
       folder =>
@@ -127,7 +127,7 @@ class TopicFolders {
       .filter(folder => !knownCopies.has(lineOf(folder)))
       .flatMap(folder => (folder.named ? { ...folder.named, folder } : []))
     if (all.every(each => each.topicName === all[0]?.topicName)) return all[0]?.topicName ?? null
-    const checkpointed = all.filter(each => this.#former.isCheckpointed(each))
+    const checkpointed = all.filter(each => this.#previous.isCheckpointed(each))
     const ranked = (checkpointed.length > 0 ? checkpointed : all)
       .map(each => ({ ...each, endOffset: this.#files(each.folder).endOffset() }))
       .sort((a, b) => b.endOffset - a.endOffset || a.topicName.length - b.topicName.length)
@@ -146,7 +146,7 @@ class TopicFolders {
       return number === undefined ? null : Number(number)
     }
     const isOfPartition = (folder: Folder): boolean => {
-      if (folder.named?.topicName === log.topicName && !this.#former.isInventoryComplete)
+      if (folder.named?.topicName === log.topicName && !this.#previous.isInventoryComplete)
         return false
       const number = partitionInName(folder)
       return number === null ? this.#listed.length === 1 : number === log.partition
@@ -158,14 +158,14 @@ class TopicFolders {
     if (longest === undefined || longest.endOffset < log.endOffset) return
     const { folder, endOffset } = longest
     // A longer log may be another partition, or a copy from before a truncation.
-    const isEndExact = this.#former.wasCleanShutdown && this.#former.isInventoryComplete
+    const isEndExact = this.#previous.wasCleanShutdown && this.#previous.isInventoryComplete
     if ((isEndExact || partitionInName(folder) === null) && endOffset > log.endOffset) return
     unlisted.delete(folder)
     disk.rename(`${directory}/${folder.name}`, path)
     disk.queueDirectorySync(directory)
     // An up-to-date copy is indistinguishable from the original, but may be missing the last
     // writes.
-    this.#former.distrust(log)
+    this.#previous.distrust(log)
     logEvent('warn', 'renamed partition folder restored', {
       from: `${directory}/${folder.name}`,
       path,

@@ -6,7 +6,7 @@ import {
   type TopicId,
 } from '@trimaran/common'
 import type { LogCheckpoints } from '../recovery/recovery.ts'
-import { type Farewell, parseCleanShutdown } from './checkpoints.ts'
+import { type ProcessMarker, parseCleanShutdown } from './checkpoints.ts'
 import type { LogIdentity } from './context.ts'
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
@@ -17,7 +17,7 @@ import {
   type ListedName,
   parseInventory,
 } from './inventory-file.ts'
-import { isLifeOfEarlierRelease, readLife } from './life-marker.ts'
+import { isMarkerOfEarlierRelease, readIncarnationMarker } from './life-marker.ts'
 
 const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
   `${topicName} ${partition}`
@@ -30,7 +30,7 @@ const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =
  * incarnation marker. Otherwise the machine crashed, an older release ran, or files were restored
  * from a backup, and the checkpoints are consulted too.
  */
-export class FormerLife {
+export class PreviousRun {
   readonly wasCleanShutdown: boolean
   /** The logs listed with end offset 0. Null if unlisted logs may also have been written to. */
   readonly possiblyWritten: readonly ListedLog[] | null
@@ -56,24 +56,25 @@ export class FormerLife {
    */
   constructor(disk: ServingDisk, directory: string, checkpoints: DirectoryCheckpoints) {
     const marker = takeMarker(disk, directory)
-    const farewell = marker ?? readLife(disk, directory)
+    const processMarker = marker ?? readIncarnationMarker(disk, directory)
     const path = `${directory}/${inventoryFileName}`
     // An older release does not update the inventory written by a newer one.
-    const isKept = farewell?.hasInventory !== false
+    const isKept = processMarker?.hasInventory !== false
     const { stamp, logs, tracksFirstWrites } = parseInventory(
       isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
     )
-    this.wasEarlierRelease = farewell === null ? isLifeOfEarlierRelease(disk, directory) : !isKept
+    this.wasEarlierRelease =
+      processMarker === null ? isMarkerOfEarlierRelease(disk, directory) : !isKept
     this.wasCleanShutdown = marker !== null
     this.isInventoryComplete =
       stamp !== null &&
-      stamp.brokerEpoch === farewell?.brokerEpoch &&
+      stamp.brokerEpoch === processMarker?.brokerEpoch &&
       (stamp.isClosed || marker === null)
-    const isTrusted = farewell !== null && (this.isInventoryComplete || !isKept)
-    this.brokerEpoch = isTrusted ? farewell.brokerEpoch : noEpoch
+    const isTrusted = processMarker !== null && (this.isInventoryComplete || !isKept)
+    this.brokerEpoch = isTrusted ? processMarker.brokerEpoch : noEpoch
     // Every release removes the clean shutdown marker, but the oldest leave the inventory closed.
     const mayBeStale =
-      farewell === null
+      processMarker === null
         ? stamp?.isClosed === true || this.wasEarlierRelease
         : !this.isInventoryComplete
     this.possiblyWritten =
@@ -181,11 +182,11 @@ export class FormerLife {
   }
 }
 
-function takeMarker(disk: ServingDisk, directory: string): Farewell | null {
+function takeMarker(disk: ServingDisk, directory: string): ProcessMarker | null {
   const path = `${directory}/${cleanShutdownFileName}`
   if (!disk.exists(path)) return null
-  const farewell = parseCleanShutdown(disk.readFile(path))
+  const processMarker = parseCleanShutdown(disk.readFile(path))
   disk.removeFile(path)
   disk.queueDirectorySync(directory)
-  return farewell
+  return processMarker
 }

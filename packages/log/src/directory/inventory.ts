@@ -13,12 +13,12 @@ import {
 } from './inventory-file.ts'
 
 /** New log end offsets are collected for this long and then recorded in one write. */
-const noteDelayMinMs = 100
+const recordDelayMinMs = 100
 /**
  * Recording an end offset takes about 2 µs per log. The delay grows with the number of logs to keep
  * that under 2% of CPU time.
  */
-const noteDelayPerLogMs = 0.1
+const recordDelayPerLogMs = 0.1
 /** The file is rewritten when it exceeds four times its initial size plus this many bytes. */
 const slackBytes = 1024 * 1024
 
@@ -49,7 +49,7 @@ export class Inventory {
   /** Null until this process has written the file. */
   #sizeBytes: number | null = null
   #sizeBytesMax = 0
-  #noteDelayMs = noteDelayMinMs
+  #recordDelayMs = recordDelayMinMs
 
   constructor(context: LogContext, path: string) {
     this.#context = context
@@ -101,7 +101,7 @@ export class Inventory {
     disk.inOrder(directory, this.#path)
   }
 
-  beginLife(brokerEpoch: BrokerEpoch): void {
+  beginIncarnation(brokerEpoch: BrokerEpoch): void {
     this.#stamp = { brokerEpoch, isClosed: false }
     this.#append([stampLine(this.#stamp)])
   }
@@ -135,23 +135,23 @@ export class Inventory {
 
   /** Called on every append, so it must stay cheap. */
   grew(log: LogOwner): void {
-    if (this.#grown.size === 0) this.#noteLater()
+    if (this.#grown.size === 0) this.#scheduleRecording()
     this.#grown.add(log)
   }
 
-  #noteLater(): void {
-    this.#context.later(this.#noteDelayMs, () => {
+  #scheduleRecording(): void {
+    this.#context.later(this.#recordDelayMs, () => {
       if (this.#context.failed !== null) return
       try {
-        this.#noteEnds()
+        this.#recordEndOffsets()
       } catch (error) {
         this.#context.fail(error, this.#path)
       }
     })
   }
 
-  #noteEnds(): void {
-    this.#noteDelayMs = Math.max(noteDelayMinMs, this.#grown.size * noteDelayPerLogMs)
+  #recordEndOffsets(): void {
+    this.#recordDelayMs = Math.max(recordDelayMinMs, this.#grown.size * recordDelayPerLogMs)
     const lines: string[] = []
     for (const log of this.#grown) {
       const line =
@@ -160,7 +160,7 @@ export class Inventory {
       if (log.isClosed || log.writtenEndOffset >= log.logEndOffset) this.#grown.delete(log)
     }
     if (lines.length > 0) this.#append(lines)
-    if (this.#grown.size > 0) this.#noteLater()
+    if (this.#grown.size > 0) this.#scheduleRecording()
   }
 
   #append(lines: readonly string[], { isSynced = false } = {}): void {

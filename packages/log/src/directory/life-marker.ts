@@ -1,6 +1,6 @@
 import { type BrokerEpoch, ClusterError, type ServingDisk } from '@trimaran/common'
-import { bytesOf, type Farewell, textOf } from './checkpoints.ts'
-import { lifeFileName } from './file-names.ts'
+import { bytesOf, type ProcessMarker, textOf } from './checkpoints.ts'
+import { incarnationFileName } from './file-names.ts'
 
 /**
  * Writes the incarnation marker: the broker epoch and the id of the page cache in use. Writes
@@ -9,9 +9,13 @@ import { lifeFileName } from './file-names.ts'
  *
  * The file is never synced, because it is useful only while that page cache exists.
  */
-export function writeLife(disk: ServingDisk, directory: string, brokerEpoch: BrokerEpoch): void {
-  const path = `${directory}/${lifeFileName}`
-  forgetLife(disk, directory)
+export function writeIncarnationMarker(
+  disk: ServingDisk,
+  directory: string,
+  brokerEpoch: BrokerEpoch,
+): void {
+  const path = `${directory}/${incarnationFileName}`
+  removeIncarnationMarker(disk, directory)
   const file = disk.open(path, { create: true })
   const identify = (): void => {
     try {
@@ -37,43 +41,43 @@ function ignoreFailure(error: unknown): void {
 /**
  * Returns the previous process's marker if none of its writes can have been lost, otherwise null.
  */
-export function readLife(disk: ServingDisk, directory: string): Farewell | null {
-  const path = `${directory}/${lifeFileName}`
+export function readIncarnationMarker(disk: ServingDisk, directory: string): ProcessMarker | null {
+  const path = `${directory}/${incarnationFileName}`
   if (!disk.exists(path)) return null
-  const life = parseLife(textOf(disk.readFile(path)))
-  const isIntact = life !== null && life.pageCacheId === disk.pageCacheId(path)
-  return isIntact ? life : null
+  const marker = parseMarker(textOf(disk.readFile(path)))
+  const isIntact = marker !== null && marker.pageCacheId === disk.pageCacheId(path)
+  return isIntact ? marker : null
 }
 
 /**
  * True if the marker was written by a release without an inventory, even if the machine has
  * rebooted since.
  */
-export function isLifeOfEarlierRelease(disk: ServingDisk, directory: string): boolean {
-  const path = `${directory}/${lifeFileName}`
-  return disk.exists(path) && parseLife(textOf(disk.readFile(path)))?.hasInventory === false
+export function isMarkerOfEarlierRelease(disk: ServingDisk, directory: string): boolean {
+  const path = `${directory}/${incarnationFileName}`
+  return disk.exists(path) && parseMarker(textOf(disk.readFile(path)))?.hasInventory === false
 }
 
 /** Removes the marker. After a failed write or fsync, the page cache may differ from the device. */
-function forgetLife(disk: ServingDisk, directory: string): void {
-  const path = `${directory}/${lifeFileName}`
+function removeIncarnationMarker(disk: ServingDisk, directory: string): void {
+  const path = `${directory}/${incarnationFileName}`
   if (disk.exists(path)) disk.removeFile(path)
 }
 
 /** Removes the marker, ignoring errors from a failing disk. */
-export function forgetLifeIfPossible(disk: ServingDisk, directory: string): void {
+export function tryRemoveIncarnationMarker(disk: ServingDisk, directory: string): void {
   try {
-    forgetLife(disk, directory)
+    removeIncarnationMarker(disk, directory)
   } catch (error) {
     ignoreFailure(error)
   }
 }
 
-function parseLife(text: string): (Farewell & { readonly pageCacheId: string }) | null {
+function parseMarker(text: string): (ProcessMarker & { readonly pageCacheId: string }) | null {
   try {
-    const life: unknown = JSON.parse(text)
-    if (typeof life !== 'object' || life === null) return null
-    const { version, brokerEpoch, pageCacheId, hasInventory } = life as Record<string, unknown>
+    const marker: unknown = JSON.parse(text)
+    if (typeof marker !== 'object' || marker === null) return null
+    const { version, brokerEpoch, pageCacheId, hasInventory } = marker as Record<string, unknown>
     if (version !== 0 || typeof pageCacheId !== 'string') return null
     return Number.isSafeInteger(brokerEpoch)
       ? {

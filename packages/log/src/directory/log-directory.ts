@@ -16,9 +16,9 @@ import {
 import type { LogState } from '../log-state.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
-import { formerEndOf, type LogCheckpoints, openLogState } from '../recovery/recovery.ts'
+import { previousEndOffsetOf, type LogCheckpoints, openLogState } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
-import { DamagedLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
+import { CorruptLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../set-aside/stray-folders.ts'
 import type { StrayReason } from '../set-aside/stray-note.ts'
@@ -34,10 +34,10 @@ import { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { identify, makeDurable, retire, retireUnidentified } from './directory-entries.ts'
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
-import { FormerLife } from './former-life.ts'
+import { PreviousRun } from './former-life.ts'
 import { keyOf, type ListedLog } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
-import { forgetLifeIfPossible, writeLife } from './life-marker.ts'
+import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './life-marker.ts'
 import {
   type DamagedLog,
   firstRecordEndOffset,
@@ -58,9 +58,9 @@ export type DamageListener = (topicId: TopicId, partition: number, error: Cluste
  */
 const startCheckpointDelayMs = 1000
 /** Logs closed concurrently: enough to keep the device busy, few enough for the file pool. */
-const closesAtOnce = 16
+const concurrentClosesMax = 16
 /** Logs salvaged concurrently. Each holds two descriptors and a few megabytes. */
-const salvagesAtOnce = 4
+const concurrentSalvagesMax = 4
 
 /**
  * A broker's data directory: its partition logs, their inventory and checkpoints, and the clean
@@ -84,13 +84,13 @@ export class LogDirectory {
   readonly #checkpoints: DirectoryCheckpoints
   readonly #inventory: Inventory
   readonly #logs = new ByPartition<PartitionLog>()
-  readonly #damaged = new Map<string, DamagedLog>()
+  readonly #corrupt = new Map<string, DamagedLog>()
   readonly #losses = new Map<string, Loss>()
   readonly #salvages = new Map<DamagedLog, Salvage>()
-  readonly #salvageSlots = new Slots(salvagesAtOnce)
+  readonly #salvageSlots = new Slots(concurrentSalvagesMax)
   #hasTornTail = false
   #isStartCheckpointDue = false
-  #onDamage: DamageListener = () => {}
+  #onCorruption: DamageListener = () => {}
 
   private constructor(options: LogDirectoryOptions) {
     const { disk, directory } = options
@@ -100,7 +100,8 @@ export class LogDirectory {
     this.#context = new LogContext(options, {
       directoryNeeded: (path, log) => this.#makeDirectory(path, log),
       damaged: ({ topicId, partition }, error) => {
-        if (this.log(topicId, partition) !== undefined) this.#onDamage(topicId, partition, error)
+        if (this.log(topicId, partition) !== undefined)
+          this.#onCorruption(topicId, partition, error)
       },
       grew: log => this.#inventory.grew(log),
       tailTorn: () => {
@@ -120,20 +121,21 @@ export class LogDirectory {
     this.#inventory = new Inventory(this.#context, this.#path(names.inventoryFileName))
     this.missingPrefixes = new MissingPrefixes(this.#context)
     makeDurable(disk, directory)
-    const former = new FormerLife(disk, directory, this.#checkpoints)
-    this.wasCleanShutdown = former.wasCleanShutdown
-    for (const name of entriesWithoutCopies(this.#context, former))
-      this.#openEntry(name, former, options)
-    for (const log of former.missing()) this.#noteLoss(log, null, former)
-    const changed = [...this.missingPrefixes.unreported(), ...former.distrusted]
-    const lacking = [...this.#losses.values(), ...this.#damaged.values(), ...changed]
-    const brokerEpoch = this.#hasTornTail && !former.wasCleanShutdown ? noEpoch : former.brokerEpoch
-    this.previousBrokerEpoch = lacking.length === 0 ? brokerEpoch : noEpoch
-    this.namedLosses = nameLosses(brokerEpoch, lacking)
+    const previous = new PreviousRun(disk, directory, this.#checkpoints)
+    this.wasCleanShutdown = previous.wasCleanShutdown
+    for (const name of entriesWithoutCopies(this.#context, previous))
+      this.#openEntry(name, previous, options)
+    for (const log of previous.missing()) this.#recordLoss(log, null, previous)
+    const changed = [...this.missingPrefixes.unreported(), ...previous.distrusted]
+    const incomplete = [...this.#losses.values(), ...this.#corrupt.values(), ...changed]
+    const brokerEpoch =
+      this.#hasTornTail && !previous.wasCleanShutdown ? noEpoch : previous.brokerEpoch
+    this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
+    this.namedLosses = nameLosses(brokerEpoch, incomplete)
     // Otherwise the next startup would trust an older release's incarnation marker and ignore the
     // inventory.
-    if (lacking.length > 0 && !former.isInventoryComplete) this.distrustPageCache()
-    if (former.possiblyWritten !== null) this.#inventory.resumeTracking(former.possiblyWritten)
+    if (incomplete.length > 0 && !previous.isInventoryComplete) this.distrustPageCache()
+    if (previous.possiblyWritten !== null) this.#inventory.resumeTracking(previous.possiblyWritten)
     this.#recordOpening(brokerEpoch)
   }
 
@@ -189,15 +191,15 @@ export class LogDirectory {
   beginLife(brokerEpoch: BrokerEpoch): void {
     this.#guarded(this.directory, () => {
       this.missingPrefixes.markReported()
-      this.#inventory.beginLife(brokerEpoch)
-      this.#disk.inOrder(this.#path(names.lifeFileName))
-      writeLife(this.#disk, this.directory, brokerEpoch)
+      this.#inventory.beginIncarnation(brokerEpoch)
+      this.#disk.inOrder(this.#path(names.incarnationFileName))
+      writeIncarnationMarker(this.#disk, this.directory, brokerEpoch)
     })
   }
 
   /** Call it after a failed write, because the page cache may then differ from the device. */
   distrustPageCache(): void {
-    forgetLifeIfPossible(this.#disk, this.directory)
+    tryRemoveIncarnationMarker(this.#disk, this.directory)
   }
 
   log(topicId: TopicId, partition: number): PartitionLog | undefined {
@@ -209,13 +211,13 @@ export class LogDirectory {
   }
 
   damaged(): Iterable<DamagedLog> {
-    return this.#damaged.values()
+    return this.#corrupt.values()
   }
 
   damagedLog(topicId: TopicId, partition: number): DamagedLog | undefined {
-    return this.#damaged.size === 0
+    return this.#corrupt.size === 0
       ? undefined
-      : this.#damaged.get(partitionKey(topicId, partition))
+      : this.#corrupt.get(partitionKey(topicId, partition))
   }
 
   /**
@@ -279,17 +281,17 @@ export class LogDirectory {
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
-    const damaged = this.damagedLog(topicId, partition) ?? this.#closeDamaged(topicId, partition)
+    const damaged = this.damagedLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
     if (damaged === undefined || this.#salvages.has(damaged)) return false
     const salvage = new Salvage(this.#context, damaged, damaged.remains, leaderEpoch)
     this.#salvages.set(damaged, salvage)
     try {
       const open = await this.#salvageSlots.run(() => salvage.run())
       if (!this.#salvages.delete(damaged)) return false
-      this.#damaged.delete(partitionKey(topicId, partition))
+      this.#corrupt.delete(partitionKey(topicId, partition))
       const log = this.#add(damaged, open)
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
-      this.#noteLoss({ ...damaged, endOffset: damaged.formerEndOffset }, log, null)
+      this.#recordLoss({ ...damaged, endOffset: damaged.formerEndOffset }, log, null)
       return true
     } catch (error) {
       if (error instanceof ClusterError && error.code === 'STOPPING') return false
@@ -297,7 +299,7 @@ export class LogDirectory {
     }
   }
 
-  #closeDamaged(topicId: TopicId, partition: number): DamagedLog | undefined {
+  #closeCorrupt(topicId: TopicId, partition: number): DamagedLog | undefined {
     const log = this.log(topicId, partition)
     const segments = log && this.#context.segmentsOf.get(log)
     if (log === undefined || segments?.isOnDisk !== true) return undefined
@@ -318,7 +320,7 @@ export class LogDirectory {
     this.#logs.delete(topicId, partition)
     log.abandon()
     this.missingPrefixes.forget(log)
-    this.#damaged.set(partitionKey(topicId, partition), damaged)
+    this.#corrupt.set(partitionKey(topicId, partition), damaged)
     return damaged
   }
 
@@ -332,15 +334,15 @@ export class LogDirectory {
    * modify logs synchronously.
    */
   onDamage(listener: DamageListener): void {
-    this.#onDamage = listener
+    this.#onCorruption = listener
   }
 
   /** @throws ClusterError CORRUPT if a corrupt log exists for this partition */
   create(log: NewLog): PartitionLog {
     const { topicId, topicName, partition } = log
-    const isThere = this.#logs.get(topicId, partition) !== undefined
-    assert(!isThere, `${topicName}-${partition} exists`)
-    const damaged = this.#damaged.get(partitionKey(topicId, partition))
+    const exists = this.#logs.get(topicId, partition) !== undefined
+    assert(!exists, `${topicName}-${partition} exists`)
+    const damaged = this.#corrupt.get(partitionKey(topicId, partition))
     if (damaged !== undefined) throw damaged.error
     if (this.#context.failed !== null) throw this.#context.failed
     this.#checkpoints.forget(topicName, partition)
@@ -393,7 +395,7 @@ export class LogDirectory {
       return
     }
     const key = partitionKey(topicId, partition)
-    const damaged = this.#damaged.get(key)
+    const damaged = this.#corrupt.get(key)
     if (damaged === undefined) return
     this.#salvages.get(damaged)?.cancel()
     this.#salvages.delete(damaged)
@@ -402,7 +404,7 @@ export class LogDirectory {
       retire(this.#context, damaged.directory, damaged, reason)
     })
     this.#context.names.release(damaged)
-    this.#damaged.delete(key)
+    this.#corrupt.delete(key)
     this.#checkpoints.forget(damaged.topicName, damaged.partition)
   }
 
@@ -448,7 +450,7 @@ export class LogDirectory {
     const logs = [...this.#logs.values()]
     try {
       while (logs.length > 0)
-        await Promise.all(logs.splice(0, closesAtOnce).map(log => log.close()))
+        await Promise.all(logs.splice(0, concurrentClosesMax).map(log => log.close()))
       if (this.failed === null) {
         this.checkpointRecoveryPoints()
         this.#inventory.replace({ brokerEpoch, isClosed: true }, [...inventoryEntries(this)])
@@ -467,10 +469,10 @@ export class LogDirectory {
     }
   }
 
-  #openEntry(name: string, former: FormerLife, options: LogDirectoryOptions): void {
+  #openEntry(name: string, previous: PreviousRun, options: LogDirectoryOptions): void {
     const path = this.#path(name)
     if (names.isRetiredForDeletion(name)) return this.#context.removeDirectory(path)
-    const found = identify(this.#context, name, former)
+    const found = identify(this.#context, name, previous)
     if (found === null) return this.#context.strays.open(name)
     const { topicId, topicName, partition } = found
     if (topicId === null) return retireUnidentified(this.#context, path, found)
@@ -480,28 +482,28 @@ export class LogDirectory {
       return
     }
     this.#context.names.found(log, found)
-    const recorded = former.take(log)
-    if (former.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
+    const recorded = previous.take(log)
+    if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
     const closed = { context: this.#context, log, directory: path }
     const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
-    this.#openLog(log, path, { ...recorded, logStartOffset }, former)
+    this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
   }
 
-  #openLog(log: NewLog, path: string, recorded: LogCheckpoints, former: FormerLife): void {
+  #openLog(log: NewLog, path: string, recorded: LogCheckpoints, previous: PreviousRun): void {
     const { topicId, partition } = log
-    const endOffset = formerEndOf(this.#disk, path, recorded.formerEndOffset)
+    const endOffset = previousEndOffsetOf(this.#disk, path, recorded.formerEndOffset)
     const checkpoints = { ...recorded, formerEndOffset: endOffset }
     try {
       const opened = this.#add(log, owner => openLogState(this.#context, owner, checkpoints))
-      this.#noteLoss({ ...log, endOffset }, opened, former)
+      this.#recordLoss({ ...log, endOffset }, opened, previous)
     } catch (error) {
-      if (!(error instanceof DamagedLogError)) throw error
+      if (!(error instanceof CorruptLogError)) throw error
       if (quarantineSuperseded({ context: this.#context, log, directory: path }))
-        return this.#openLog(log, path, recorded, former)
+        return this.#openLog(log, path, recorded, previous)
       const { remains } = error
       const formerEndOffset = Math.max(endOffset, remains.logEndOffset)
       const damaged = { ...log, directory: path, error, formerEndOffset, remains }
-      this.#damaged.set(partitionKey(topicId, partition), damaged)
+      this.#corrupt.set(partitionKey(topicId, partition), damaged)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }
   }
@@ -510,21 +512,21 @@ export class LogDirectory {
    * Records a loss if `log` ends before its previous end offset. `log` is null if its directory is
    * missing.
    */
-  #noteLoss(
+  #recordLoss(
     listed: Omit<ListedLog, 'startOffset'>,
     log: PartitionLog | null,
-    former: FormerLife | null,
+    previous: PreviousRun | null,
   ): void {
     const { topicId, topicName, partition, endOffset: formerEndOffset } = listed
     const endOffset = log?.logEndOffset ?? 0
     if (endOffset >= formerEndOffset) return
     const { recoveryPoint } = this.#checkpoints.offsetsOf(listed)
-    const known = former?.lossOf(listed)
+    const known = previous?.lossOf(listed)
     const mayBeUnwritten =
       known === undefined
-        ? former?.brokerEpoch === noEpoch || formerEndOffset === firstRecordEndOffset
+        ? previous?.brokerEpoch === noEpoch || formerEndOffset === firstRecordEndOffset
         : known.isOfUnsyncedTail &&
-          (endOffset >= known.fromOffset || former?.brokerEpoch === noEpoch)
+          (endOffset >= known.fromOffset || previous?.brokerEpoch === noEpoch)
     const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
     const logEndOffset = log === null ? null : endOffset
     const loss = { topicId, topicName, partition, formerEndOffset, logEndOffset, isOfUnsyncedTail }

@@ -1,7 +1,7 @@
 import type { BrokerEpoch, ClusterError, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import { closingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import type { Remains } from '../recovery/survey.ts'
+import type { SurvivingData } from '../recovery/survey.ts'
 import type { LogIdentity, NewLog } from './context.ts'
 import type { KnownLoss, ListedLog, ListedName } from './inventory-file.ts'
 
@@ -30,7 +30,7 @@ export interface DamagedLog extends NewLog {
   readonly directory: string
   readonly error: ClusterError
   readonly formerEndOffset: Offset
-  readonly remains: Remains
+  readonly remains: SurvivingData
 }
 
 /** The broker epoch of a process whose writes are all present, except in these partitions. */

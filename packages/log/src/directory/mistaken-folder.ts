@@ -10,7 +10,7 @@ import {
 import { textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import { metadataFileName, parsePartitionMetadata, partitionDirectoryName } from './file-names.ts'
-import type { FormerLife } from './former-life.ts'
+import type { PreviousRun } from './former-life.ts'
 import type { ListedLog } from './inventory-file.ts'
 
 /**
@@ -23,11 +23,13 @@ import type { ListedLog } from './inventory-file.ts'
  * At that point the inventory has only the copy's name. The correct name remains in the
  * checkpoints.
  */
-export function repairMistakenFolders(context: LogContext, former: FormerLife): void {
+export function repairMistakenFolders(context: LogContext, previous: PreviousRun): void {
   const { disk } = context
-  const orphans = former.orphanedNames()
+  const orphans = previous.orphanedNames()
   if (orphans.length === 0) return
-  const byId = new Map(Array.from(former.listed(), log => [`${log.topicId} ${log.partition}`, log]))
+  const byId = new Map(
+    Array.from(previous.listed(), log => [`${log.topicId} ${log.partition}`, log]),
+  )
   const strays = findReplaced(context)
   for (const name of orphans) {
     const path = pathOf(context, name)
@@ -41,9 +43,9 @@ export function repairMistakenFolders(context: LogContext, former: FormerLife): 
     const copy = new LogFiles(disk, pathOf(context, served))
     if (stray !== undefined) restore(context, { stray, copy, path })
     else if (!isPutBack(context, path, copy)) continue
-    former.forget(served)
-    former.replace(original)
-    former.distrust(original)
+    previous.forget(served)
+    previous.replace(original)
+    previous.distrust(original)
     context.logEvent('warn', 'partition was served from a folder with another name', {
       served: copy.directory,
       path,

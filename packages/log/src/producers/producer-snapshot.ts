@@ -57,14 +57,14 @@ export interface ProducerSnapshot {
   readonly epochsCrc: number | null
 }
 
-export interface Vouched {
+export interface SnapshotExtras {
   readonly summary: SegmentSummary | null
   readonly epochsCrc: number | null
 }
 
 export function encodeProducerSnapshot(
   states: ProducerStates,
-  { summary, epochsCrc }: Vouched,
+  { summary, epochsCrc }: SnapshotExtras,
 ): Uint8Array {
   const entries = [...states.entries()]
   let olderCount = 0
@@ -178,7 +178,7 @@ function readEntry(bytes: Uint8Array, at: number): ProducerEntry {
     coordinatorEpoch: int32At(bytes, at + 34),
     currentTransactionFirstOffset: int64At(bytes, at + 38),
     lastTimestampMs: timestampMs,
-    silentSinceWallMs: null,
+    idleSinceWallMs: null,
     batches: lastSequence < 0 ? [] : [last],
   }
 }
@@ -192,11 +192,11 @@ function readExtension(
   entries: ProducerEntry[],
 ): ProducerSnapshot | null {
   let at = start
-  const room = (neededBytes: number): boolean => at + neededBytes <= bytes.length
+  const hasBytes = (neededBytes: number): boolean => at + neededBytes <= bytes.length
   for (const entry of entries) {
-    if (!room(1)) return null
+    if (!hasBytes(1)) return null
     const olderCount = bytes[at++]!
-    if (olderCount >= batchesKeptMax || !room(olderCount * olderBatchBytes)) {
+    if (olderCount >= batchesKeptMax || !hasBytes(olderCount * olderBatchBytes)) {
       return null
     }
     const older: ProducedBatch[] = []
@@ -210,10 +210,10 @@ function readExtension(
     }
     entry.batches.unshift(...older)
   }
-  if (!room(4)) return null
+  if (!hasBytes(4)) return null
   const decidedCount = int32At(bytes, at)
   at += 4
-  if (decidedCount < 0 || !room(decidedCount * decidedBytes + 1)) return null
+  if (decidedCount < 0 || !hasBytes(decidedCount * decidedBytes + 1)) return null
   const undetermined: { firstOffset: Offset; lastOffset: Offset }[] = []
   for (let number = 0; number < decidedCount; number++, at += decidedBytes) {
     undetermined.push({ firstOffset: int64At(bytes, at), lastOffset: int64At(bytes, at + 8) })
@@ -221,7 +221,7 @@ function readExtension(
   const flags = bytes[at++]!
   const hasSummary = (flags & summaryFlag) !== 0
   const hasEpochs = (flags & epochsFlag) !== 0
-  if (!room((hasSummary ? summaryBytes : 0) + (hasEpochs ? 4 : 0))) return null
+  if (!hasBytes((hasSummary ? summaryBytes : 0) + (hasEpochs ? 4 : 0))) return null
   const summary = hasSummary ? readSummary(bytes, at) : null
   const epochsCrc = hasEpochs ? uint32At(bytes, at + (hasSummary ? summaryBytes : 0)) : null
   return { entries, undetermined, summary, epochsCrc }

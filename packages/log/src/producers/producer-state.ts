@@ -31,7 +31,7 @@ const sequenceCount = 2 ** 31
  * A producer that appended within this time may still retry a batch. Kafka clients give up after
  * two minutes.
  */
-const silenceMs = 5 * 60_000
+const minIdleMs = 5 * 60_000
 
 export interface ProducedBatch {
   readonly lastSequence: number
@@ -49,7 +49,7 @@ export interface ProducerEntry {
   currentTransactionFirstOffset: Offset
   lastTimestampMs: number
   /** Time of the first `expire` call after the producer's last batch; null until then. */
-  silentSinceWallMs: number | null
+  idleSinceWallMs: number | null
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
   /**
@@ -67,7 +67,7 @@ export interface ProducerEntry {
 }
 
 /** Additional context for an append as leader. */
-export interface AppendTerms {
+export interface AppendOptions {
   /** The verification guard of a transactional batch. If omitted, the batch is trusted. */
   readonly guard?: TransactionGuard
   /** The transaction version of a marker. The default is 0. */
@@ -86,7 +86,7 @@ export interface DecidedTransaction extends OffsetSpan {
   readonly committed: boolean
 }
 
-export type ProducerVerdict =
+export type ProducerCheckResult =
   | { readonly kind: 'next' }
   | { readonly kind: 'duplicate'; readonly batch: ProducedBatch }
   | {
@@ -102,7 +102,7 @@ const noEntries = new Map<ProducerId, ProducerEntry>()
 const noneOpen = new Map<ProducerId, Offset>()
 const noneUndetermined: OffsetSpan[] = []
 
-const next: ProducerVerdict = { kind: 'next' }
+const next: ProducerCheckResult = { kind: 'next' }
 
 /**
  * The producer state of a partition: the last five batches of each producer and the first offsets
@@ -160,8 +160,8 @@ export class ProducerStates {
     header: BatchHeader,
     marker: StoredMarker | null,
     leaderEpoch: LeaderEpoch,
-    terms?: AppendTerms,
-  ): ProducerVerdict {
+    terms?: AppendOptions,
+  ): ProducerCheckResult {
     const entry = this.#entries.get(header.producerId)
     if (marker !== null) return checkMarker(entry, header, marker, terms?.markerVersion ?? 0)
     const opening = header.isTransactional
@@ -187,7 +187,7 @@ export class ProducerStates {
     header: BatchHeader,
     leaderEpoch: LeaderEpoch,
     guard: TransactionGuard | undefined,
-  ): ProducerVerdict | null {
+  ): ProducerCheckResult | null {
     if (entry !== undefined && isInOpenTransaction(entry, header)) return null
     if (this.#open.size >= openTransactionCountMax && !this.#open.has(header.producerId)) {
       return rejected(
@@ -222,7 +222,7 @@ export class ProducerStates {
    * Records a marker that the leader has just appended, so that in-flight verifications can detect
    * it.
    */
-  noteMarker({ producerId, lastOffset }: BatchHeader, transactionVersion: number): void {
+  recordMarker({ producerId, lastOffset }: BatchHeader, transactionVersion: number): void {
     const entry = this.#entries.get(producerId)
     if (entry === undefined) return
     const lastUnfencedOffset =
@@ -242,7 +242,7 @@ export class ProducerStates {
       entry.batches = []
     }
     entry.lastTimestampMs = header.maxTimestampMs
-    entry.silentSinceWallMs = null
+    entry.idleSinceWallMs = null
     if (marker !== null) return this.#end(entry, header, marker)
     if (header.baseSequence >= 0) {
       entry.batches.push({
@@ -273,14 +273,14 @@ export class ProducerStates {
     this.#own()
     let entry = this.#entries.get(producerId)
     if (entry === undefined) {
-      if (this.#entries.size >= producerCountMax) this.#dropLongestSilent()
+      if (this.#entries.size >= producerCountMax) this.#evictLeastRecent()
       entry = {
         producerId,
         producerEpoch: -1,
         coordinatorEpoch: -1,
         currentTransactionFirstOffset: -1,
         lastTimestampMs: -1,
-        silentSinceWallMs: null,
+        idleSinceWallMs: null,
         batches: [],
       }
     } else {
@@ -312,7 +312,7 @@ export class ProducerStates {
     list[0] = { firstOffset, lastOffset: (list[0] as OffsetSpan).lastOffset }
   }
 
-  #dropLongestSilent(): void {
+  #evictLeastRecent(): void {
     for (const entry of this.#entries.values()) {
       if (entry.currentTransactionFirstOffset >= 0) continue
       this.#forget(entry)
@@ -354,9 +354,9 @@ export class ProducerStates {
   expire(nowWallMs: number, expirationMs: number): number {
     let expired = 0
     for (const entry of this.#entries.values()) {
-      entry.silentSinceWallMs = Math.min(entry.silentSinceWallMs ?? nowWallMs, nowWallMs)
+      entry.idleSinceWallMs = Math.min(entry.idleSinceWallMs ?? nowWallMs, nowWallMs)
       if (entry.currentTransactionFirstOffset >= 0) continue
-      if (nowWallMs - entry.silentSinceWallMs < Math.min(silenceMs, expirationMs)) continue
+      if (nowWallMs - entry.idleSinceWallMs < Math.min(minIdleMs, expirationMs)) continue
       if (nowWallMs - entry.lastTimestampMs < expirationMs) continue
       this.#forget(entry)
       expired++
@@ -384,7 +384,7 @@ export class ProducerStates {
   }
 }
 
-function rejected(errorCode: ErrorCode, errorMessage: string, event?: string): ProducerVerdict {
+function rejected(errorCode: ErrorCode, errorMessage: string, event?: string): ProducerCheckResult {
   return { kind: 'rejected', errorCode, errorMessage, ...(event && { event }) }
 }
 
@@ -406,7 +406,7 @@ export function findDuplicate(
 const isInOpenTransaction = (entry: ProducerEntry, header: BatchHeader): boolean =>
   entry.currentTransactionFirstOffset >= 0 && entry.producerEpoch === header.producerEpoch
 
-function checkEpoch(entry: ProducerEntry, header: BatchHeader): ProducerVerdict | null {
+function checkEpoch(entry: ProducerEntry, header: BatchHeader): ProducerCheckResult | null {
   if (header.producerEpoch >= entry.producerEpoch) return null
   return rejected(
     errorCodes.INVALID_PRODUCER_EPOCH,
@@ -418,7 +418,7 @@ function checkSequence(
   entry: ProducerEntry,
   header: BatchHeader,
   guard: TransactionGuard | undefined,
-): ProducerVerdict | null {
+): ProducerCheckResult | null {
   // Only batches written by a coordinator on behalf of a producer have no sequence. Validation
   // rejects them from clients.
   if (header.baseSequence < 0) return null
@@ -435,7 +435,7 @@ function checkSequence(
   )
 }
 
-function checkTransaction(entry: ProducerEntry, header: BatchHeader): ProducerVerdict {
+function checkTransaction(entry: ProducerEntry, header: BatchHeader): ProducerCheckResult {
   if (entry.currentTransactionFirstOffset < 0 || header.isTransactional) return next
   return rejected(
     errorCodes.INVALID_TXN_STATE,
@@ -448,7 +448,7 @@ function checkMarker(
   header: BatchHeader,
   marker: StoredMarker,
   transactionVersion: number,
-): ProducerVerdict {
+): ProducerCheckResult {
   if (entry === undefined) return next
   const stale = checkEpoch(entry, header)
   if (stale !== null) return stale

@@ -1,12 +1,12 @@
 import type { ServingDisk, Offset } from '@trimaran/common'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
-import { openCutTo } from '../segment/file-pool.ts'
+import { openTruncatedTo } from '../segment/file-pool.ts'
 import { type Reading, readWholeFile } from '../segment/reading.ts'
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
   type ProducerSnapshot,
-  type Vouched,
+  type SnapshotExtras,
 } from './producer-snapshot.ts'
 import { ProducerStates } from './producer-state.ts'
 
@@ -35,7 +35,7 @@ export interface KeptSnapshot {
 }
 
 /** Returns null if the snapshot is missing or corrupt. */
-export function* keptOfSnapshot(
+export function* readKeptSnapshot(
   disk: ServingDisk,
   directory: string,
   offset: Offset,
@@ -52,18 +52,18 @@ export function writeSnapshot(
   disk: ServingDisk,
   target: { readonly directory: string; readonly offset: Offset },
   states: ProducerStates,
-  vouched: Vouched,
+  extras: SnapshotExtras,
 ): void {
-  const file = openCutTo(disk, pathOf(target.directory, target.offset), 0)
+  const file = openTruncatedTo(disk, pathOf(target.directory, target.offset), 0)
   try {
-    file.append([encodeProducerSnapshot(states, vouched)])
+    file.append([encodeProducerSnapshot(states, extras)])
   } finally {
     file.close()
   }
 }
 
 /** Durably removes the segment summary from a snapshot, keeping its producer state. */
-export function disclaimSegment(disk: ServingDisk, kept: KeptSnapshot): void {
+export function clearSegmentSummary(disk: ServingDisk, kept: KeptSnapshot): void {
   const path = pathOf(kept.directory, kept.offset)
   if (!disk.exists(path)) return
   const bytes = encodeProducerSnapshot(kept.states, { summary: null, epochsCrc: kept.epochsCrc })

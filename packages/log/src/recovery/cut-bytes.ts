@@ -8,7 +8,7 @@ import { formatStrayNote, type StrayNote, strayNoteFileName } from '../set-aside
 const chunkBytes = 1024 * 1024
 
 /** A byte range of a segment file, and the log offset at which it starts. */
-export interface Piece {
+export interface FileRange {
   readonly file: ReadableFile
   readonly from: number
   readonly to: number
@@ -19,8 +19,8 @@ export interface Piece {
  * Appends a byte range to `target`. If the file was truncated externally, only the remaining bytes
  * are copied.
  */
-export function* copyPiece(
-  { file, from, to }: Omit<Piece, 'offset'>,
+export function* copyRange(
+  { file, from, to }: Omit<FileRange, 'offset'>,
   target: Pick<ServingFile, 'append' | 'written'>,
 ): Reading<void> {
   for (let at = from; at < to; at += chunkBytes) {
@@ -37,9 +37,9 @@ export function* copyPiece(
  * Copies bytes that are about to be removed from a log into a new stray folder, and returns its
  * path. The folder is durable before any later change to the log.
  */
-export function* keepAside(
+export function* quarantineRanges(
   { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },
-  pieces: readonly Piece[],
+  pieces: readonly FileRange[],
   terms: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
 ): Reading<string> {
   const { disk, strays, clock } = context
@@ -60,7 +60,7 @@ export function* keepAside(
   for (const piece of pieces) {
     const copy = disk.open(segmentFilePath(path, piece.offset, 'log'), { create: true })
     try {
-      yield* copyPiece(piece, copy)
+      yield* copyRange(piece, copy)
       copy.queueSync()
     } finally {
       copy.close()

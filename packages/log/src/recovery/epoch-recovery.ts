@@ -17,7 +17,7 @@ interface EpochRange {
    * Offset of the clean shutdown snapshot, which has the checksum of the leader epoch checkpoint.
    * Null after an unclean shutdown.
    */
-  readonly vouchedAt: Offset | null
+  readonly shutdownSnapshotOffset: Offset | null
   readonly logStartOffset: Offset
 }
 
@@ -36,8 +36,8 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
   // The file was written after a deletion whose log start offset checkpoint was lost, so it lacks
   // the epochs of the records that reappeared.
   if (isCutOff(epochs, segments, range.logStartOffset)) return rebuildEpochs(segments, range.from)
-  if (range.vouchedAt !== null) {
-    const snapshot = readNow(readSnapshot(disk, segments.directory, range.vouchedAt))
+  if (range.shutdownSnapshotOffset !== null) {
+    const snapshot = readNow(readSnapshot(disk, segments.directory, range.shutdownSnapshotOffset))
     if (snapshot?.epochsCrc === crc32c(bytes)) return epochs
   }
   return agreeWithBatches(epochs, segments, range.from)

@@ -8,7 +8,7 @@ import type { LogContext, LogIdentity } from '../directory/context.ts'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import { readNow } from '../segment/reading.ts'
 import { startMarkerOffsets } from '../segment/start-marker.ts'
-import { keepAside } from './cut-bytes.ts'
+import { quarantineRanges } from './cut-bytes.ts'
 import { LogFiles } from './log-files.ts'
 import type { LogCheckpoints } from './recovery.ts'
 
@@ -74,7 +74,9 @@ function quarantine(closed: ClosedLog, files: LogFiles, bases: readonly Offset[]
   const { context, directory } = closed
   const { disk } = context
   const sizeBytes = bases.reduce((sum, base) => sum + files.sizeOf(base), 0)
-  const keptIn = readNow(keepAside(closed, [], { reason: 'leftover', endOffset: null, sizeBytes }))
+  const keptIn = readNow(
+    quarantineRanges(closed, [], { reason: 'leftover', endOffset: null, sizeBytes }),
+  )
   const kept = new Set(files.bases)
   for (const base of bases) kept.delete(base)
   // Other snapshots may describe a truncated history, and their names would suggest a longer log.

@@ -13,25 +13,25 @@ import { type LogState, logStateOf, type RecoveryReport } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import {
-  disclaimSegment,
-  keptOfSnapshot,
+  clearSegmentSummary,
+  readKeptSnapshot,
   readSnapshot,
   removeSnapshots,
 } from '../producers/snapshots.ts'
 import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
 import { readNow } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
-import { Segments, type SegmentsAside } from '../segment/segments.ts'
-import { keepAside } from './cut-bytes.ts'
+import { Segments, type QuarantineTarget } from '../segment/segments.ts'
+import { quarantineRanges } from './cut-bytes.ts'
 import { loadEpochs } from './epoch-recovery.ts'
 import {
   checkFirstSegment,
   checkSealed,
   isShortenedByCompaction,
-  isVouchedFor,
+  hasMatchingSummary,
   markIfUpgraded,
 } from './sealed-segments.ts'
-import { DamagedLogError, survey } from './survey.ts'
+import { CorruptLogError, survey } from './survey.ts'
 import { syncInterruptedTruncation, whileMarked } from './truncation-marker.ts'
 
 /** What the checkpoints and the inventory record about one log. Missing offsets are 0. */
@@ -64,7 +64,11 @@ interface OpenLogOptions extends LogCheckpoints {
  * names: a segment, index or snapshot is created only once the log reaches its offset. Returns 0
  * after an interrupted truncation, which lowered the end offset intentionally.
  */
-export function formerEndOf(disk: ServingDisk, directory: string, recorded: Offset): Offset {
+export function previousEndOffsetOf(
+  disk: ServingDisk,
+  directory: string,
+  recorded: Offset,
+): Offset {
   let endOffset = recorded
   for (const name of disk.list(directory)) {
     if (name === truncatingFileName) return 0
@@ -77,7 +81,7 @@ export function formerEndOf(disk: ServingDisk, directory: string, recorded: Offs
  * Opens one partition's log. After a clean shutdown, the snapshot at the log end offset describes
  * the active segment and nothing is scanned. Otherwise every batch from the segment of the recovery
  * point onward is verified, and a torn tail is truncated.
- * @throws DamagedLogError if segments are missing or durable or replicated data is corrupt, because
+ * @throws CorruptLogError if segments are missing or durable or replicated data is corrupt, because
  * truncating there would lose acknowledged records
  * @throws ClusterError DISK_FAILED if the disk fails
  */
@@ -92,7 +96,7 @@ export function openLogState(
   } catch (error) {
     try {
       if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
-      throw new DamagedLogError(error.message, survey(segments, checkpoints))
+      throw new CorruptLogError(error.message, survey(segments, checkpoints))
     } finally {
       // The directory may be quarantined next, so leave no open files and no pending index writes.
       segments.close()
@@ -149,7 +153,7 @@ function prepareForAppends(segments: Segments): void {
     // reports it.
     if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
   }
-  active.file.rest()
+  active.file.releaseHandle()
 }
 
 interface Opened {
@@ -225,8 +229,8 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
   })
   // The snapshot at the next segment's base offset may have the summary of a removed source.
   if (following.length === 0) return
-  const kept = readNow(keptOfSnapshot(disk, directory, Math.min(...following)))
-  if (kept !== null) disclaimSegment(disk, kept)
+  const kept = readNow(readKeptSnapshot(disk, directory, Math.min(...following)))
+  if (kept !== null) clearSegmentSummary(disk, kept)
 }
 
 /**
@@ -240,7 +244,7 @@ function restoreActive(segments: Segments, logEndOffset: Offset): boolean {
   const summary = readNow(readSnapshot(disk, segments.directory, logEndOffset))?.summary ?? null
   if (summary === null || summary.baseOffset !== active.baseOffset) return false
   if (summary.sizeBytes !== active.sizeBytes) return false
-  active.restoreNotes(summary)
+  active.restoreMetadata(summary)
   return true
 }
 
@@ -256,14 +260,14 @@ function restoreRest(segments: Segments, options: OpenLogOptions): Opened {
     producers: readNow(segments.producersAt(logEndOffset)),
     epochs: loadEpochs(segments, {
       from: segments.all.length,
-      vouchedAt: logEndOffset,
+      shutdownSnapshotOffset: logEndOffset,
       logStartOffset,
     }),
     report: null,
   }
 }
 
-interface Damage {
+interface Corruption {
   readonly number: number
   readonly position: number
   readonly offset: Offset
@@ -276,17 +280,17 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   checkSealed(segments, from, options)
   const start = segments.at(from)
   const logStartOffset = startOf(segments, options)
-  const epochs = loadEpochs(segments, { from, vouchedAt: null, logStartOffset })
+  const epochs = loadEpochs(segments, { from, shutdownSnapshotOffset: null, logStartOffset })
   epochs.truncateFromEnd(start.baseOffset)
   const producers = readNow(segments.producersAt(start.baseOffset))
   let nextOffset = start.baseOffset
   let scannedBytes = 0
-  let damage: Damage | null = null
-  for (let number = from; number < segments.all.length && damage === null; number++) {
+  let corruption: Corruption | null = null
+  for (let number = from; number < segments.all.length && corruption === null; number++) {
     const segment = segments.at(number)
     const order = orderProblem(segments, number, nextOffset, options)
     if (order !== null) {
-      damage = {
+      corruption = {
         number: number - 1,
         position: segments.at(number - 1).sizeBytes,
         offset: nextOffset,
@@ -296,27 +300,28 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
     }
     // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
     // mistaken for compaction.
-    if (number > from && !isVouchedFor(segments, number - 1)) {
+    if (number > from && !hasMatchingSummary(segments, number - 1)) {
       const kept = readNow(segments.keptAt(segment.baseOffset, producers))
-      segments.vouchFor(segments.at(number - 1), kept)
+      segments.writeSummary(segments.at(number - 1), kept)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
     scannedBytes += segment.sizeBytes
     nextOffset = scan.nextOffset
     if (scan.problem !== null) {
-      damage = { number, position: scan.position, offset: nextOffset, problem: scan.problem }
+      corruption = { number, position: scan.position, offset: nextOffset, problem: scan.problem }
     }
   }
-  const cutBytes = damage === null ? 0 : cutDamage(segments, damage, options)
+  const truncatedBytes =
+    corruption === null ? 0 : truncateAtCorruption(segments, corruption, options)
   const lostBelowHighWatermark = nextOffset < options.highWatermark
   const report = {
     scannedBytes,
-    truncatedBytes: cutBytes,
-    problem: damage?.problem ?? null,
+    truncatedBytes: truncatedBytes,
+    problem: corruption?.problem ?? null,
     logEndOffset: nextOffset,
     lostBelowHighWatermark,
   }
-  if (cutBytes > 0 || lostBelowHighWatermark) {
+  if (truncatedBytes > 0 || lostBelowHighWatermark) {
     options.context.logEvent('warn', 'log recovered', { directory: options.directory, ...report })
   }
   return { logEndOffset: nextOffset, producers, epochs, report }
@@ -337,7 +342,7 @@ function orderProblem(
     throw new ClusterError('CORRUPT', `${segment.file.path} overlaps the previous segment`)
   }
   if (segment.baseOffset === nextOffset) return null
-  if (isVouchedFor(segments, number - 1)) return null
+  if (hasMatchingSummary(segments, number - 1)) return null
   if (isShortenedByCompaction(segments, number - 1, options)) return null
   return `offsets missing before segment ${segment.baseOffset}`
 }
@@ -354,24 +359,24 @@ function recoverSegment(
   const { producers, epochs, config } = into
   const indexes = segments.reset(segment)
   let nextOffset = segment.baseOffset
-  let wentBack = false
+  let epochDecreased = false
   const range = { from: 0, to: segment.sizeBytes, minOffset: segment.baseOffset, verify: true }
   const scanning = scanBatches(segment.file, range, batch => {
     const { header } = batch
     const epoch = header.partitionLeaderEpoch
     if (epoch >= 0 && epoch < epochs.latestEpoch) {
-      wentBack = true
+      epochDecreased = true
       return false
     }
     // As in rebuildEpochs, a gap belongs to the epoch after it.
     if (epoch >= 0) epochs.assign(epoch, nextOffset)
-    segment.note(header, config.indexIntervalBytes)
+    segment.indexBatch(header, config.indexIntervalBytes)
     applyScanned(producers, batch, indexes)
     nextOffset = header.lastOffset + 1
     return true
   })
   const scan = readNow(scanning)
-  const problem = wentBack ? 'leader epoch decreased' : scan.problem
+  const problem = epochDecreased ? 'leader epoch decreased' : scan.problem
   return { position: scan.position, nextOffset, problem }
 }
 
@@ -380,48 +385,54 @@ function recoverSegment(
  * quarantined, unless they are just a torn write that was never acknowledged. Throws if truncating
  * would remove durable or replicated records.
  */
-function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions): number {
-  const segment = segments.at(damage.number)
-  const later = segments.all.slice(damage.number + 1)
+function truncateAtCorruption(
+  segments: Segments,
+  corruption: Corruption,
+  options: OpenLogOptions,
+): number {
+  const segment = segments.at(corruption.number)
+  const later = segments.all.slice(corruption.number + 1)
   const { file } = segment
-  const refuse = (why: string): never => {
+  const fail = (why: string): never => {
     throw new ClusterError(
       'CORRUPT',
-      `${file.path} at byte ${damage.position} (offset ${damage.offset}): ${damage.problem}; ${why}`,
+      `${file.path} at byte ${corruption.position} (offset ${corruption.offset}): ${corruption.problem}; ${why}`,
     )
   }
-  if (damage.offset < options.recoveryPoint) refuse('the corruption is below the recovery point')
+  if (corruption.offset < options.recoveryPoint) fail('the corruption is below the recovery point')
   const hasLater =
     later.some(other => !other.isEmpty) ||
     positionOfBatchAfter(file, {
-      from: damage.position,
+      from: corruption.position,
       to: file.sizeBytes,
-      minOffset: damage.offset,
+      minOffset: corruption.offset,
     }) !== null
   // The high watermark checkpoint is seconds old. If no write was lost, the inventory is more
   // recent.
   const { highWatermark, formerEndOffset, isAllWritten } = options
-  const mayBeCommitted = damage.offset < Math.max(highWatermark, isAllWritten ? formerEndOffset : 0)
-  if (hasLater && mayBeCommitted) refuse('valid batches follow, which may be committed')
-  const cutBytes =
-    later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position
+  const mayBeCommitted =
+    corruption.offset < Math.max(highWatermark, isAllWritten ? formerEndOffset : 0)
+  if (hasLater && mayBeCommitted) fail('valid batches follow, which may be committed')
+  const truncatedBytes =
+    later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - corruption.position
   options.context.events.tailTorn()
-  let aside: SegmentsAside | undefined
-  if (hasLater || (mayBeCommitted && cutBytes > 0)) {
+  let aside: QuarantineTarget | undefined
+  if (hasLater || (mayBeCommitted && truncatedBytes > 0)) {
     // The copy is named after its offset, unless the next segment has that name.
-    const offset = later[0]?.baseOffset === damage.offset ? segment.baseOffset : damage.offset
-    const piece = { file, from: damage.position, to: file.sizeBytes, offset }
+    const offset =
+      later[0]?.baseOffset === corruption.offset ? segment.baseOffset : corruption.offset
+    const piece = { file, from: corruption.position, to: file.sizeBytes, offset }
     const reason = mayBeCommitted ? 'damaged' : 'tail'
-    const keeping = keepAside(segments, piece.from < piece.to ? [piece] : [], {
+    const keeping = quarantineRanges(segments, piece.from < piece.to ? [piece] : [], {
       reason,
       endOffset: null,
-      sizeBytes: cutBytes,
+      sizeBytes: truncatedBytes,
     })
-    aside = { directory: readNow(keeping), fromOffset: damage.offset }
+    aside = { directory: readNow(keeping), fromOffset: corruption.offset }
   }
   whileMarked(segments, () => {
-    segments.removeFrom(damage.number + 1, 0, aside)
-    if (damage.position < file.sizeBytes) file.truncate(damage.position)
+    segments.removeFrom(corruption.number + 1, 0, aside)
+    if (corruption.position < file.sizeBytes) file.truncate(corruption.position)
   })
-  return cutBytes
+  return truncatedBytes
 }

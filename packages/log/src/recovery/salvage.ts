@@ -8,13 +8,13 @@ import { type LogState, logStateOf } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from '../producers/snapshots.ts'
-import { openCutTo } from '../segment/file-pool.ts'
+import { openTruncatedTo } from '../segment/file-pool.ts'
 import { fromDisk, type Reading } from '../segment/reading.ts'
 import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
-import { copyPiece, keepAside } from './cut-bytes.ts'
-import type { Remains, SegmentFile } from './survey.ts'
-import { type BadBytes, scanWhole } from './whole-batches.ts'
+import { copyRange, quarantineRanges } from './cut-bytes.ts'
+import type { SurvivingData, SegmentFile } from './survey.ts'
+import { type BadBytes, scanValidBatches } from './whole-batches.ts'
 
 /** Maximum number of lost offset ranges that a salvage logs. */
 const loggedGapsMax = 20
@@ -37,13 +37,13 @@ interface Replayed {
  */
 export class Salvage {
   readonly #segments: Segments
-  readonly #remains: Remains
+  readonly #remains: SurvivingData
   readonly #maxEpoch: LeaderEpoch
   readonly #gaps: string[] = []
   #isCancelled = false
 
   /** `maxEpoch` is the partition's leader epoch. No batch can have a later one. */
-  constructor(context: LogContext, log: NewLog, remains: Remains, maxEpoch: LeaderEpoch) {
+  constructor(context: LogContext, log: NewLog, remains: SurvivingData, maxEpoch: LeaderEpoch) {
     const isCancelled = (): boolean => this.#isCancelled
     this.#segments = new Segments(context, {
       ...log,
@@ -84,7 +84,7 @@ export class Salvage {
     for (const { baseOffset, sizeBytes } of this.#remains.files)
       segments.adopt(baseOffset, sizeBytes)
     const { baseOffset } = segments.first
-    this.#noteGap(this.#remains.logStartOffset, baseOffset)
+    this.#recordGap(this.#remains.logStartOffset, baseOffset)
     const replayed = {
       epochs: new LeaderEpochs([], true),
       producers: yield* segments.producersAt(baseOffset),
@@ -94,12 +94,12 @@ export class Salvage {
     let last: Segment | null = null
     for (const [number, source] of segments.all.entries()) {
       const endOffset = segments.endOffset(number, Infinity)
-      const { scanned, sizeBytes } = yield* this.#mend(source, endOffset, replayed)
+      const { scanned, sizeBytes } = yield* this.#repair(source, endOffset, replayed)
       files.push({ baseOffset: source.baseOffset, sizeBytes })
       last = scanned
       if (endOffset === Infinity) break
-      const vouched = { summary: { ...segments.settle(scanned), sizeBytes }, epochsCrc: null }
-      writeSnapshot(context.disk, { directory, offset: endOffset }, replayed.producers, vouched)
+      const extras = { summary: { ...segments.settle(scanned), sizeBytes }, epochsCrc: null }
+      writeSnapshot(context.disk, { directory, offset: endOffset }, replayed.producers, extras)
     }
     const bases = new Set(files.map(file => file.baseOffset))
     removeSnapshots(context.disk, directory, offset => !bases.has(offset))
@@ -113,7 +113,7 @@ export class Salvage {
   }
 
   /** Repairs one segment, and returns its rebuilt indexes and new size. */
-  *#mend(
+  *#repair(
     source: Segment,
     endOffset: Offset,
     replayed: Replayed,
@@ -126,27 +126,27 @@ export class Salvage {
     scanned.isDetached = true
     const indexes = segments.reset(scanned)
     const bounds = { baseOffset, endOffset, minEpoch: epochs.latestEpoch, maxEpoch: this.#maxEpoch }
-    const { bad } = yield* scanWhole(file, bounds, batch => {
+    const { bad } = yield* scanValidBatches(file, bounds, batch => {
       const { header } = batch
       if (header.partitionLeaderEpoch >= 0)
         epochs.assign(header.partitionLeaderEpoch, replayed.nextOffset)
-      scanned.note(header, indexIntervalBytes)
+      scanned.indexBatch(header, indexIntervalBytes)
       applyScanned(producers, batch, indexes)
       replayed.nextOffset = header.lastOffset + 1
     })
-    for (const { offset, nextOffset } of bad) this.#noteGap(offset, nextOffset ?? offset)
+    for (const { offset, nextOffset } of bad) this.#recordGap(offset, nextOffset ?? offset)
     let closing: Uint8Array | null = null
     if (replayed.nextOffset < endOffset && endOffset < Infinity) {
-      this.#noteGap(replayed.nextOffset, endOffset)
+      this.#recordGap(replayed.nextOffset, endOffset)
       const epoch = Math.max(0, epochs.latestEpoch)
       closing = closingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
       epochs.assign(epoch, replayed.nextOffset)
-      scanned.note(readBatchHeader(closing, 0), indexIntervalBytes)
+      scanned.indexBatch(readBatchHeader(closing, 0), indexIntervalBytes)
       replayed.nextOffset = endOffset
     }
-    const isWhole = bad.length === 0 && closing === null
-    const sizeBytes = isWhole ? file.sizeBytes : yield* this.#replace(source, bad, closing)
-    file.rest()
+    const isIntact = bad.length === 0 && closing === null
+    const sizeBytes = isIntact ? file.sizeBytes : yield* this.#replace(source, bad, closing)
+    file.releaseHandle()
     return { scanned, sizeBytes }
   }
 
@@ -161,38 +161,38 @@ export class Salvage {
     const { file } = source
     yield* fromDisk({
       now: () => {},
-      later: () => context.untilRoomFor(file.sizeBytes, file.path, () => !this.#isCancelled),
+      later: () => context.waitForFreeSpace(file.sizeBytes, file.path, () => !this.#isCancelled),
     })
     const badBytes = bad.reduce((sum, { from, to }) => sum + to - from, 0)
     if (badBytes > 0) {
       const terms = { reason: 'damaged', endOffset: null, sizeBytes: badBytes } as const
-      yield* keepAside(
+      yield* quarantineRanges(
         segments,
         bad.map(each => ({ ...each, file })),
         terms,
       )
     }
     const path = segmentFilePath(directory, source.baseOffset, 'log')
-    const copy = openCutTo(context.disk, `${path}${cleanedSuffix}`, 0)
+    const copy = openTruncatedTo(context.disk, `${path}${cleanedSuffix}`, 0)
     try {
       let from = 0
       for (const skipped of bad) {
-        yield* copyPiece({ file, from, to: skipped.from }, copy)
+        yield* copyRange({ file, from, to: skipped.from }, copy)
         from = skipped.to
       }
-      yield* copyPiece({ file, from, to: file.sizeBytes }, copy)
+      yield* copyRange({ file, from, to: file.sizeBytes }, copy)
       if (closing !== null) copy.append([closing])
       copy.queueSync()
     } finally {
       copy.close()
     }
-    file.rest()
+    file.releaseHandle()
     context.disk.rename(`${path}${cleanedSuffix}`, path)
     context.disk.queueDirectorySync(directory)
     return file.sizeBytes - badBytes + (closing?.length ?? 0)
   }
 
-  #noteGap(from: Offset, to: Offset): void {
+  #recordGap(from: Offset, to: Offset): void {
     if (from < to) this.#gaps.push(`${from} to ${to - 1}`)
   }
 
@@ -201,7 +201,7 @@ export class Salvage {
     for (const { baseOffset, sizeBytes } of files) segments.adopt(baseOffset, sizeBytes)
     segments.startMarker.find()
     segments.markStart()
-    segments.active.adoptNotes(last)
+    segments.active.adoptMetadata(last)
     segments.indexesOf(segments.active)
     const { epochs, producers, nextOffset: logEndOffset } = replayed
     const startOffset = Math.max(this.#remains.logStartOffset, segments.first.baseOffset)

@@ -51,7 +51,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
   for (let number = 0; number < count; number++) {
     const segment = segments.at(number)
     const endOffset = segments.at(number + 1).baseOffset
-    if (endOffset <= checkpoints.logStartOffset || isVouchedFor(segments, number)) continue
+    if (endOffset <= checkpoints.logStartOffset || hasMatchingSummary(segments, number)) continue
     let nextOffset = segment.baseOffset
     const range = { from: 0, to: segment.sizeBytes, minOffset: nextOffset, verify: true }
     const { problem, position } = readNow(
@@ -72,8 +72,8 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
       )
     }
     segments.indexesOf(segment)
-    if (nextOffset < endOffset) segments.vouchFor(segment, readNow(segments.keptAt(endOffset)))
-    segment.file.rest()
+    if (nextOffset < endOffset) segments.writeSummary(segment, readNow(segments.keptAt(endOffset)))
+    segment.file.releaseHandle()
   }
 }
 
@@ -89,7 +89,7 @@ function summaryOf(segments: Segments, number: number): SegmentSummary | null | 
 const matches = (summary: SegmentSummary, segment: Segment): boolean =>
   summary.baseOffset === segment.baseOffset && summary.sizeBytes === segment.sizeBytes
 
-export function isVouchedFor(segments: Segments, number: number): boolean {
+export function hasMatchingSummary(segments: Segments, number: number): boolean {
   const summary = summaryOf(segments, number) ?? null
   return summary !== null && matches(summary, segments.at(number))
 }

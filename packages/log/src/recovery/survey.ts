@@ -2,8 +2,12 @@ import { ClusterError, type LeaderEpoch, noEpoch, type Offset } from '@trimaran/
 import { readNow } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 import type { LogCheckpoints } from './recovery.ts'
-import { expectedStartOffset, isShortenedByCompaction, isVouchedFor } from './sealed-segments.ts'
-import { scanWhole } from './whole-batches.ts'
+import {
+  expectedStartOffset,
+  isShortenedByCompaction,
+  hasMatchingSummary,
+} from './sealed-segments.ts'
+import { scanValidBatches } from './whole-batches.ts'
 
 /** The offsets missing from a corrupt log, below its end offset. */
 export interface Gaps {
@@ -23,7 +27,7 @@ export interface SegmentFile {
 }
 
 /** The readable part of a corrupt log. */
-export interface Remains {
+export interface SurvivingData {
   readonly logStartOffset: Offset
   /** End offset of the last valid batch. */
   readonly logEndOffset: Offset
@@ -33,15 +37,15 @@ export interface Remains {
 }
 
 /** Thrown when a log cannot be opened because it is corrupt. */
-export class DamagedLogError extends ClusterError {
-  readonly #remains: Remains
+export class CorruptLogError extends ClusterError {
+  readonly #remains: SurvivingData
 
-  constructor(message: string, remains: Remains) {
+  constructor(message: string, remains: SurvivingData) {
     super('CORRUPT', message)
     this.#remains = remains
   }
 
-  get remains(): Remains {
+  get remains(): SurvivingData {
     return this.#remains
   }
 }
@@ -53,7 +57,7 @@ export const filesOf = ({ all }: Segments): SegmentFile[] =>
  * Determines the readable part of a corrupt log. Scans the tail and any segment without a matching
  * summary.
  */
-export function survey(segments: Segments, checkpoints: LogCheckpoints): Remains {
+export function survey(segments: Segments, checkpoints: LogCheckpoints): SurvivingData {
   const { isClean, isAllWritten, recoveryPoint } = checkpoints
   const lastFilled = segments.all.findLastIndex(segment => !segment.isEmpty)
   const tail = Math.min(isClean ? Infinity : segments.floor(recoveryPoint), lastFilled)
@@ -65,13 +69,14 @@ export function survey(segments: Segments, checkpoints: LogCheckpoints): Remains
   let logEndOffset = logStartOffset
   for (const [number, { file, baseOffset }] of segments.all.entries()) {
     const endOffset = segments.endOffset(number, Infinity)
-    if (endOffset <= logStartOffset || (number < tail && isVouchedFor(segments, number))) continue
+    if (endOffset <= logStartOffset || (number < tail && hasMatchingSummary(segments, number)))
+      continue
     const bounds = { baseOffset, endOffset, minEpoch: latestEpoch, maxEpoch: Infinity }
-    const whole = readNow(scanWhole(file, bounds))
-    const gaps = whole.bad.map(({ offset, nextOffset }) => [offset, nextOffset ?? offset] as const)
-    const isShort = whole.nextOffset < endOffset && endOffset < Infinity
+    const valid = readNow(scanValidBatches(file, bounds))
+    const gaps = valid.bad.map(({ offset, nextOffset }) => [offset, nextOffset ?? offset] as const)
+    const isShort = valid.nextOffset < endOffset && endOffset < Infinity
     if (isShort && !isShortenedByCompaction(segments, number, checkpoints))
-      gaps.push([whole.nextOffset, endOffset])
+      gaps.push([valid.nextOffset, endOffset])
     // A sealed segment is synced immediately, long before the checkpoint records it. Only a machine
     // crash prevents that.
     const isSynced = isClean || (isAllWritten && number < segments.all.length - 1)
@@ -80,8 +85,8 @@ export function survey(segments: Segments, checkpoints: LogCheckpoints): Remains
       offsetCount += to - from
       needsUncleanElection ||= isSynced || from < recoveryPoint
     }
-    latestEpoch = whole.latestEpoch
-    logEndOffset = Math.max(logEndOffset, whole.nextOffset)
+    latestEpoch = valid.latestEpoch
+    logEndOffset = Math.max(logEndOffset, valid.nextOffset)
   }
   const gaps =
     firstOffset < Infinity

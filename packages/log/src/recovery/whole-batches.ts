@@ -28,18 +28,18 @@ export interface BatchBounds {
   readonly maxEpoch: LeaderEpoch
 }
 
-export interface WholeBatches {
+export interface ValidBatches {
   readonly nextOffset: Offset
   readonly latestEpoch: LeaderEpoch
   readonly bad: readonly BadBytes[]
 }
 
 /** Visits the valid batches of a segment file, skipping over any corruption. */
-export function* scanWhole(
+export function* scanValidBatches(
   file: ReadableFile & { readonly sizeBytes: number },
   bounds: BatchBounds,
   visit: (batch: ScannedBatch) => void = () => {},
-): Reading<WholeBatches> {
+): Reading<ValidBatches> {
   const to = file.sizeBytes
   const bad: BadBytes[] = []
   let { baseOffset: nextOffset, minEpoch: latestEpoch } = bounds

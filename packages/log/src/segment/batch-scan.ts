@@ -16,7 +16,7 @@ import { type ReadableFile, readBytes, type Reading, readNow } from './reading.t
  */
 const firstChunkBytes = 8 * 1024
 /** Each further read is four times as large, up to this. */
-const wholeChunkBytes = 1024 * 1024
+const chunkBytesMax = 1024 * 1024
 /** After skipping a batch of this size, it is cheaper to read only the next header. */
 const skippedBytesMin = 128 * 1024
 
@@ -61,12 +61,12 @@ export function* scanBatches(
   let nextOffset = range.minOffset
   let chunk = emptyBytes
   let chunkStart = position
-  let chunkBytes = range.verify ? wholeChunkBytes : firstChunkBytes
+  let chunkBytes = range.verify ? chunkBytesMax : firstChunkBytes
   function* load(leastBytes: number): Reading<void> {
     const lengthBytes = Math.min(Math.max(leastBytes, chunkBytes), range.to - position)
     chunk = yield* readBytes(file, position, lengthBytes)
     chunkStart = position
-    chunkBytes = Math.min(chunkBytes * 4, wholeChunkBytes)
+    chunkBytes = Math.min(chunkBytes * 4, chunkBytesMax)
   }
   while (position < range.to) {
     if (range.to - position < BATCH_OVERHEAD)
@@ -130,7 +130,7 @@ export function* findBatchAfter(
 ): Reading<number | null> {
   let position = range.from + 1
   while (range.to - position >= BATCH_OVERHEAD) {
-    const chunk = yield* readBytes(file, position, Math.min(wholeChunkBytes, range.to - position))
+    const chunk = yield* readBytes(file, position, Math.min(chunkBytesMax, range.to - position))
     // The file has shrunk since it was opened.
     if (chunk.length < BATCH_OVERHEAD) return null
     for (let at = 0; at + BATCH_OVERHEAD <= chunk.length; at++) {

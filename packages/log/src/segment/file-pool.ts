@@ -36,7 +36,7 @@ export class FilePool {
   adopt(file: PooledFile, handle: ServingFile): void {
     this.#open.set(file, handle)
     this.#newest = file
-    if (file.callsUnderWay === 0) this.#idle.add(file)
+    if (file.callsInFlight === 0) this.#idle.add(file)
     for (const oldest of this.#idle) {
       if (this.#open.size <= this.#openCountMax || oldest === file) break
       this.close(oldest)
@@ -54,12 +54,12 @@ export class FilePool {
 
   /** Keeps the file open while I/O is in flight. */
   callBegan(file: PooledFile): void {
-    file.callsUnderWay++
+    file.callsInFlight++
     this.#idle.delete(file)
   }
 
   callEnded(file: PooledFile): void {
-    if (--file.callsUnderWay > 0) return
+    if (--file.callsInFlight > 0) return
     if (file.isClosed || this.#open.size > this.#openCountMax) this.close(file)
     else this.#idle.add(file)
   }
@@ -83,7 +83,7 @@ export class PooledFile {
   #sizeBytes: number
   #isClosed = false
   /** Number of asynchronous syncs and reads in flight. */
-  callsUnderWay = 0
+  callsInFlight = 0
 
   private constructor(pool: FilePool, path: string, sizeBytes: number) {
     this.#pool = pool
@@ -108,7 +108,7 @@ export class PooledFile {
 
   static create(pool: FilePool, disk: ServingDisk, path: string): PooledFile {
     const file = new PooledFile(pool, path, 0)
-    pool.adopt(file, openCutTo(disk, path, 0))
+    pool.adopt(file, openTruncatedTo(disk, path, 0))
     return file
   }
 
@@ -164,7 +164,7 @@ export class PooledFile {
   }
 
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
-    return this.#underWay(handle => handle.readAsync(position, lengthBytes))
+    return this.#trackCall(handle => handle.readAsync(position, lengthBytes))
   }
 
   /**
@@ -179,10 +179,10 @@ export class PooledFile {
   }
 
   sync(): Promise<void> {
-    return this.#underWay(handle => handle.sync())
+    return this.#trackCall(handle => handle.sync())
   }
 
-  async #underWay<T>(call: (handle: ServingFile) => Promise<T>): Promise<T> {
+  async #trackCall<T>(call: (handle: ServingFile) => Promise<T>): Promise<T> {
     const handle = this.#handle
     this.#pool.callBegan(this)
     try {
@@ -199,12 +199,12 @@ export class PooledFile {
   close(): void {
     this.#pending?.cancel()
     this.#isClosed = true
-    this.rest()
+    this.releaseHandle()
   }
 
   /** Releases the descriptor. The next use reopens the file. */
-  rest(): void {
-    if (this.callsUnderWay === 0) this.#pool.close(this)
+  releaseHandle(): void {
+    if (this.callsInFlight === 0) this.#pool.close(this)
   }
 
   get isClosed(): boolean {
@@ -216,11 +216,11 @@ export class PooledFile {
  * Opens or creates a file and truncates it to `sizeBytes`. An existing file is always truncated,
  * because checking its size would block.
  */
-export function openCutTo(disk: ServingDisk, path: string, sizeBytes: number): ServingFile {
-  const needsCut = sizeBytes > 0 || disk.exists(path)
+export function openTruncatedTo(disk: ServingDisk, path: string, sizeBytes: number): ServingFile {
+  const needsTruncation = sizeBytes > 0 || disk.exists(path)
   const file = disk.open(path, { create: true })
   try {
-    if (needsCut) file.truncate(sizeBytes)
+    if (needsTruncation) file.truncate(sizeBytes)
     return file
   } catch (error) {
     file.close()

@@ -1,5 +1,5 @@
 import { assert, type ServingDisk } from '@trimaran/common'
-import { openCutTo } from './file-pool.ts'
+import { openTruncatedTo } from './file-pool.ts'
 
 /** The first buffer holds this many entries, and doubles from there. */
 const firstCapacity = 8
@@ -116,7 +116,7 @@ export class IndexEntries {
       return
     }
     const keptBytes = this.#writtenCount * this.entryBytes
-    const file = openCutTo(disk, this.path, keptBytes)
+    const file = openTruncatedTo(disk, this.path, keptBytes)
     try {
       if (this.#count > this.#writtenCount) {
         // Pass a copy, because the write may be deferred and the buffer is reused after a

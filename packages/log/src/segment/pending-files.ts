@@ -6,7 +6,7 @@ export const newLogsPerTurn = 16
  * Time budget per event loop iteration for creating files. It lowers the rate on a slow file
  * system.
  */
-const turnMs = 5
+const timeBudgetMs = 5
 /** Maximum appended bytes buffered for files not yet created: 8 KiB each for 2,000 logs. */
 const waitingBytesMax = 16 * 1024 * 1024
 
@@ -35,12 +35,12 @@ export class PendingFiles {
    * A new file is deferred if this iteration's budget is used up and its bytes fit in the buffer.
    */
   mustWait(sizeBytes: number): boolean {
-    const isFull = this.#waiting.size > 0 || this.#isTurnUsedUp
+    const isFull = this.#waiting.size > 0 || this.#isBudgetExhausted
     return isFull && this.#waitingBytes + sizeBytes <= waitingBytesMax
   }
 
-  get #isTurnUsedUp(): boolean {
-    return this.#pause !== null || this.#left === 0 || this.#spentMs >= turnMs
+  get #isBudgetExhausted(): boolean {
+    return this.#pause !== null || this.#left === 0 || this.#spentMs >= timeBudgetMs
   }
 
   /** Queues a file for a later iteration, or adds `sizeBytes` to one that is already queued. */
@@ -84,15 +84,15 @@ export class PendingFiles {
   }
 
   #arm(): void {
-    this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn())
+    this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#createQueued())
   }
 
-  #turn(): void {
+  #createQueued(): void {
     this.#cancel = null
     this.#left = this.#perTurn
     this.#spentMs = 0
     for (const file of this.#waiting) {
-      if (this.#isTurnUsedUp) break
+      if (this.#isBudgetExhausted) break
       try {
         file.create()
       } catch (error) {

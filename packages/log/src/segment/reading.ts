@@ -72,9 +72,9 @@ export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Ar
  * The result of a read. An error is thrown into the generator, so that its `catch` and `finally`
  * blocks run.
  */
-export type Outcome<T = unknown> = { readonly value: T } | { readonly error: unknown }
+export type ReadOutcome<T = unknown> = { readonly value: T } | { readonly error: unknown }
 
-export function outcomeNow(read: DiskRead): Outcome {
+export function outcomeNow(read: DiskRead): ReadOutcome {
   try {
     return { value: read.now() }
   } catch (error) {
@@ -88,7 +88,10 @@ interface ReadOwner {
 }
 
 /** All reads of a running broker go through this function, so every read failure is reported. */
-export async function outcomeAsync<T>(read: DiskRead<T>, owner: ReadOwner): Promise<Outcome<T>> {
+export async function outcomeAsync<T>(
+  read: DiskRead<T>,
+  owner: ReadOwner,
+): Promise<ReadOutcome<T>> {
   try {
     return { value: await read.later() }
   } catch (failure) {
@@ -103,7 +106,7 @@ export async function outcomeAsync<T>(read: DiskRead<T>, owner: ReadOwner): Prom
 
 export function resume<Y, T>(
   work: Generator<Y, T, unknown>,
-  outcome: Outcome,
+  outcome: ReadOutcome,
 ): IteratorResult<Y, T> {
   return 'error' in outcome ? work.throw(outcome.error) : work.next(outcome.value)
 }
@@ -124,17 +127,18 @@ export function readAsync<T>(begin: () => Reading<T>, owner: ReadOwner): T | Pro
   const work = begin()
   const first = work.next()
   if (first.done === true) return first.value
-  const begunIn = owner.version
-  const goOn = async (): Promise<T> => {
+  const startVersion = owner.version
+  const continueReading = async (): Promise<T> => {
     let next: IteratorResult<DiskRead, T> = first
     while (next.done !== true) {
       const read: DiskRead = next.value
-      const isOutdated = (): boolean => owner.version !== begunIn || read.file?.isClosed === true
+      const isOutdated = (): boolean =>
+        owner.version !== startVersion || read.file?.isClosed === true
       const outcome = isOutdated() ? null : await outcomeAsync(read, owner)
       if (outcome === null || isOutdated()) return readAsync(begin, owner)
       next = resume(work, outcome)
     }
     return next.value
   }
-  return goOn()
+  return continueReading()
 }

@@ -68,7 +68,7 @@ export interface SegmentOwner {
 }
 
 /** The state of a segment after truncation at `position`. */
-export interface SegmentCut {
+export interface SegmentTruncation {
   readonly position: number
   readonly endOffset: Offset
   readonly maxTimestampMs: number
@@ -83,7 +83,7 @@ export class Segment {
   readonly file: PooledFile
   readonly #owner: SegmentOwner
   /** Bytes of the file that the indexes cover. */
-  #notedBytes = 0
+  #indexedBytes = 0
   #bytesSinceIndexEntry = 0
   /** Largest timestamp and the last offset of its batch; −1 if no batch has a timestamp. */
   maxTimestampMs = -1
@@ -95,7 +95,7 @@ export class Segment {
   #firstTimestampMs: number | null = null
   readonly openedAtWallMs: number
   /** True if an earlier process created the segment. */
-  readonly wasThere: boolean
+  readonly existedAtStartup: boolean
   /** When records were last appended; null if that is not known yet. */
   writtenAtWallMs: number | null = null
   /** Null while the indexes are not loaded. */
@@ -114,7 +114,7 @@ export class Segment {
    * building its indexes. Those indexes are never evicted.
    */
   isDetached = false
-  #notesKnown = true
+  #hasMetadata = true
   #hints: readonly ReadHint[] = noHints
 
   constructor(baseOffset: Offset, file: PooledFile, owner: SegmentOwner, openedAtWallMs: number) {
@@ -122,8 +122,8 @@ export class Segment {
     this.file = file
     this.#owner = owner
     this.openedAtWallMs = openedAtWallMs
-    this.wasThere = file.sizeBytes > 0
-    this.#notesKnown = !this.wasThere
+    this.existedAtStartup = file.sizeBytes > 0
+    this.#hasMetadata = !this.existedAtStartup
   }
 
   get sizeBytes(): number {
@@ -131,8 +131,8 @@ export class Segment {
   }
 
   /** False until a scan or `restoreMetadata` has set the timestamps and index position. */
-  get notesKnown(): boolean {
-    return this.#notesKnown
+  get hasMetadata(): boolean {
+    return this.#hasMetadata
   }
 
   get isEmpty(): boolean {
@@ -177,17 +177,17 @@ export class Segment {
    * Indexes a batch that has been written. This changes memory only, so it cannot fail once the
    * data is in place.
    */
-  note(header: BatchHeader, indexIntervalBytes: number): void {
+  indexBatch(header: BatchHeader, indexIntervalBytes: number): void {
     const { offsets } = this.#owner.indexesOf(this)
-    if (this.#notedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
-    noteMaxTimestamp(this, header)
+    if (this.#indexedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
+    updateMaxTimestamp(this, header)
     if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
-      appendOffsetEntry(offsets, header.lastOffset - this.baseOffset, this.#notedBytes)
-      this.noteTime()
+      appendOffsetEntry(offsets, header.lastOffset - this.baseOffset, this.#indexedBytes)
+      this.indexMaxTimestamp()
       this.#bytesSinceIndexEntry = 0
     }
     this.summary = null
-    this.#notedBytes += header.sizeBytes
+    this.#indexedBytes += header.sizeBytes
     this.#bytesSinceIndexEntry += header.sizeBytes
   }
 
@@ -195,7 +195,7 @@ export class Segment {
    * Adds the largest timestamp so far to the time index. A sealed or closed segment ends with such
    * an entry.
    */
-  noteTime(): void {
+  indexMaxTimestamp(): void {
     const { times } = this.indexes ?? this.#owner.indexesOf(this)
     if (this.offsetOfMaxTimestamp < 0) return
     this.summary = null
@@ -203,9 +203,9 @@ export class Segment {
   }
 
   /** Resets the metadata. A scan of the entire file then rebuilds it through `indexBatch`. */
-  forgetNotes(): void {
-    this.#notesKnown = true
-    this.#notedBytes = 0
+  resetMetadata(): void {
+    this.#hasMetadata = true
+    this.#indexedBytes = 0
     this.#bytesSinceIndexEntry = 0
     this.maxTimestampMs = -1
     this.offsetOfMaxTimestamp = -1
@@ -214,21 +214,21 @@ export class Segment {
   }
 
   /** Restores the metadata from a verified summary, so that the segment need not be scanned. */
-  restoreNotes(summary: SegmentSummary): void {
-    this.#notesKnown = true
+  restoreMetadata(summary: SegmentSummary): void {
+    this.#hasMetadata = true
     this.summary = summary
-    this.#notedBytes = this.sizeBytes
+    this.#indexedBytes = this.sizeBytes
     this.#bytesSinceIndexEntry = summary.bytesSinceIndexEntry
     this.maxTimestampMs = summary.maxTimestampMs
     this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp
   }
 
   /** Adopts the indexes and metadata that a scan of the same file built in `scanned`. */
-  adoptNotes(scanned: Segment): void {
-    this.forgetNotes()
+  adoptMetadata(scanned: Segment): void {
+    this.resetMetadata()
     this.summary = null
     this.indexes = scanned.indexes
-    this.#notedBytes = scanned.#notedBytes
+    this.#indexedBytes = scanned.#indexedBytes
     this.#bytesSinceIndexEntry = scanned.#bytesSinceIndexEntry
     this.#firstTimestampMs = scanned.#firstTimestampMs
     this.maxTimestampMs = scanned.maxTimestampMs
@@ -441,7 +441,7 @@ export class Segment {
   /**
    * Reads what `cut` needs to truncate the segment at `position`, which must be a batch boundary.
    */
-  *planCut(position: number): Reading<SegmentCut> {
+  *planTruncation(position: number): Reading<SegmentTruncation> {
     const indexes = yield* this.#owner.readIndexes(this)
     let endOffset = this.baseOffset
     yield* this.scan({ from: floorBefore(indexes, position) }, batch => {
@@ -461,7 +461,7 @@ export class Segment {
     }
     yield* this.scan({ from }, batch => {
       if (batch.position >= position) return false
-      noteMaxTimestamp(largest, batch.header)
+      updateMaxTimestamp(largest, batch.header)
       return true
     })
     // The segment will become the active one, which must have this cached.
@@ -470,7 +470,7 @@ export class Segment {
   }
 
   /** Durably truncates the file, then the indexes. */
-  cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }: SegmentCut): void {
+  cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }: SegmentTruncation): void {
     const indexes = this.#owner.indexesOf(this)
     this.file.truncate(position)
     this.summary = null
@@ -478,7 +478,7 @@ export class Segment {
     truncateOffsetIndex(indexes.offsets, position)
     indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
     truncateAborted(indexes.aborted, endOffset)
-    this.#notedBytes = position
+    this.#indexedBytes = position
     this.#hints = noHints
     this.maxTimestampMs = maxTimestampMs
     this.offsetOfMaxTimestamp = offsetOfMaxTimestamp
@@ -487,7 +487,7 @@ export class Segment {
 }
 
 /** Skips batches that compaction has emptied: they keep their timestamp, but no record has it. */
-function noteMaxTimestamp(
+function updateMaxTimestamp(
   largest: { maxTimestampMs: number; offsetOfMaxTimestamp: Offset },
   { maxTimestampMs, lastOffset, recordCount }: BatchHeader,
 ): void {

@@ -10,8 +10,8 @@ import {
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned, replayProducers } from '../producers/replay.ts'
 import {
-  disclaimSegment,
-  keptOfSnapshot,
+  clearSegmentSummary,
+  readKeptSnapshot,
   type KeptSnapshot,
   readSnapshot,
   writeSnapshot,
@@ -32,12 +32,12 @@ import { type ReadLimits, Segment, type SegmentOwner } from './segment.ts'
 import { StartMarker } from './start-marker.ts'
 
 /** Clients retry reads of corrupt records constantly, so log at most once a minute. */
-const damageReportIntervalMs = 60_000
+const corruptionReportIntervalMs = 60_000
 
 /**
  * Segments that start at or after `fromOffset` are moved into `directory` instead of being deleted.
  */
-export interface SegmentsAside {
+export interface QuarantineTarget {
   readonly directory: string
   readonly fromOffset: Offset
 }
@@ -53,7 +53,7 @@ export class Segments implements SegmentOwner {
   #startMarker: StartMarker | null = null
   #list: Segment[] = []
   #isOnDisk = true
-  #damageReportedMs = -Infinity
+  #corruptionReportedMs = -Infinity
   #version = 0
 
   constructor(context: LogContext, log: LogOwner) {
@@ -261,26 +261,26 @@ export class Segments implements SegmentOwner {
     // During a read, the segment may be removed or a blocking caller may load its indexes.
     const isNeeded = (): boolean => segment.indexes === null && segment.file.isClosed === wasClosed
     const summary = yield* this.#summaryOf(segment)
-    const isVouchedFor = summary !== null && summary.sizeBytes === segment.sizeBytes
-    const loaded = isVouchedFor
+    const hasMatchingSummary = summary !== null && summary.sizeBytes === segment.sizeBytes
+    const loaded = hasMatchingSummary
       ? yield* loadIndexes(this.context.disk, this.directory, summary)
       : null
     if (!isNeeded()) return
     if (summary !== null && loaded !== null) {
-      segment.restoreNotes(summary)
+      segment.restoreMetadata(summary)
       segment.indexes = this.#used(segment, loaded)
       return
     }
-    const { scanned, states, endOffset } = yield* this.#scanAnew(segment)
+    const { scanned, states, endOffset } = yield* this.#rebuildIndexes(segment)
     const next = this.#after(segment)
     // If the segment ends too early, its snapshot is the evidence of data loss, so leave it
     // unchanged for recovery.
-    const isWhole = isVouchedFor || endOffset === next?.baseOffset
-    const kept = isWhole && next && (yield* this.keptAt(next.baseOffset, states))
+    const isIntact = hasMatchingSummary || endOffset === next?.baseOffset
+    const kept = isIntact && next && (yield* this.keptAt(next.baseOffset, states))
     if (!isNeeded()) return
-    segment.adoptNotes(scanned)
+    segment.adoptMetadata(scanned)
     const indexes = this.indexesOf(segment)
-    if (kept) this.vouchFor(segment, kept)
+    if (kept) this.writeSummary(segment, kept)
     this.context.logEvent('info', 'segment indexes rebuilt', {
       path: segment.file.path,
       offsetEntries: indexes.offsets.count,
@@ -308,7 +308,7 @@ export class Segments implements SegmentOwner {
    * Rebuilds the indexes into a detached segment, so that readers never see a partial index. The
    * transaction index also needs the producer state at the start of the segment.
    */
-  *#scanAnew(
+  *#rebuildIndexes(
     segment: Segment,
   ): Reading<{ scanned: Segment; states: ProducerStates; endOffset: Offset }> {
     const states = yield* this.producersAt(segment.baseOffset)
@@ -318,7 +318,7 @@ export class Segments implements SegmentOwner {
     const indexes = this.reset(scanned)
     let endOffset = segment.baseOffset
     yield* segment.scan({ from: 0 }, batch => {
-      scanned.note(batch.header, intervalBytes)
+      scanned.indexBatch(batch.header, intervalBytes)
       applyScanned(states, batch, indexes)
       endOffset = batch.header.lastOffset + 1
       return true
@@ -332,7 +332,7 @@ export class Segments implements SegmentOwner {
    */
   *keptAt(offset: Offset, states?: ProducerStates): Reading<KeptSnapshot> {
     const { directory } = this
-    const kept = yield* keptOfSnapshot(this.context.disk, directory, offset)
+    const kept = yield* readKeptSnapshot(this.context.disk, directory, offset)
     if (kept !== null) return kept
     return {
       directory,
@@ -345,13 +345,13 @@ export class Segments implements SegmentOwner {
   /**
    * Writes a sealed segment's summary, including its index checksums, to the snapshot at its end.
    */
-  vouchFor(segment: Segment, kept: KeptSnapshot): void {
-    const vouched = { summary: this.settle(segment), epochsCrc: kept.epochsCrc }
-    writeSnapshot(this.context.disk, kept, kept.states, vouched)
+  writeSummary(segment: Segment, kept: KeptSnapshot): void {
+    const extras = { summary: this.settle(segment), epochsCrc: kept.epochsCrc }
+    writeSnapshot(this.context.disk, kept, kept.states, extras)
   }
 
   reset(segment: Segment): SegmentIndexes {
-    segment.forgetNotes()
+    segment.resetMetadata()
     segment.summary = null
     segment.indexes = emptyIndexes(this.directory, segment.baseOffset)
     return segment.indexes
@@ -362,7 +362,7 @@ export class Segments implements SegmentOwner {
    * available.
    */
   *largestTimestampMs(segment: Segment): Reading<number> {
-    yield* this.#knowNotes(segment)
+    yield* this.#loadMetadata(segment)
     return segment.maxTimestampMs
   }
 
@@ -371,7 +371,7 @@ export class Segments implements SegmentOwner {
    * summary is available.
    */
   *mayHaveAborted(segment: Segment): Reading<boolean> {
-    yield* this.#knowNotes(segment)
+    yield* this.#loadMetadata(segment)
     if (segment.indexes !== null) return segment.indexes.aborted.count > 0
     // An empty index has the checksum 0, and no file.
     const path = segmentFilePath(this.directory, segment.baseOffset, 'txnindex')
@@ -393,12 +393,12 @@ export class Segments implements SegmentOwner {
     return segment.writtenAtWallMs
   }
 
-  *#knowNotes(segment: Segment): Reading<void> {
-    if (segment.notesKnown) return
+  *#loadMetadata(segment: Segment): Reading<void> {
+    if (segment.hasMetadata) return
     const summary = yield* this.#summaryOf(segment)
     if (summary === null || summary.sizeBytes !== segment.sizeBytes)
       yield* this.readIndexes(segment)
-    else if (!segment.notesKnown) segment.restoreNotes(summary)
+    else if (!segment.hasMetadata) segment.restoreMetadata(summary)
   }
 
   /** Brings the index files up to date and returns the summary that they match. */
@@ -407,7 +407,7 @@ export class Segments implements SegmentOwner {
     if (known !== null && (segment.indexes === null || !isDirty(segment.indexes))) return known
     const indexes = segment.indexes ?? this.indexesOf(segment)
     segment.file.ensureCreated()
-    segment.noteTime()
+    segment.indexMaxTimestamp()
     writeIndexes(this.context.disk, indexes)
     const summary = {
       baseOffset: segment.baseOffset,
@@ -460,7 +460,7 @@ export class Segments implements SegmentOwner {
     const { disk } = this.context
     this.#version++
     const number = this.#list.indexOf(must(sources[0], 'a group has a segment'))
-    disclaimSegment(disk, atEnd)
+    clearSegmentSummary(disk, atEnd)
     const path = this.#pathOf(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.queueDirectorySync(this.directory)
@@ -473,7 +473,7 @@ export class Segments implements SegmentOwner {
     this.#list.splice(number, sources.length, cleaned)
     cleaned.isDetached = false
     this.indexesOf(cleaned)
-    this.vouchFor(cleaned, atEnd)
+    this.writeSummary(cleaned, atEnd)
     this.context.removeLater(paths, this.log.config.fileDeleteDelayMs)
   }
 
@@ -496,7 +496,7 @@ export class Segments implements SegmentOwner {
    * Removes the segments from index `number` onward and queues a directory sync. The last is
    * removed first, so that a crash leaves a shorter log without a gap.
    */
-  removeFrom(number: number, delayMs: number, aside?: SegmentsAside): void {
+  removeFrom(number: number, delayMs: number, aside?: QuarantineTarget): void {
     const { disk } = this.context
     const paths: string[] = []
     const isAnyOnDisk = this.#list[number]?.file.isPending === false
@@ -517,7 +517,7 @@ export class Segments implements SegmentOwner {
   #retire(
     segment: Segment,
     paths: string[],
-    { keepSnapshot, aside }: { keepSnapshot?: boolean; aside?: SegmentsAside | undefined } = {},
+    { keepSnapshot, aside }: { keepSnapshot?: boolean; aside?: QuarantineTarget | undefined } = {},
   ): void {
     const { disk, indexes } = this.context
     indexes.forget(segment)
@@ -548,16 +548,16 @@ export class Segments implements SegmentOwner {
       }
       return emptyBytes
     } catch (error) {
-      if (error instanceof ClusterError && error.code === 'CORRUPT') this.#reportDamage(error)
+      if (error instanceof ClusterError && error.code === 'CORRUPT') this.#reportCorruption(error)
       throw error
     }
   }
 
-  #reportDamage(err: ClusterError): void {
+  #reportCorruption(err: ClusterError): void {
     this.context.events.damaged(this.log, err)
     const nowMs = this.context.clock.monotonicMs()
-    if (nowMs - this.#damageReportedMs < damageReportIntervalMs) return
-    this.#damageReportedMs = nowMs
+    if (nowMs - this.#corruptionReportedMs < corruptionReportIntervalMs) return
+    this.#corruptionReportedMs = nowMs
     this.context.logEvent('error', 'corrupt records cannot be served', {
       directory: this.directory,
       err,

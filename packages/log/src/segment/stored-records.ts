@@ -21,7 +21,7 @@ export function storedRecords(
   maxDecompressedBytes = DECOMPRESSED_BYTES_MAX,
 ): readonly DecodedRecord[] {
   const header = readBatchHeader(batch, 0)
-  return unpacking(header, () => {
+  return withDecodeErrors(header, () => {
     const { records } = decodeBatch(batch, 0, { maxDecompressedBytes })
     for (const { offset } of records) checkOffset(header, offset)
     return records
@@ -39,7 +39,7 @@ export function forEachStoredRecord(
   visit: (record: RecordCursor) => void,
 ): void {
   const header = readBatchHeader(batch, 0)
-  unpacking(header, () => {
+  withDecodeErrors(header, () => {
     const cursor = recordCursor(batch, 0, header, maxDecompressedBytes, true)
     for (let left = header.recordCount; left > 0; left--) {
       cursor.next()
@@ -59,9 +59,9 @@ function checkOffset(header: BatchHeader, offset: Offset): void {
     throw new ClusterError('CORRUPT', `${nameOf(header)} holds a record of offset ${offset}`)
 }
 
-function unpacking<T>(header: BatchHeader, unpack: () => T): T {
+function withDecodeErrors<T>(header: BatchHeader, decode: () => T): T {
   try {
-    return unpack()
+    return decode()
   } catch (cause) {
     if (!(cause instanceof ProtocolError)) throw cause
     const message = `${nameOf(header)} cannot be decompressed: ${cause.message}`

@@ -3,8 +3,8 @@ import { segmentFilePath } from '../directory/file-names.ts'
 import type { LogState } from '../log-state.ts'
 import { ReadError } from '../segment/read-error.ts'
 import { outcomeAsync, recordsRead } from '../segment/reading.ts'
-import type { SegmentsAside } from '../segment/segments.ts'
-import { type Cut, cutFor } from '../truncation.ts'
+import type { QuarantineTarget } from '../segment/segments.ts'
+import { type TruncationPlan, truncationPlanFor } from '../truncation.ts'
 import {
   draftNoteFileName,
   formatStrayNote,
@@ -36,7 +36,7 @@ const spareBytes = 1024 * 1024
 export function keepTail(state: LogState, terms: CutTerms): KeptTail | null {
   const { toOffset, leaderLogStartOffset } = terms
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
-  const cut = toOffset === null ? null : cutFor(state, toOffset)
+  const cut = toOffset === null ? null : truncationPlanFor(state, toOffset)
   const firstOffset = Math.max(cut?.endOffset ?? 0, state.logStartOffset, leaderLogStartOffset)
   return firstOffset < state.logEndOffset ? new KeptTail(state, terms, cut, firstOffset) : null
 }
@@ -54,7 +54,7 @@ export class KeptTail {
   readonly done: Promise<void>
   readonly #state: LogState
   readonly #terms: CutTerms
-  readonly #cut: Cut | null
+  readonly #cut: TruncationPlan | null
   readonly #version: number
   /** Segments that start at or after this offset are moved instead of copied. */
   readonly #renamedFrom: Offset
@@ -62,7 +62,7 @@ export class KeptTail {
   #status: 'copying' | 'durable' | 'noRoom' | 'over' = 'copying'
   #failure: ClusterError | null = null
 
-  constructor(state: LogState, terms: CutTerms, cut: Cut | null, firstOffset: Offset) {
+  constructor(state: LogState, terms: CutTerms, cut: TruncationPlan | null, firstOffset: Offset) {
     const { segments, context, log } = state
     this.#state = state
     this.#terms = terms
@@ -123,7 +123,7 @@ export class KeptTail {
    * The truncation calls this before its first change, and must then move the segments that the
    * result specifies.
    */
-  commit(): SegmentsAside {
+  commit(): QuarantineTarget {
     assert(
       this.#status === 'durable' && this.#isOfThisLog,
       'records must be quarantined before they are truncated',
@@ -147,8 +147,8 @@ export class KeptTail {
     const { context, flusher } = this.#state
     try {
       const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
-      const roomBytes = Math.min(usableBytes - spareBytes, context.room.spareBytes('repair'))
-      if (this.#isWanted && roomBytes - context.strays.copyingBytes < this.#copyBytes) {
+      const freeBytes = Math.min(usableBytes - spareBytes, context.room.spareBytes('repair'))
+      if (this.#isWanted && freeBytes - context.strays.copyingBytes < this.#copyBytes) {
         this.#status = 'noRoom'
         return
       }
@@ -157,7 +157,7 @@ export class KeptTail {
         context.strays.copies
           .run(() => this.#fill())
           .finally(() => (context.strays.copyingBytes -= this.#copyBytes)),
-        this.#isWanted && context.namesOfLogs.request(),
+        this.#isWanted && context.dataDirectorySync.request(),
         this.#isWanted && renamesSegments && flusher.flush(),
       ])
     } catch (error) {
@@ -185,7 +185,7 @@ export class KeptTail {
     await disk.syncDirectoryAsync(this.path)
   }
 
-  async #copy({ segment, ofSegment, endOffset }: Cut): Promise<void> {
+  async #copy({ segment, ofSegment, endOffset }: TruncationPlan): Promise<void> {
     if (this.#copyBytes === 0) return
     const { disk } = this.#state.context
     const copy = disk.open(segmentFilePath(this.path, endOffset, 'log'), { create: true })

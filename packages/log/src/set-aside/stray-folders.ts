@@ -42,11 +42,11 @@ const expiringAgeMinMs = 24 * 3_600_000
  * Operators restore and remove folders while the node runs. Some folders are polled at this
  * interval, and all once a minute.
  */
-const lookIntervalMs = 1000
-const foldersPerLook = 200
-const looksPerSweep = 60
+const pollIntervalMs = 1000
+const foldersPerPoll = 200
+const pollsPerSweep = 60
 /** Tails copied concurrently. Each holds three descriptors and a 1 MiB chunk. */
-const copiesAtOnce = 8
+const concurrentCopiesMax = 8
 
 const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
   restoredAtMs ?? setAsideAtMs ?? 0
@@ -56,7 +56,7 @@ const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
  * automatically.
  */
 export class StrayFolders {
-  readonly copies = new Slots(copiesAtOnce)
+  readonly copies = new Slots(concurrentCopiesMax)
   /** Disk space reserved for copies in progress. */
   copyingBytes = 0
   readonly #context: LogContext
@@ -64,7 +64,7 @@ export class StrayFolders {
   readonly #byPath = new Map<string, Stray>()
   /** `stray.json` is re-read only if its folder has been modified. */
   readonly #modifiedAtMs = new WeakMap<Stray, number | null>()
-  #lookCount = 0
+  #pollCount = 0
   #isWatching = false
 
   constructor(context: LogContext, directory: string) {
@@ -126,7 +126,7 @@ export class StrayFolders {
    * Quarantines an entire log by renaming its folder. `stray.json` is written first, so that a
    * crash cannot leave a stray folder without it.
    */
-  moveAside(
+  quarantineLog(
     { from, to }: { readonly from: string; readonly to: string },
     log: LogIdentity & Partial<OpenLog>,
     reason: StrayReason,
@@ -158,29 +158,29 @@ export class StrayFolders {
     this.#byPath.set(path, { ...note, path })
     if (this.#isWatching) return
     this.#isWatching = true
-    this.#lookLater()
+    this.#schedulePoll()
   }
 
-  #lookLater(): void {
-    this.#context.later(lookIntervalMs, () => {
-      void this.#look().then(() => {
+  #schedulePoll(): void {
+    this.#context.later(pollIntervalMs, () => {
+      void this.#poll().then(() => {
         this.#isWatching = this.#byPath.size > 0 && !this.#context.isStopped
-        if (this.#isWatching) this.#lookLater()
+        if (this.#isWatching) this.#schedulePoll()
       })
     })
   }
 
-  async #look(): Promise<void> {
-    const isSweep = ++this.#lookCount % looksPerSweep === 0
+  async #poll(): Promise<void> {
+    const isSweep = ++this.#pollCount % pollsPerSweep === 0
     if (isSweep) this.expire({ isRoomShort: false })
     const all = [...this.all()]
     const lasting = all.filter(stray => !expires(stray))
     const lossesFirst = lasting.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
-    for (const stray of isSweep ? all : lossesFirst.slice(0, foldersPerLook))
-      await this.#lookAt(stray)
+    for (const stray of isSweep ? all : lossesFirst.slice(0, foldersPerPoll))
+      await this.#refresh(stray)
   }
 
-  async #lookAt(stray: Stray): Promise<void> {
+  async #refresh(stray: Stray): Promise<void> {
     const { disk } = this.#context
     const { path } = stray
     const notePath = `${path}/${strayNoteFileName}`

@@ -7,7 +7,7 @@ import type { Disk, DiskCalls, FileCalls, ServingDisk } from '@trimaran/common'
 /** `crash` simulates the failure, and returns the files as the next process would find them. */
 type Check<D> = (disk: D, crash: () => DiskCalls) => void | Promise<void>
 
-export interface Promises<D> {
+export interface DiskGuarantees<D> {
   readonly kill: Record<string, Check<D>>
   readonly cutPower: Record<string, Check<D>>
 }
@@ -51,7 +51,7 @@ const syncs: Record<string, Check<DiskCalls>> = {
   },
 }
 
-export const blockingPromises: Promises<Disk> = {
+export const blockingGuarantees: DiskGuarantees<Disk> = {
   kill: {
     'each change is written when its call returns'(disk, crash) {
       disk.makeDirectory('x')
@@ -90,7 +90,7 @@ export const blockingPromises: Promises<Disk> = {
   },
 }
 
-export const servingPromises: Promises<ServingDisk> = {
+export const servingGuarantees: DiskGuarantees<ServingDisk> = {
   kill: {
     async 'a file is written with all its appends when `written` resolves'(disk, crash) {
       disk.makeDirectory('x')

@@ -1,11 +1,11 @@
 import { assert, ClusterError, concatBytes } from '@trimaran/common'
 import type { Disk, DiskCalls, ServingDisk } from '@trimaran/common'
 import {
-  blockingPromises,
+  blockingGuarantees,
   bytes,
   expectBytes,
-  type Promises,
-  servingPromises,
+  type DiskGuarantees,
+  servingGuarantees,
 } from './disk-promises.ts'
 
 export interface DiskCheck {
@@ -25,15 +25,15 @@ export interface DiskUnderTest<D> {
 
 /** The conformance checks for every Disk, simulated or real. Independent of any test framework. */
 export const diskSuite = (make: () => DiskUnderTest<Disk>): DiskCheck[] =>
-  suite(make, blockingPromises)
+  suite(make, blockingGuarantees)
 
 /** The conformance checks for a ServingDisk whose log directory is its root. */
 export const servingDiskSuite = (make: () => DiskUnderTest<ServingDisk>): DiskCheck[] =>
-  suite(make, servingPromises)
+  suite(make, servingGuarantees)
 
 function suite<D extends DiskCalls>(
   make: () => DiskUnderTest<D>,
-  promises: Promises<D>,
+  promises: DiskGuarantees<D>,
 ): DiskCheck[] {
   const visible = Object.entries(checks).map(([name, check]) => ({
     name,

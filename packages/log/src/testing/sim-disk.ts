@@ -7,7 +7,7 @@ import {
   type Random,
   type VolumeSize,
 } from '@trimaran/common'
-import { lifeFileName } from '../directory/file-names.ts'
+import { incarnationFileName } from '../directory/file-names.ts'
 import { type CrashMode, SimDirectory, SimInode } from './sim-inode.ts'
 
 export type DiskOperation =
@@ -52,10 +52,7 @@ interface NameOperation {
   readonly apply: () => void
 }
 
-/**
- * An in-memory disk that loses unsynced data in a crash, like a real one. It is deterministic for a
- * given random source.
- */
+/** A deterministic in-memory disk that loses unsynced data in a crash, like a real one. */
 export class SimDisk implements AsyncDisk {
   readonly #random: Random
   readonly #afterSync: (complete: () => void) => void
@@ -80,7 +77,7 @@ export class SimDisk implements AsyncDisk {
    * Incarnation number of the process using the disk. File handles of earlier incarnations are
    * invalid.
    */
-  #life = 0
+  #incarnation = 0
   /**
    * Set by the first asynchronous call. From then on the process is serving clients and must not
    * block on the disk.
@@ -88,7 +85,7 @@ export class SimDisk implements AsyncDisk {
   #isServing = false
   #isOffLoop = false
   #hasFailed = false
-  #hasLackedRoom = false
+  #wasFull = false
   /** Incremented whenever written data may have been lost. */
   #losses = 0
   readonly #readErrors = new Map<SimInode, string>()
@@ -102,7 +99,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   get life(): number {
-    return this.#life
+    return this.#incarnation
   }
 
   open(path: string, options: { readonly create?: boolean } = {}): AsyncFile {
@@ -141,13 +138,13 @@ export class SimDisk implements AsyncDisk {
    * when a process dies may or may not have reached the disk.
    */
   async later<T>(work: () => T): Promise<T> {
-    const life = this.#life
+    const incarnation = this.#incarnation
     this.#isServing = true
     const isDoneFirst = this.#random.between(0, 1) === 1
     const early = isDoneFirst ? { result: this.offLoop(work) } : null
     await new Promise<void>(resolve => this.#afterWork(resolve))
     // A process that died meanwhile never gets the result.
-    if (this.#life !== life) return new Promise(() => undefined)
+    if (this.#incarnation !== incarnation) return new Promise(() => undefined)
     return early === null ? this.offLoop(work) : early.result
   }
 
@@ -230,7 +227,7 @@ export class SimDisk implements AsyncDisk {
 
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.check('writeFileAtomic', path)
-    if (content.length > this.#roomBytes()) throw this.#full(path)
+    if (content.length > this.#freeBytes()) throw this.#full(path)
     const inode = new SimInode()
     inode.replace(content)
     const parent = this.#parent(path)
@@ -248,10 +245,10 @@ export class SimDisk implements AsyncDisk {
   async syncDirectoryAsync(directory: string): Promise<void> {
     const found = this.#find(directory)
     if (!(found instanceof SimDirectory)) throw failed('syncDirectory', directory, 'no directory')
-    const life = this.#life
+    const incarnation = this.#incarnation
     const covered = new Set(this.#nameOperations)
     await new Promise<void>(resolve => this.#afterSync(resolve))
-    if (this.#life !== life) return new Promise(() => undefined)
+    if (this.#incarnation !== incarnation) return new Promise(() => undefined)
     this.offLoop(() => this.check('syncDirectory', directory))
     this.#settle(found, covered)
     return undefined
@@ -276,13 +273,13 @@ export class SimDisk implements AsyncDisk {
 
   async volume(): Promise<VolumeSize | null> {
     const totalBytes = this.capacityBytes
-    return totalBytes === Infinity ? null : { totalBytes, usableBytes: this.#roomBytes() }
+    return totalBytes === Infinity ? null : { totalBytes, usableBytes: this.#freeBytes() }
   }
 
   #begin(): void {
-    this.#life++
+    this.#incarnation++
     this.#isServing = false
-    this.#hasFailed = this.#hasLackedRoom = false
+    this.#hasFailed = this.#wasFull = false
   }
 
   /** Simulates a crash. `mode` determines which unsynced data survives. */
@@ -376,7 +373,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   #full(path: string): ClusterError {
-    this.#hasLackedRoom = true
+    this.#wasFull = true
     return full(path)
   }
 
@@ -387,16 +384,17 @@ export class SimDisk implements AsyncDisk {
   mayWait(operation: DiskOperation, path: string): void {
     // A stopping node abandons writes that are waiting for disk space, and removes the incarnation
     // marker as after any failed write.
-    const isLastNote = this.#hasLackedRoom && operation === 'remove' && path.endsWith(lifeFileName)
-    const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed || isLastNote
+    const isMarkerRemoval =
+      this.#wasFull && operation === 'remove' && path.endsWith(incarnationFileName)
+    const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed || isMarkerRemoval
     assert(isHarmless, `${operation} ${path} blocks the event loop`)
   }
 
   /** @internal */
   append(inode: SimInode, path: string, data: Uint8Array): void {
-    const roomBytes = this.#roomBytes()
-    inode.write(data.length > roomBytes ? data.slice(0, roomBytes) : data)
-    if (data.length > roomBytes) throw this.#full(path)
+    const freeBytes = this.#freeBytes()
+    inode.write(data.length > freeBytes ? data.slice(0, freeBytes) : data)
+    if (data.length > freeBytes) throw this.#full(path)
   }
 
   /**
@@ -418,7 +416,7 @@ export class SimDisk implements AsyncDisk {
     this.#afterSync(complete)
   }
 
-  #roomBytes(): number {
+  #freeBytes(): number {
     return this.capacityBytes === Infinity
       ? Infinity
       : Math.max(0, this.capacityBytes - this.foreignBytes - this.#root.sizeBytes)
@@ -446,8 +444,8 @@ export class SimDisk implements AsyncDisk {
     )
   }
 
-  #link(parent: SimDirectory, asked: string, node: SimDirectory | SimInode): void {
-    const name = this.#spelling(parent, asked)
+  #link(parent: SimDirectory, requested: string, node: SimDirectory | SimInode): void {
+    const name = this.#spelling(parent, requested)
     parent.entries.set(name, node)
     this.#nameOperations.push({
       directories: [parent],
@@ -455,8 +453,8 @@ export class SimDisk implements AsyncDisk {
     })
   }
 
-  #unlink(parent: SimDirectory, asked: string): void {
-    const name = this.#spelling(parent, asked)
+  #unlink(parent: SimDirectory, requested: string): void {
+    const name = this.#spelling(parent, requested)
     parent.entries.delete(name)
     this.#nameOperations.push({ directories: [parent], apply: () => parent.durable.delete(name) })
   }
@@ -492,14 +490,14 @@ class SimFile implements AsyncFile {
   readonly path: string
   readonly #disk: SimDisk
   readonly #inode: SimInode
-  readonly #life: number
+  readonly #incarnation: number
   #isOpen = true
 
   constructor(disk: SimDisk, path: string, inode: SimInode) {
     this.#disk = disk
     this.path = path
     this.#inode = inode
-    this.#life = disk.life
+    this.#incarnation = disk.life
   }
 
   get sizeBytes(): number {
@@ -528,7 +526,7 @@ class SimFile implements AsyncFile {
     this.#alive()
     const bytes = this.#inode.read(position, lengthBytes)
     await new Promise<void>(resolve => this.#disk.afterRead(resolve))
-    if (this.#disk.life !== this.#life) return new Promise(() => undefined)
+    if (this.#disk.life !== this.#incarnation) return new Promise(() => undefined)
     this.#disk.offLoop(() => this.#disk.check('read', this.path))
     this.#disk.checkReadable(this.#inode, this.path)
     return bytes
@@ -544,7 +542,7 @@ class SimFile implements AsyncFile {
     const pendingCount = this.#inode.startSync()
     await new Promise<void>(resolve => this.#disk.afterSync(resolve))
     // A process that died meanwhile never gets the result.
-    if (this.#disk.life !== this.#life) return new Promise(() => undefined)
+    if (this.#disk.life !== this.#incarnation) return new Promise(() => undefined)
     this.#disk.failSync(this.#inode, this.path)
     this.#inode.finishSync(pendingCount)
     return undefined
@@ -567,7 +565,7 @@ class SimFile implements AsyncFile {
   }
 
   #alive(): void {
-    if (this.#disk.life !== this.#life) throw new Error(`${this.path}: the process is gone`)
+    if (this.#disk.life !== this.#incarnation) throw new Error(`${this.path}: the process is gone`)
     if (!this.#isOpen) throw new Error(`${this.path}: used after close`)
   }
 }

@@ -101,9 +101,9 @@ export function encodeBatch(batch: BatchToEncode): Uint8Array {
     at = writeRecord(bytes, at, record, index, baseTimestampMs)
   })
   if (codec !== 'none') {
-    const packed = compress(codec, bytes, batch.compressionLevel)
-    bytes = Buffer.allocUnsafeSlow(BATCH_OVERHEAD + packed.length)
-    bytes.set(packed, BATCH_OVERHEAD)
+    const compressed = compress(codec, bytes, batch.compressionLevel)
+    bytes = Buffer.allocUnsafeSlow(BATCH_OVERHEAD + compressed.length)
+    bytes.set(compressed, BATCH_OVERHEAD)
   }
   writeHeader(bytes, batch, baseTimestampMs)
   return new Uint8Array(bytes.buffer)

@@ -11,7 +11,7 @@ import {
   crcAt,
 } from './batch.ts'
 import { recompress } from './recompress.ts'
-import { type ProduceRules, type Refusal, validateProduceBatch } from './validate.ts'
+import { type ProduceRules, type BatchRejection, validateProduceBatch } from './validate.ts'
 
 export interface BatchRules extends ProduceRules {
   /** The codec in which the topic stores batches; null keeps that of the producer. */
@@ -20,7 +20,7 @@ export interface BatchRules extends ProduceRules {
 }
 
 /** The job's output bytes are the `changed` batches, in order. */
-export type BatchVerdict = 'same' | 'changed' | Refusal
+export type BatchVerdict = 'same' | 'changed' | BatchRejection
 
 const MiB = 1024 * 1024
 /**
@@ -34,7 +34,7 @@ const briefBytesMax = 8 * MiB
  * Compression is slower: gzip takes 50 ms for this much. It must fit the largest request of a
  * client with default settings.
  */
-const briefPackedBytesMax = 2 * MiB
+const briefCompressBytesMax = 2 * MiB
 
 /**
  * Returns false if the batch can be validated and stored without decompressing or compressing it.
@@ -54,31 +54,31 @@ export const checkBatches: Job<readonly BatchRules[], readonly BatchVerdict[]> =
   name: 'check-batches',
   run: input => checkAll(input, { leftBytes: requestBytesMax }),
   runBriefly(input) {
-    const mayPack = input.data.some(({ codec }) => codec !== null)
-    const unpacking = { leftBytes: mayPack ? briefPackedBytesMax : briefBytesMax }
+    const mayCompress = input.data.some(({ codec }) => codec !== null)
+    const unpacking = { leftBytes: mayCompress ? briefCompressBytesMax : briefBytesMax }
     for (const batch of input.bytes) unpacking.leftBytes -= batch.length
     const result = unpacking.leftBytes > 0 ? checkAll(input, unpacking) : null
     return unpacking.leftBytes > 0 ? result : null
   },
 }
 
-type Unpacking = NonNullable<ProduceRules['unpacking']>
+type DecompressionBudget = NonNullable<ProduceRules['unpacking']>
 
 function checkAll(
   { data, bytes }: Parcel<readonly BatchRules[]>,
-  unpacking: Unpacking,
+  unpacking: DecompressionBudget,
 ): Parcel<readonly BatchVerdict[]> {
   const changed: Uint8Array[] = []
-  const verdicts = bytes.map((batch, at): BatchVerdict => {
+  const results = bytes.map((batch, at): BatchVerdict => {
     const checked = check(batch, { ...(data[at] as BatchRules), unpacking })
     if (checked === 'same' || 'ok' in checked) return checked
     changed.push(checked)
     return 'changed'
   })
-  return { data: verdicts, bytes: changed }
+  return { data: results, bytes: changed }
 }
 
-function check(batch: Uint8Array, rules: BatchRules): Uint8Array | 'same' | Refusal {
+function check(batch: Uint8Array, rules: BatchRules): Uint8Array | 'same' | BatchRejection {
   const sentCrc = uint32At(batch, crcAt)
   const checked = validateProduceBatch(batch, rules)
   if (!checked.ok) return checked

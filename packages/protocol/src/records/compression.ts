@@ -73,34 +73,34 @@ export function compress(codec: Compression, content: Uint8Array, level?: number
  */
 export function decompress(
   codec: Compression,
-  packed: Uint8Array,
+  compressed: Uint8Array,
   maxBytes: number,
   isTransient = false,
 ): Uint8Array {
   switch (codec) {
     case 'none':
-      if (packed.length > maxBytes) throw new OutputTooLargeError(maxBytes)
-      return packed
+      if (compressed.length > maxBytes) throw new OutputTooLargeError(maxBytes)
+      return compressed
     case 'gzip':
     case 'zstd':
       return hasDecoder
-        ? byDecoder(codec, packed, maxBytes, isTransient)
-        : decompressByFunctions(codec, packed, maxBytes)
+        ? byDecoder(codec, compressed, maxBytes, isTransient)
+        : decompressByFunctions(codec, compressed, maxBytes)
     case 'snappy':
-      return decompressSnappy(packed, maxBytes)
+      return decompressSnappy(compressed, maxBytes)
     case 'lz4':
-      return decompressLz4Frame(packed, maxBytes, isTransient)
+      return decompressLz4Frame(compressed, maxBytes, isTransient)
   }
 }
 
 function byDecoder(
   codec: 'gzip' | 'zstd',
-  packed: Uint8Array,
+  compressed: Uint8Array,
   maxBytes: number,
   isTransient: boolean,
 ): Uint8Array {
   try {
-    const content = decoders[codec].decode(packed, maxBytes)
+    const content = decoders[codec].decode(compressed, maxBytes)
     return isTransient ? content : content.slice()
   } catch (cause) {
     if (cause instanceof OutputTooLargeError || cause instanceof ProtocolError) throw cause
@@ -114,11 +114,13 @@ function byDecoder(
  */
 export function decompressByFunctions(
   codec: 'gzip' | 'zstd',
-  packed: Uint8Array,
+  compressed: Uint8Array,
   maxBytes: number,
 ): Uint8Array {
-  if (codec === 'zstd') return decompressZstd(packed, maxBytes)
-  return byZlib(codec, maxBytes, maxOutputLength => zlib.gunzipSync(packed, { maxOutputLength }))
+  if (codec === 'zstd') return decompressZstd(compressed, maxBytes)
+  return byZlib(codec, maxBytes, maxOutputLength =>
+    zlib.gunzipSync(compressed, { maxOutputLength }),
+  )
 }
 
 function byZlib(
@@ -144,18 +146,21 @@ function byZlib(
  * Zstd data may have several frames (RFC 8878, section 3), but Node's function returns only the
  * first one.
  */
-function decompressZstd(packed: Uint8Array, maxBytes: number): Uint8Array {
+function decompressZstd(compressed: Uint8Array, maxBytes: number): Uint8Array {
   const params = zstdParams()
   const parts: Uint8Array[] = []
   let left = maxBytes
-  for (const frame of zstdFrames(packed)) {
+  for (const frame of zstdFrames(compressed)) {
     const part = byZlib('zstd', left, maxOutputLength =>
-      zlib.zstdDecompressSync(packed.subarray(frame.start, frame.end), { maxOutputLength, params }),
+      zlib.zstdDecompressSync(compressed.subarray(frame.start, frame.end), {
+        maxOutputLength,
+        params,
+      }),
     )
     checkContentSize(frame, part.length)
     left -= part.length
     // A small result is a view of a 16 KiB buffer, which thousands of frames must not each retain.
-    parts.push(frame.end === packed.length ? part : part.slice())
+    parts.push(frame.end === compressed.length ? part : part.slice())
   }
   return parts.length === 1 ? parts[0]! : concatBytes(parts)
 }
@@ -175,19 +180,19 @@ function compressSnappy(content: Uint8Array): Uint8Array {
   return concatBytes(parts)
 }
 
-function decompressSnappy(packed: Uint8Array, maxBytes: number): Uint8Array {
-  if (!isXerial(packed)) return decompressSnappyBlock(packed, maxBytes)
+function decompressSnappy(compressed: Uint8Array, maxBytes: number): Uint8Array {
+  if (!isXerial(compressed)) return decompressSnappyBlock(compressed, maxBytes)
   const parts: Uint8Array[] = []
   let left = maxBytes
   let at = xerialHeaderBytes
-  while (at < packed.length) {
-    if (at + 4 > packed.length) throw new ProtocolError('snappy: the block is truncated')
-    const size = int32At(packed, at)
+  while (at < compressed.length) {
+    if (at + 4 > compressed.length) throw new ProtocolError('snappy: the block is truncated')
+    const size = int32At(compressed, at)
     at += 4
-    if (size < snappyBlockBytesMin || at + size > packed.length) {
+    if (size < snappyBlockBytesMin || at + size > compressed.length) {
       throw new ProtocolError('snappy: the block is truncated')
     }
-    const part = decompressSnappyBlock(packed.subarray(at, at + size), left)
+    const part = decompressSnappyBlock(compressed.subarray(at, at + size), left)
     left -= part.length
     at += size
     parts.push(part)
@@ -195,8 +200,8 @@ function decompressSnappy(packed: Uint8Array, maxBytes: number): Uint8Array {
   return concatBytes(parts)
 }
 
-const isXerial = (packed: Uint8Array): boolean =>
-  packed.length >= xerialHeaderBytes && xerialMagic.every((byte, at) => packed[at] === byte)
+const isXerial = (compressed: Uint8Array): boolean =>
+  compressed.length >= xerialHeaderBytes && xerialMagic.every((byte, at) => compressed[at] === byte)
 
 /**
  * A raw snappy block starts with its decompressed size. The native code allocates that much, so it

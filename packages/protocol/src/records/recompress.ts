@@ -16,7 +16,7 @@ const batchLengthAt = 8
  * No real limit is needed, because validation has already decompressed the batch within the topic's
  * limit.
  */
-const unpackedBytesMax = 2 ** 31 - 1
+const decompressedBytesMax = 2 ** 31 - 1
 
 /**
  * Converts a batch that passed `validateProduceBatch` to another codec. The record bytes are
@@ -29,11 +29,11 @@ export function recompress(
   level?: number,
 ): Uint8Array {
   const body = batch.subarray(BATCH_OVERHEAD, header.sizeBytes)
-  const records = decompress(header.compression as Compression, body, unpackedBytesMax, true)
-  const packed = compress(codec, records, level)
-  const bytes = new Uint8Array(BATCH_OVERHEAD + packed.length)
+  const records = decompress(header.compression as Compression, body, decompressedBytesMax, true)
+  const compressed = compress(codec, records, level)
+  const bytes = new Uint8Array(BATCH_OVERHEAD + compressed.length)
   bytes.set(batch.subarray(0, BATCH_OVERHEAD))
-  bytes.set(packed, BATCH_OVERHEAD)
+  bytes.set(compressed, BATCH_OVERHEAD)
   setInt32(bytes, batchLengthAt, bytes.length - LOG_OVERHEAD)
   setInt16(
     bytes,

@@ -95,14 +95,14 @@ export class RecordCursor {
   }
 
   #varint(): number {
-    const first = this.#at < this.#end ? this.bytes[this.#at]! : this.#cutOff()
+    const first = this.#at < this.#end ? this.bytes[this.#at]! : this.#throwTruncated()
     if (first < 0x80) {
       this.#at++
       return (first >>> 1) ^ -(first & 1)
     }
     let raw = 0
     for (let shift = 0; shift <= 28; shift += 7) {
-      if (this.#at >= this.#end) this.#cutOff()
+      if (this.#at >= this.#end) this.#throwTruncated()
       const byte = this.bytes[this.#at++]!
       raw |= (byte & 0x7f) << shift
       if (byte < 0x80) return (raw >>> 1) ^ -(raw & 1)
@@ -114,7 +114,7 @@ export class RecordCursor {
     let raw = 0
     let scale = 1
     for (let byteCount = 1; byteCount <= 10; byteCount++) {
-      if (this.#at >= this.#end) this.#cutOff()
+      if (this.#at >= this.#end) this.#throwTruncated()
       const byte = this.bytes[this.#at++]!
       raw += (byte & 0x7f) * scale
       if (byte < 0x80)
@@ -124,7 +124,7 @@ export class RecordCursor {
     throw new ProtocolError('varlong is longer than ten bytes')
   }
 
-  #cutOff(): never {
+  #throwTruncated(): never {
     throw new ProtocolError('a record is truncated')
   }
 }

@@ -85,15 +85,15 @@ export type ProduceValidation =
       readonly recordErrors?: readonly RecordError[]
     }
 
-export type Refusal = Extract<ProduceValidation, { ok: false }>
+export type BatchRejection = Extract<ProduceValidation, { ok: false }>
 
-const refuse = (errorCode: ErrorCode, errorMessage: string): Refusal => ({
+const reject = (errorCode: ErrorCode, errorMessage: string): BatchRejection => ({
   ok: false,
   errorCode,
   errorMessage,
 })
-const invalid = (why: string): Refusal => refuse(errorCodes.INVALID_RECORD, why)
-const corrupt = (why: string): Refusal => refuse(errorCodes.CORRUPT_MESSAGE, why)
+const invalid = (why: string): BatchRejection => reject(errorCodes.INVALID_RECORD, why)
+const corrupt = (why: string): BatchRejection => reject(errorCodes.CORRUPT_MESSAGE, why)
 
 /**
  * Checks one partition's records of a Produce request. Some clients send a wrong maximum timestamp,
@@ -111,7 +111,7 @@ export function validateProduceBatch(
 }
 
 /** Rejects anything other than exactly one format 2 batch of its declared size. */
-function checkFrame(records: Uint8Array | null): Refusal | undefined {
+function checkFrame(records: Uint8Array | null): BatchRejection | undefined {
   if (records === null || records.length === 0) {
     return invalid(
       'A produce request must carry exactly one record batch per partition; there is none.',
@@ -150,9 +150,9 @@ function checkHeader(
   bytes: Uint8Array,
   header: BatchHeader,
   rules: ProduceRules,
-): Refusal | undefined {
+): BatchRejection | undefined {
   if (header.compression === 'zstd' && rules.apiVersion < zstdApiVersionMin) {
-    return refuse(
+    return reject(
       errorCodes.UNSUPPORTED_COMPRESSION_TYPE,
       `zstd needs Produce version ${zstdApiVersionMin} or later.`,
     )
@@ -160,7 +160,7 @@ function checkHeader(
   if (header.baseOffset !== 0)
     return invalid(`The base offset must be 0, not ${header.baseOffset}.`)
   if (header.sizeBytes > rules.maxMessageBytes) {
-    return refuse(
+    return reject(
       errorCodes.MESSAGE_TOO_LARGE,
       `The record batch is ${header.sizeBytes} bytes long; the topic allows ${rules.maxMessageBytes}.`,
     )
@@ -169,7 +169,7 @@ function checkHeader(
     return corrupt('The checksum of the record batch is wrong.')
   }
   if (header.compression === 'unknown') {
-    return refuse(
+    return reject(
       errorCodes.UNSUPPORTED_COMPRESSION_TYPE,
       'The record batch has an unknown compression codec.',
     )
@@ -188,7 +188,7 @@ function checkHeader(
     )
   }
   if (header.timestampType === 'logAppendTime') {
-    return refuse(
+    return reject(
       errorCodes.INVALID_TIMESTAMP,
       'Producers may not set the timestamp type to LogAppendTime.',
     )
@@ -206,26 +206,26 @@ function checkRecords(
     const fault = lz4HeaderFault(frame) ?? lz4BlocksFault(frame)
     if (fault !== null) return invalid(`lz4: ${fault}`)
   }
-  const unpackedBytesMax = Math.min(
+  const decompressedBytesMax = Math.min(
     rules.maxMessageBytes * decompressedRatioMax,
     rules.unpacking?.leftBytes ?? Infinity,
   )
-  const unseen =
+  const skipsRecords =
     header.compression !== 'none' &&
     rules.inspectCompressed === false &&
     !rules.compactedTopic &&
-    isPlausible(header, unpackedBytesMax)
-  if (unseen) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
+    isPlausible(header, decompressedBytesMax)
+  if (skipsRecords) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
   try {
     const unpacking = header.compression === 'none' ? undefined : rules.unpacking
     // Charge the full limit up front, because a failed decompression may have used all of it.
-    if (unpacking !== undefined) unpacking.leftBytes -= unpackedBytesMax
-    const cursor = recordCursor(bytes, 0, header, unpackedBytesMax, true)
-    if (unpacking !== undefined) unpacking.leftBytes += unpackedBytesMax - cursor.remaining
+    if (unpacking !== undefined) unpacking.leftBytes -= decompressedBytesMax
+    const cursor = recordCursor(bytes, 0, header, decompressedBytesMax, true)
+    if (unpacking !== undefined) unpacking.leftBytes += decompressedBytesMax - cursor.remaining
     return walk(bytes, header, cursor, rules)
   } catch (error) {
     if (error instanceof OutputTooLargeError)
-      return refuse(errorCodes.MESSAGE_TOO_LARGE, error.message)
+      return reject(errorCodes.MESSAGE_TOO_LARGE, error.message)
     if (error instanceof ProtocolError) return invalid(error.message)
     throw error
   }
@@ -236,9 +236,9 @@ function checkRecords(
  * timestamp at 0, which would break retention. The record count must also fit within the
  * decompression limit.
  */
-const isPlausible = (header: BatchHeader, unpackedBytesMax: number): boolean =>
+const isPlausible = (header: BatchHeader, decompressedBytesMax: number): boolean =>
   header.maxTimestampMs >= header.baseTimestampMs &&
-  header.recordCount * recordBytesMin <= unpackedBytesMax
+  header.recordCount * recordBytesMin <= decompressedBytesMax
 
 /** An inclusive range. A record without a timestamp is always accepted: see `noTimestampMax`. */
 interface TimestampRange {
@@ -260,11 +260,14 @@ const isOutside = (timestampMs: number, { earliestMs, latestMs }: TimestampRange
 const outsideText = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): string =>
   `The timestamp ${timestampMs} is not between ${earliestMs} and ${latestMs}.`
 
-function checkTimestampOfHeader(header: BatchHeader, rules: ProduceRules): Refusal | undefined {
+function checkTimestampOfHeader(
+  header: BatchHeader,
+  rules: ProduceRules,
+): BatchRejection | undefined {
   const range = timestampRange(rules)
   for (const timestampMs of [header.maxTimestampMs, header.baseTimestampMs]) {
     if (!isOutside(timestampMs, range)) continue
-    return refuse(errorCodes.INVALID_TIMESTAMP, outsideText(timestampMs, range))
+    return reject(errorCodes.INVALID_TIMESTAMP, outsideText(timestampMs, range))
   }
   return undefined
 }

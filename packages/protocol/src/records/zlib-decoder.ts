@@ -70,11 +70,11 @@ export class ZlibDecoder {
    * The result is valid until the next call of any decoder.
    * @throws OutputTooLargeError, or the error of node:zlib
    */
-  decode(packed: Uint8Array, maxBytes: number): Uint8Array {
+  decode(compressed: Uint8Array, maxBytes: number): Uint8Array {
     // Errors are read from `errored`. Without a listener, the error event would crash the process.
     const engine = (this.#engine ??= this.#create().on('error', () => {}) as unknown as Engine)
     try {
-      return this.#decode(engine, packed, maxBytes)
+      return this.#decode(engine, compressed, maxBytes)
     } catch (error) {
       this.#engine = null
       engine.close()
@@ -82,17 +82,17 @@ export class ZlibDecoder {
     }
   }
 
-  #decode(engine: Engine, packed: Uint8Array, maxBytes: number): Uint8Array {
+  #decode(engine: Engine, compressed: Uint8Array, maxBytes: number): Uint8Array {
     const finish = this.#isZstd ? zlib.constants.ZSTD_e_end : zlib.constants.Z_FINISH
     let output = (scratch ??= bufferOf(scratchBytes))
     let size = 0
     let at = 0
     /** Returns true if the output is full. */
     const write = (flush: number, inputBytes: number): boolean => {
-      const roomBytes = Math.min(output.length, maxBytes + 1) - size
-      engine._handle.writeSync(flush, packed, at, inputBytes, output, size, roomBytes)
+      const freeBytes = Math.min(output.length, maxBytes + 1) - size
+      engine._handle.writeSync(flush, compressed, at, inputBytes, output, size, freeBytes)
       if (engine.errored !== null) throw engine.errored
-      size += roomBytes - engine._writeState[0]!
+      size += freeBytes - engine._writeState[0]!
       at += inputBytes - engine._writeState[1]!
       if (size > maxBytes) throw new OutputTooLargeError(maxBytes)
       return size === output.length
@@ -106,14 +106,14 @@ export class ZlibDecoder {
       }
       engine.reset()
     }
-    if (!this.#isZstd) decodeUpTo(packed.length)
+    if (!this.#isZstd) decodeUpTo(compressed.length)
     else
-      for (const frame of zstdFrames(packed)) {
+      for (const frame of zstdFrames(compressed)) {
         const sizeBefore = size
         at = frame.start
         // Given a whole frame at once, zstd allows matches beyond the window. Consumers stream, and
         // would fail.
-        if (!(packed[at + 4]! & zstdSingleSegmentBit)) write(zlib.constants.ZSTD_e_continue, 1)
+        if (!(compressed[at + 4]! & zstdSingleSegmentBit)) write(zlib.constants.ZSTD_e_continue, 1)
         decodeUpTo(frame.end)
         checkContentSize(frame, size - sizeBefore)
       }

@@ -331,16 +331,16 @@ export class QuorumChecker {
   }
 
   /** Checks all nodes, or only the one that can have changed. */
-  afterEvent(nowMs: number, standsStill: (nodeId: number) => boolean, only?: number): void {
+  afterEvent(nowMs: number, isPaused: (nodeId: number) => boolean, only?: number): void {
     if (only === undefined) {
-      for (const node of this.#nodes.values()) this.#look(node, nowMs, standsStill)
+      for (const node of this.#nodes.values()) this.#checkNode(node, nowMs, isPaused)
       return
     }
     const node = this.#nodes.get(only)
-    if (node !== undefined) this.#look(node, nowMs, standsStill)
+    if (node !== undefined) this.#checkNode(node, nowMs, isPaused)
   }
 
-  #look(node: Watched, nowMs: number, standsStill: (nodeId: number) => boolean): void {
+  #checkNode(node: Watched, nowMs: number, isPaused: (nodeId: number) => boolean): void {
     if (node.driver === null) return
     const { state } = node.driver.core
     if (state.epoch < node.epochSeen && state.epoch < node.vote.epoch) {
@@ -349,7 +349,7 @@ export class QuorumChecker {
     node.epochSeen = state.epoch
     if (state.role.kind === 'leader') {
       this.#checkLeader(node, state.epoch, nowMs)
-      if (!standsStill(node.nodeId)) this.#checkQuorum(node, state.epoch, nowMs)
+      if (!isPaused(node.nodeId)) this.#checkQuorum(node, state.epoch, nowMs)
     } else node.wasLeaderOf = null
     if (state.highWatermark !== node.highWatermark) this.#checkCommit(node)
     if (state.highWatermark > state.log.endOffset) violated('R9', 'high watermark above the log')
@@ -383,11 +383,11 @@ export class QuorumChecker {
   }
 
   #checkQuorum(node: Watched, epoch: number, nowMs: number): void {
-    const patienceMs = checkQuorumFactor * this.#fetchTimeoutMs + 1
+    const timeoutMs = checkQuorumFactor * this.#fetchTimeoutMs + 1
     const { voters } = node.memory.set
     let alive = 0
     for (const { nodeId } of voters) {
-      if (nodeId === node.nodeId || nowMs - (node.heard.get(nodeId) ?? 0) <= patienceMs) alive++
+      if (nodeId === node.nodeId || nowMs - (node.heard.get(nodeId) ?? 0) <= timeoutMs) alive++
     }
     if (alive < majorityOf(voters.length)) {
       violated('R14', `node ${node.nodeId} leads epoch ${epoch} without a majority`)

@@ -400,7 +400,7 @@ function drawSwarm(prng: Prng) {
     snapshotEvery: prng.pick([0, 3, 20, 100]),
     workMsMax: prng.pick([10, 40, 200]),
     limits: {
-      foundingPatienceMs: 500,
+      bootstrapWaitMs: 500,
       fetchResponseBytesMax: prng.pick([1, 100, 1024 * 1024]),
       snapshotChunkBytesMax: prng.pick([5, 40, 512 * 1024]),
       replicasMax: prng.pick([5, 4096]),
