@@ -28,7 +28,7 @@ export type Scalar =
 
 export type Wire = Scalar | { readonly array: Field } | { readonly struct: Struct }
 
-export interface FieldOptions {
+export interface Facts {
   /** Versions that have the field. If this is absent, all have it. */
   readonly since?: VersionSpec
   /** Versions in which it may be null. */
@@ -48,7 +48,7 @@ export interface FieldOptions {
  */
 export interface Field<In = unknown, Out = unknown, Omittable extends boolean = boolean> {
   readonly wire: Wire
-  readonly facts: FieldOptions
+  readonly facts: Facts
   readonly __in?: In
   readonly __out?: Out
   readonly __omittable?: Omittable

@@ -178,7 +178,7 @@ function readEntry(bytes: Uint8Array, at: number): ProducerEntry {
     coordinatorEpoch: int32At(bytes, at + 34),
     currentTransactionFirstOffset: int64At(bytes, at + 38),
     lastTimestampMs: timestampMs,
-    idleSinceWallMs: null,
+    silentSinceWallMs: null,
     batches: lastSequence < 0 ? [] : [last],
   }
 }

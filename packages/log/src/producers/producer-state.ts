@@ -49,7 +49,7 @@ export interface ProducerEntry {
   currentTransactionFirstOffset: Offset
   lastTimestampMs: number
   /** Time of the first `expire` call after the producer's last batch; null until then. */
-  idleSinceWallMs: number | null
+  silentSinceWallMs: number | null
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
   /**
@@ -242,7 +242,7 @@ export class ProducerStates {
       entry.batches = []
     }
     entry.lastTimestampMs = header.maxTimestampMs
-    entry.idleSinceWallMs = null
+    entry.silentSinceWallMs = null
     if (marker !== null) return this.#end(entry, header, marker)
     if (header.baseSequence >= 0) {
       entry.batches.push({
@@ -280,7 +280,7 @@ export class ProducerStates {
         coordinatorEpoch: -1,
         currentTransactionFirstOffset: -1,
         lastTimestampMs: -1,
-        idleSinceWallMs: null,
+        silentSinceWallMs: null,
         batches: [],
       }
     } else {
@@ -354,9 +354,9 @@ export class ProducerStates {
   expire(nowWallMs: number, expirationMs: number): number {
     let expired = 0
     for (const entry of this.#entries.values()) {
-      entry.idleSinceWallMs = Math.min(entry.idleSinceWallMs ?? nowWallMs, nowWallMs)
+      entry.silentSinceWallMs = Math.min(entry.silentSinceWallMs ?? nowWallMs, nowWallMs)
       if (entry.currentTransactionFirstOffset >= 0) continue
-      if (nowWallMs - entry.idleSinceWallMs < Math.min(minIdleMs, expirationMs)) continue
+      if (nowWallMs - entry.silentSinceWallMs < Math.min(minIdleMs, expirationMs)) continue
       if (nowWallMs - entry.lastTimestampMs < expirationMs) continue
       this.#forget(entry)
       expired++
