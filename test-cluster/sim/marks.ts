@@ -57,7 +57,7 @@ export class Marks {
 
 const groupPhrases = [
   'target delayed',
-  'member waits for a partition',
+  'member waiting for a partition',
   'static member replaced',
   'regex resolved',
   'share coordinator loaded',
@@ -74,7 +74,7 @@ const groupPhrases = [
 const namesByPhrase = new Map<string, readonly string[]>([
   ['controller active', []],
   ['controller resigned', []],
-  ['controller stood still', []],
+  ['controller stalled', []],
   ['broker fenced', ['why']],
   ['controlled shutdown finished', ['why']],
   ['peer is gone', []],
@@ -114,7 +114,7 @@ const transactionMarks: ReadonlyMap<string, string> = new Map([
   ['transaction coordinator loaded', 'transaction coordinator loaded'],
   ['transaction timed out', 'txn: timed out'],
   ['transaction fenced', 'txn: fenced by a new producer'],
-  ['request waits for a completion', 'txn: waited for a completion'],
+  ['request waiting for transaction completion', 'txn: waited for a completion'],
   ['stalled transaction write committed', 'txn: write stalled, then committed'],
   ['marker rejected: old coordinator', 'marker: refused, old coordinator'],
   ['marker rejected: old producer epoch', 'marker: refused, old epoch'],

@@ -10,7 +10,7 @@ await fill(client, 'jobs', 0, 3)
 const consume = (line: string) => command(`consume jobs -b ${cluster.bootstrapServers} ${line}`)
 const fromStart = (group: string) =>
   cluster.configureGroup(group, { 'share.auto.offset.reset': 'earliest' })
-const typeOf = (group: string) => cluster.node(1).broker.groups.faceOf(group).type
+const typeOf = (group: string) => cluster.node(1).broker.groups.summaryOf(group).type
 
 describe('the consumer protocol', () => {
   test('trimaran consume goes on where its group was, and waits for its partitions before it ends', async () => {

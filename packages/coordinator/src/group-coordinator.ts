@@ -334,7 +334,7 @@ export class GroupCoordinator {
   }
 
   /** Returns the summary of a group of any type, or null if it is not coordinated here. */
-  faceOf(groupId: string): GroupFace | null {
+  summaryOf(groupId: string): GroupFace | null {
     const shard = this.#shards.of(groupId)
     return shard?.availability === errorCodes.NONE ? shard.decisions.summaryOf(groupId) : null
   }

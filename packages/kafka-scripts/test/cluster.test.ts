@@ -112,7 +112,9 @@ test('features have their levels, and the metadata keep theirs', async () => {
   )
   expect(await run('kafka-features.sh downgrade --metadata 4.0')).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/^Could not downgrade metadata.version to 25\. .*It stays at 30/),
+    stdout: expect.stringMatching(
+      /^Could not downgrade metadata.version to 25\. .*It is fixed at 30/,
+    ),
     stderr: expect.stringContaining('1 out of 1 operation(s) failed.'),
   })
 })

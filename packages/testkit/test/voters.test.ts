@@ -89,7 +89,7 @@ test('a leader that is removed is followed by another, and goes on as a broker',
 test('neither the only voter nor one that the majority needs can be removed', async () => {
   const alone = await start({ nodes: 1 })
   await expect(alone.removeVoter(1)).rejects.toThrow(/only voter/)
-  await expect(alone.removeVoter(7)).rejects.toThrow(/no voter that is node 7/)
+  await expect(alone.removeVoter(7)).rejects.toThrow(/no voter matching node 7/)
   // A lone node can grow into a quorum of three.
   for (const nodeId of [await alone.addNode(), await alone.addNode()]) await alone.addVoter(nodeId)
   expect(voterIds(alone, 1)).toEqual([1, 2, 3])

@@ -62,7 +62,7 @@ export const controlMutations = {
     rule: 'a broker that lost its last writes keeps its place in ISR and ELR (KIP-966)',
     edits: [
       brokers(
-        'const isUncleanShutdown = previousBrokerEpoch !== former.epoch',
+        'const isUncleanShutdown = previousBrokerEpoch !== previous.epoch',
         'const isUncleanShutdown = previousBrokerEpoch < -1',
       ),
     ],

@@ -26,7 +26,7 @@ export const groupMutations = {
     rule: 'a write of the coordinator that is refused leaves its group waiting for ever (KAFKA-7519)',
     edits: [appends('append.settled(outcome.errorCode)', 'void outcome.errorCode')],
     isBeyondSeeds: true,
-    test: joinTest('no member learns of a generation that the log refused'),
+    test: joinTest('no member sees a generation that the log rejected'),
   },
   B41: {
     row: 'B41',

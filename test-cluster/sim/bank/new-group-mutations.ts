@@ -48,7 +48,7 @@ export const newGroupMutations = {
   ),
   lostAnswerFences: bug(
     'a member that has lost a response is fenced (KAFKA-19222)',
-    heartbeat('  if (hasLostAnswer) return null\n', ''),
+    heartbeat('  if (hasMissedResponse) return null\n', ''),
   ),
   loadForgetsRevocations: {
     ...bug(
@@ -118,7 +118,7 @@ export const newGroupMutations = {
   readLeavesEpoch: bug(
     'a new leader reads the state of a share partition without storing its epoch, so the old one is not fenced',
     shareState(
-      'return advance(state, { ...operation, startOffset: -1, batches: [] }, circumstances)',
+      'return advance(state, { ...operation, startOffset: -1, batches: [] }, context)',
       'return unchanged',
     ),
     shareState(' || leaderEpoch > value.leaderEpoch', ''),

@@ -27,7 +27,7 @@ export const operatorMutations = {
     edits: [comparedCopies('if (newer.highWatermark > offset) return', 'return')],
     isBeyondSeeds: true,
     test: testIn('controller/test/compared-copies.test.ts')(
-      'a copy with a later epoch than the last in sync %s',
+      'a replica with a later epoch than the last ISR member %s',
     ),
   },
   firstWriteOvertakesInventory: {

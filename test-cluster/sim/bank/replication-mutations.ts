@@ -174,7 +174,7 @@ export const replicationMutations = {
     ],
     isBeyondSeeds: true,
     test: alterPartitionTest(
-      'a replica whose process has started again since the leader saw it does not get in (KIP-903, B09)',
+      'a replica that restarted since the leader saw it cannot join the ISR (KIP-903, B09)',
     ),
   },
   B10: {

@@ -65,9 +65,9 @@ export const transactionMutations = {
     row: 'KAFKA-21181',
     rule: 'a coordinator refuses from its memory, although it may be deposed',
     edits: [
-      decisions("({ kind: 'write', next: current, response })", "({ kind: 'answer', response })"),
+      decisions("({ kind: 'write', next: current, response })", "({ kind: 'respond', response })"),
     ],
-    test: failoverTest('a deposed coordinator does not answer EndTxn with %s (KAFKA-21181)'),
+    test: failoverTest('a deposed coordinator does not respond to EndTxn with %s (KAFKA-21181)'),
   },
   lateCommitIsFatal: {
     row: 'KAFKA-20785',
@@ -114,7 +114,7 @@ export const transactionMutations = {
     rule: 'the former identity is lost in a fail-over, so a producer that only repeats a request is fenced',
     edits: [records('lastProducerEpoch: value.lastProducerEpoch', 'lastProducerEpoch: -1')],
     test: failoverTest(
-      'the repeat of an InitProducerId that took a new producer id is known after a fail-over (KAFKA-20357)',
+      'a retried InitProducerId that rotated the producer id is recognized after a failover (KAFKA-20357)',
     ),
   },
   emptyEndRefused: {
@@ -129,13 +129,13 @@ export const transactionMutations = {
     rule: 'an InitProducerId whose write is refused uses up an epoch (KAFKA-9666)',
     edits: [
       activeId(
-        'refuseAll(coordinatorError(errorCode))',
-        "refuseAll(coordinatorError(errorCode))\n          if (last?.state === 'Empty' && values.length === 1) this.#shard.stored.replay(records[0])",
+        'rejectAll(coordinatorError(errorCode))',
+        "rejectAll(coordinatorError(errorCode))\n          if (last?.state === 'Empty' && values.length === 1) this.#shard.stored.replay(records[0])",
       ),
     ],
     focus: 'coordinators',
     test: failoverTest(
-      'a producer that starts again and again while the log refuses gets the next epoch (KAFKA-9666, T8)',
+      'a producer that restarts repeatedly while the log rejects writes gets the next epoch (KAFKA-9666, T8)',
     ),
   },
   blockedAfterRefusal: {
@@ -143,11 +143,13 @@ export const transactionMutations = {
     rule: 'a transactional id stays blocked after the log has refused one of its writes',
     edits: [
       activeId(
-        'refuseAll(coordinatorError(errorCode))',
-        'refuseAll(coordinatorError(errorCode))\n          this.#isWoken = true',
+        'rejectAll(coordinatorError(errorCode))',
+        'rejectAll(coordinatorError(errorCode))\n          this.#isWoken = true',
       ),
     ],
-    test: failoverTest('an id goes on after each kind of write has been refused once (KAFKA-5351)'),
+    test: failoverTest(
+      'an id recovers after each kind of write has been rejected once (KAFKA-5351)',
+    ),
   },
   B32: {
     row: 'B32',
@@ -241,7 +243,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'if (round.mustWrite || start !== stored) {',
-        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#answer({ remarks: [], responses: round.responses.splice(0) })",
+        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#respond({ remarks: [], responses: round.responses.splice(0) })",
       ),
     ],
   },

@@ -37,7 +37,7 @@ async function beforeNewEpoch() {
   const world = await start({ partitions: 10, assignmentIntervalMs: 1000 })
   const members = membersOf(world, 1001)
   const stable = members.slice(0, -1)
-  while (world.coordinator.faceOf('g')?.state !== 'Stable') {
+  while (world.coordinator.summaryOf('g')?.state !== 'Stable') {
     await world.clock.run(1000)
     await round(world, stable)
   }

@@ -48,7 +48,7 @@ class Trial {
   }
 
   async classicBeat(member) {
-    if (this.world.coordinator.faceOf('g')?.size > 0)
+    if (this.world.coordinator.summaryOf('g')?.size > 0)
       await (member.memberId === '' ? member.rejoin() : member.beat())
   }
 

@@ -64,7 +64,7 @@ export class ConsumerWorld extends World {
   }
 
   get summary() {
-    const { type, state, size } = must(this.coordinator.faceOf('g'), 'the group exists')
+    const { type, state, size } = must(this.coordinator.summaryOf('g'), 'the group exists')
     return `${type} ${state} ${size}`
   }
 

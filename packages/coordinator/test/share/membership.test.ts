@@ -286,7 +286,7 @@ test('a target that is computed in slices has nothing for a member that has left
   void share.send('b', { subscribedTopicNames })
   await share.beat('b', { memberEpoch: -1 })
   await world.clock.run(100)
-  expect([...world.coordinator.faceOf('g').targets.keys()]).toEqual(['a'])
+  expect([...world.coordinator.summaryOf('g').targets.keys()]).toEqual(['a'])
   expect(await share.describe()).toMatchObject({ groupEpoch: 5, assignmentEpoch: 4 })
   expect((await share.beat('a')).partitions).toEqual(allJobs)
 })

@@ -120,7 +120,7 @@ test('after a crash or rejection at any step, the group recovers, and its deleti
       record =>
         random.between(0, 1) === 0 || lastOf.get(`${record.kind} ${record.memberId}`) === record,
     )
-    expect(shown(fold(compacted))).toEqual(shown(world.coordinator.faceOf('g')))
+    expect(shown(fold(compacted))).toEqual(shown(world.coordinator.summaryOf('g')))
 
     for (const id of ['a', 'b', 'c']) await share.beat(id, { memberEpoch: -1 })
     expect(await share.deleteGroup()).toBe(NONE)

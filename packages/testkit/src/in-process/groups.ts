@@ -43,7 +43,7 @@ export class Groups {
   }
 
   membersOf(groupId: string): number {
-    return this.#coordinator(groupId)?.faceOf(groupId)?.size ?? 0
+    return this.#coordinator(groupId)?.summaryOf(groupId)?.size ?? 0
   }
 
   lagOf(groupId: string, topic?: string): number {
@@ -133,11 +133,11 @@ export class Groups {
 }
 
 const isQueue = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
-  coordinator?.faceOf(groupId)?.type === 'share'
+  coordinator?.summaryOf(groupId)?.type === 'share'
 
 /** LeaveGroup removes members of both consumer protocols. One of a share group can leave only by its own heartbeat. */
 async function removeMembers(coordinator: GroupCoordinator, groupId: string): Promise<void> {
-  const memberIds = [...(coordinator.faceOf(groupId)?.memberIds() ?? [])]
+  const memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])]
   if (isQueue(coordinator, groupId)) {
     const groups = new ShareGroups(coordinator, systemClock)
     const unchanged = { rackId: null, subscribedTopicNames: null, clientId: '', clientHost: '' }
