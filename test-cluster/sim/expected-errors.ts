@@ -30,7 +30,7 @@ const ofRot: ReadonlySet<string> = new Set([
   'log damaged',
   'replica damaged',
   'end of a log is missing',
-  'damaged records are not served',
+  'corrupt records cannot be served',
   'cannot compact corrupt log',
   'transaction coordinator cannot load its partition',
   'partition offline',
@@ -68,7 +68,7 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
   'disk is full, producers are refused',
   'disk is full, its reserve is used up',
   'not enough disk space to quarantine records',
-  'no room to salvage a log',
+  'not enough disk space to salvage a log',
 ])
 
 const ofReadErrors: ReadonlySet<string> = new Set(['replica is unreadable', 'replica damaged'])

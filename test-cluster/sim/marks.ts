@@ -81,7 +81,7 @@ const namesByPhrase = new Map<string, readonly string[]>([
   ['follower truncated its log', []],
   ['follower is rebuilding its log', []],
   ['log recovered', ['lostBelowHighWatermark']],
-  ['log set aside', []],
+  ['log quarantined', []],
   ['log compacted', []],
   ['log emptied', []],
   ['segment indexes rebuilt', []],
@@ -121,8 +121,8 @@ const transactionMarks: ReadonlyMap<string, string> = new Map([
   ['marker rejected: too few replicas', 'marker: too few replicas'],
   ['marker is waiting for a leader', 'marker: waits for a leader'],
   ['verification rejected', 'verification: refused'],
-  ['batch refused: its marker came first', 'verification: marker came first'],
-  ['batch refused: an earlier one is due', 'verification: later batch held back'],
+  ['batch rejected: its transaction has already ended', 'verification: marker came first'],
+  ['batch rejected: an earlier sequence is expected', 'verification: later batch held back'],
 ])
 
 const ofRoles = (kind: string): string[] =>

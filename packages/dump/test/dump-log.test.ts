@@ -105,7 +105,7 @@ test('the dump of a data directory has a line for each partition and each damage
   const problems = found.filter(item => item['kind'] === 'problem')
   expect(problems.map(item => [item['position'], item['problem']])).toEqual([
     [0, 'checksum mismatch in the batch of offsets 0 to 2; 193 bytes are not a good batch'],
-    [1851, 'half a batch header; 49 bytes are not a good batch'],
+    [1851, 'incomplete batch header; 49 bytes are not a good batch'],
   ])
 })
 

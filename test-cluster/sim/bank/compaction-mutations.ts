@@ -47,7 +47,7 @@ export const compactionMutations = {
   tombstonesAtOnce: {
     row: null,
     rule: 'tombstones go with the first compaction, whatever delete.retention.ms is',
-    edits: [filter('if (isPastHorizon) continue', 'if (isPastHorizon || isNoted) continue')],
+    edits: [filter('if (isPastHorizon) continue', 'if (isPastHorizon || isScanned) continue')],
   },
   segmentsEndEarly: {
     row: null,

@@ -44,16 +44,16 @@ export const controlMutations = {
   suspectsAfterOwnPause: {
     row: null,
     rule: 'the time in which a node stood still counts as the silence of its peers',
-    edits: [silence('this.#stoodMs += lateMs', '')],
-    test: silenceTest('a process that stands still %i ms into a silence suspects nobody for it'),
+    edits: [silence('this.#pausedMs += lateMs', '')],
+    test: silenceTest('a process that pauses %i ms into a gap suspects nobody because of it'),
     isBeyondSeeds: true,
   },
   suspectsWhenCutOff: {
     row: null,
     rule: 'a controller that is cut off fences all the others',
-    edits: [silence('if (this.#missesMost())', 'if (false)')],
+    edits: [silence('if (this.#isMajorityUnresponsive())', 'if (false)')],
     test: silenceTest(
-      'a node that misses most of its peers suspects none, also while they return one by one',
+      'a node that has lost most of its peers suspects none, even while they return one by one',
     ),
     isBeyondSeeds: true,
   },
@@ -148,7 +148,7 @@ export const controlMutations = {
     ],
     isBeyondSeeds: true,
     test: scenariosTest(
-      'followers repeat a fetch whose answer is lost, before they give their leader up (B66)',
+      'followers retry a fetch whose response is lost before giving up on their leader (B66)',
     ),
   },
   B74: {

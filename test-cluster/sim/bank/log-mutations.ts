@@ -25,7 +25,7 @@ export const logMutations = {
     ],
     focus: 'failovers',
     test: logTest(
-      'truncation inside a batch drops the whole batch, and appends go on where it began',
+      'truncation inside a batch drops the entire batch, and appends continue at its base offset',
     ),
   },
   B22: {
@@ -35,7 +35,7 @@ export const logMutations = {
       flusher('for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)', ''),
     ],
     isBeyondSeeds: true,
-    test: logTest('a truncation while a flush is under way bounds what the flush has made durable'),
+    test: logTest('a truncation during a flush limits the recovery point that the flush sets'),
   },
   B25: {
     row: 'B25',
@@ -57,7 +57,9 @@ export const logMutations = {
         '    }\n    entry.lastTimestampMs',
       ),
     ],
-    test: producersTest('a new epoch begins at zero, and the old one is refused from then on'),
+    test: producersTest(
+      'a new epoch starts at sequence zero, and the old one is rejected from then on',
+    ),
   },
   B36: {
     row: 'B36',
@@ -102,13 +104,13 @@ export const logMutations = {
     ],
     focus: 'disks',
     test: directoryTest(
-      'records whose fsync has failed are never called durable, since a power loss takes them (B62)',
+      'records whose fsync failed are never reported as durable, since a power loss would drop them (B62)',
     ),
   },
   B68: {
     row: 'B68',
     rule: 'the names of new segments are not made durable (KAFKA-3968)',
-    edits: [flusher('      await this.#namesSynced()\n', '')],
+    edits: [flusher('      await this.#awaitDirectorySync()\n', '')],
   },
   B69: {
     row: 'B69',
@@ -133,7 +135,7 @@ export const logMutations = {
     ],
     focus: 'disks',
     test: interruptedTest(
-      'the recovery point from before an interrupted truncation does not vouch for what is appended after it',
+      'the recovery point from before an interrupted truncation does not cover later appends',
     ),
   },
   B72: {
@@ -144,7 +146,7 @@ export const logMutations = {
         'const { directory, isOnDisk } = log',
         'const { directory } = log\n    const isOnDisk = false',
       ),
-      directory("if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')", ''),
+      directory("if (this.#disk.exists(path)) retire(this.#context, path, log, 'replaced')", ''),
       mayReadOnLoop,
     ],
   },

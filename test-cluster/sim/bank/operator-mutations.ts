@@ -78,12 +78,12 @@ export const operatorMutations = {
     rule: 'two empty voters elect each other, although the third has a quorum and is in reach',
     edits: [
       history(
-        'return isFounding(q) && q.nowMs < q.foundsAloneAtMs && !q.peers.every(heard)',
+        'return isBootstrapping(q) && q.nowMs < q.bootstrapDeadlineMs && !q.peers.every(hasResponded)',
         'return false',
       ),
       history(
         'if (own === null) join(q, theirs)',
-        "if (own === null) { if (!isFounding(q) || message.kind === 'beginQuorumEpoch' || (message.leaderId ?? null) !== null) join(q, theirs) }",
+        "if (own === null) { if (!isBootstrapping(q) || message.kind === 'beginQuorumEpoch' || (message.leaderId ?? null) !== null) join(q, theirs) }",
       ),
     ],
     focus: 'operators',
@@ -97,7 +97,9 @@ export const operatorMutations = {
   twoQuorumsRun: {
     row: null,
     rule: 'new voters of a longer list found a second quorum, which runs on beside the first',
-    edits: [history('if (hasLeader && givesWay(q, from, own, theirs, message)) {', 'if (false) {')],
+    edits: [
+      history('if (hasLeader && mustYield(q, from, own, theirs, message)) {', 'if (false) {'),
+    ],
     focus: 'operators',
   },
   deniesAtStart: {

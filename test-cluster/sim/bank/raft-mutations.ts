@@ -86,7 +86,7 @@ export const raftMutations = {
   noCheckQuorum: {
     row: 'B48',
     rule: 'a leader leads without a majority (KAFKA-15489)',
-    edits: [replication('    becomeResigned(q)', 'role.checksQuorumAtMs = q.nowMs + patienceMs')],
+    edits: [replication('    becomeResigned(q)', 'role.checksQuorumAtMs = q.nowMs + timeoutMs')],
   },
   snapshotEndOffByOne: {
     row: 'B50',
@@ -103,7 +103,7 @@ export const raftMutations = {
     rule: 'a follower takes the response to an old fetch for the awaited one',
     edits: [following('!== role.fetchId', "!== role.fetchId && response.outcome === 'notLeader'")],
     test: scenariosTest(
-      'a late, repeated answer about divergence cuts nothing that was fetched since',
+      'a stale, duplicate divergence response truncates nothing that was fetched since',
     ),
   },
   forgetVote: {
@@ -111,7 +111,7 @@ export const raftMutations = {
     rule: 'a voter forgets its vote when it restarts',
     edits: [quorum('durable.vote.votedFor', 'null')],
     isBeyondSeeds: true,
-    test: scenariosTest('a vote leaves only once it is durable, and a restart does not forget it'),
+    test: scenariosTest('a vote is sent only once it is durable, and survives a restart'),
   },
   manyChangesAtOnce: {
     row: null,

@@ -92,7 +92,7 @@ export const logs: Chapter = {
       what: '`log.retention.bytes`',
       proof: [
         'packages/log/test/retention.test.ts',
-        'segments go while the log without them is still',
+        'segments are deleted while the remaining log is',
       ],
     },
     {
@@ -112,7 +112,7 @@ export const logs: Chapter = {
       what: 'writes go to the page cache, and replicas make up for a machine that fails',
       proof: [
         'packages/log/test/log-directory.test.ts',
-        'a killed broker has lost nothing as long as',
+        'a killed broker loses nothing as long as',
       ],
     },
     {
@@ -128,15 +128,12 @@ export const logs: Chapter = {
       what: 'zero copy with `sendfile`',
       differs:
         'Node has no `sendfile`: bytes go from the file through one buffer to the socket, as they are',
-      proof: ['packages/protocol/test/golden.test.ts', 'hands large records over by reference'],
+      proof: ['packages/protocol/test/golden.test.ts', 'passes large records by reference'],
     },
     {
       id: 'logs-15',
       what: 'many records are read and written at once',
-      proof: [
-        'packages/log/test/partition-log.test.ts',
-        'a sequential reader needs one read of the',
-      ],
+      proof: ['packages/log/test/partition-log.test.ts', 'a sequential reader needs one file read'],
     },
     {
       id: 'logs-16',

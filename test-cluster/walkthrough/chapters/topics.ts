@@ -94,7 +94,10 @@ export const topics: Chapter = {
         expect(await kafka.ok(`kafka-topics.sh ${bootstrap} --list`)).not.toContain('my-test')
         expect(await kafka.ok(`${create} my-test-topic`)).toContain('Created topic')
       },
-      proof: ['packages/log/test/log-directory.test.ts', 'a deleted log frees its name at once'],
+      proof: [
+        'packages/log/test/log-directory.test.ts',
+        'a deleted log frees its name immediately',
+      ],
     },
     {
       id: 'topics-7',

@@ -61,7 +61,10 @@ export const transactions: Chapter = {
     {
       id: 'transactions-2',
       what: 'a record that a producer sends again is stored once',
-      proof: ['packages/log/test/producers.test.ts', 'a retry of one of the last five batches is'],
+      proof: [
+        'packages/log/test/producers.test.ts',
+        'a retry of one of the last five batches returns',
+      ],
     },
     {
       id: 'transactions-3',
