@@ -34,7 +34,17 @@ export async function unpackRelease(commit: string, directory: string): Promise<
       symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
   }
   const main = join(cwd, 'generated/main.js')
-  if (!existsSync(main))
-    await runOk(process.execPath, ['scripts/package/main.ts'], { cwd, timeoutMs: 300_000 })
+  if (existsSync(main)) return main
+  if (!existsSync(join(cwd, 'scripts/package/main.ts'))) return linkSources(cwd)
+  await runOk(process.execPath, ['scripts/package/main.ts'], { cwd, timeoutMs: 300_000 })
   return main
+}
+
+/** The first release has no build step, and runs from its sources. */
+function linkSources(release: string): string {
+  const scope = join(release, 'node_modules/@trimaran')
+  mkdirSync(scope)
+  for (const name of readdirSync(join(release, 'packages')))
+    symlinkSync(join(release, 'packages', name), join(scope, name))
+  return join(release, 'packages/cli/src/main.ts')
 }
