@@ -17,6 +17,7 @@ catalog:
   '@testcontainers/kafka': 12.2.0
   '@types/node': 24.10.1
   '@types/node-forge': 1.3.14
+  '@vitest/coverage-v8': 5.1.1
   avsc: 5.7.9
   commander: 15.1.0
   fast-check: 4.10.2
@@ -43,7 +44,7 @@ catalog:
   vitest: 5.1.1
 
 # These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
-publicHoistPattern: ['@trimaran/cli', node, oxfmt, oxlint, oxlint-tsgolint]
+publicHoistPattern: ['@trimaran/cli', '@vitest/coverage-v8', node, oxfmt, oxlint, oxlint-tsgolint]
 
 # The script of `node` links the pinned Node binary, itself an npm package.
 allowBuilds:

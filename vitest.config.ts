@@ -24,5 +24,12 @@ export default defineConfig({
     slowTestThreshold: 600_000,
     // Two workers fill two cores, and the cluster tests also start their own processes.
     maxWorkers: 2,
+    coverage: {
+      provider: 'v8',
+      include: ['packages/*/src/**/*.{ts,tsx}'],
+      reporter: ['text-summary', 'html', 'lcovonly'],
+      // Collecting coverage slows the code down, which can fail timing assertions.
+      reportOnFailure: true,
+    },
   },
 })

@@ -18,6 +18,7 @@ const commands = {
   test: ['scripts/tiers/main.ts', 'test'],
   'test:ci': ['scripts/tiers/main.ts', 'ci'],
   'test:extended': ['scripts/tiers/main.ts', 'extended'],
+  coverage: [...vitest, '--coverage', '--exclude', 'test-cluster/**'],
   check: ['scripts/tiers/main.ts', 'check'],
   fmt: ['node_modules/oxfmt/bin/oxfmt'],
   sim: ['test-cluster/sim/main.ts'],
