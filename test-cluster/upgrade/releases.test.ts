@@ -94,14 +94,13 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
   afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
 
   // The first release has no declaration files. released-exports.test.ts covers its exports.
-  if (commit !== 'b024fc8') {
-    test.runIf(isAvailable)('its exported values and types still exist', () => {
-      const current = exportsOf(join(import.meta.dirname, '../..'))
-      const released = exportsOf(dirname(dirname(oldMain)))
-      expect(released).toContain('.: startCluster')
-      expect(released.filter(name => !current.includes(name))).toEqual([])
-    })
-  }
+  const withTypes = commit === 'b024fc8' ? [] : [commit]
+  test.runIf(isAvailable).for(withTypes)('the exports of %s still exist', () => {
+    const current = exportsOf(join(import.meta.dirname, '../..'))
+    const released = exportsOf(dirname(dirname(oldMain)))
+    expect(released).toContain('.: startCluster')
+    expect(released.filter(name => !current.includes(name))).toEqual([])
+  })
 
   test.runIf(isAvailable).for(shutdowns)('its data is intact after %s', { timeout }, async how => {
     const cluster = new CliCluster({ port: await allocatePorts(), settings })
@@ -128,6 +127,6 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
     const consumed = await cli('consume orders --from-beginning --exit-at-end')
     expect(consumed.trimEnd().split('\n')).toEqual([...orders, 'upgraded'])
     if (hasGroups) await verifyTransactions(cluster, cli)
-    if (hasUsers) expect(await cli('users list')).toContain('alice')
+    expect((await cli('users list')).includes('alice')).toBe(hasUsers)
   })
 })
