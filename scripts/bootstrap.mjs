@@ -34,6 +34,8 @@ const commands = {
   soak: ['test-cluster/soak/main.ts'],
   bench: ['test-cluster/bench/main.ts'],
   'bench:micro': ['scripts/micro-bench/main.ts'],
+  'apache-kafka': ['scripts/apache-kafka/main.ts'],
+  audit: ['scripts/audit.ts'],
   docs: ['scripts/docs/main.ts'],
   package: ['scripts/package/main.ts', '--docs'],
   prepare: ['scripts/package/main.ts'],

@@ -25,6 +25,23 @@ test('CI runs no file twice', () => {
   expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual([])
 })
 
+test('the nightly workflow runs every extended stage that a hosted runner can run', () => {
+  const workflow = readFileSync(join(root, '.github/workflows/nightly.yml'), 'utf8')
+  const listed = [...workflow.matchAll(/^ {10}- ([a-z -]+)$/gm)].flatMap(row => row[1].split(' '))
+  const extended = stages.filter(({ tier }) => tier === 'extended').map(({ name }) => name)
+  const excluded = ['kubernetes', 'wire', 'bench', 'more-bench']
+  expect([...listed, ...excluded].toSorted()).toEqual(extended.toSorted())
+})
+
+test('a stage whose external tool is missing is skipped', async () => {
+  const output = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  onTestFinished(() => output.mockRestore())
+  const tally = emptyTally()
+  const command = ['trimaran-missing-tool']
+  await runStage({ tier: 'ci', name: 'tool', about: '', command, isExternal: true }, tally)
+  expect(tally).toMatchObject({ skipped: ['tool: trimaran-missing-tool is not installed'] })
+})
+
 describe('retries', () => {
   const countIn = (file, pattern) => readFileSync(join(root, file), 'utf8').match(pattern)?.length
   const retryOption = /\bretry: [1-9]/g

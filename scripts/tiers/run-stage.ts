@@ -34,10 +34,14 @@ export async function runStage(stage: Stage, tally: Tally): Promise<void> {
 
 /** A command counts as one test. */
 async function runCommand(
-  { name, command: [program, ...args] }: CommandStage,
+  { name, command: [program, ...args], isExternal }: CommandStage,
   tally: Tally,
 ): Promise<void> {
-  const child = spawn(join(root, 'node_modules/.bin', program), args, {
+  if (isExternal && spawnSync(program, ['--version']).error !== undefined) {
+    tally.skipped.push(`${name}: ${program} is not installed`)
+    return
+  }
+  const child = spawn(isExternal ? program : join(root, 'node_modules/.bin', program), args, {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
   })

@@ -20,6 +20,8 @@ interface Named {
 export interface CommandStage extends Named {
   /** An executable in node_modules/.bin and its arguments. */
   readonly command: readonly [string, ...string[]]
+  /** The executable comes from PATH instead, and the stage is skipped if it is not installed. */
+  readonly isExternal?: boolean
 }
 
 export interface TestStage extends Named {
@@ -154,6 +156,13 @@ export const stages: readonly Stage[] = [
     name: 'typed-lint',
     about: 'the lint rules that need type information',
     command: ['oxlint', '--quiet', '--type-aware'],
+  },
+  {
+    tier: 'ci',
+    name: 'workflows',
+    about: 'actionlint',
+    command: ['actionlint', ...globSync('.github/workflows/*.yml', { cwd: root })],
+    isExternal: true,
   },
   {
     tier: 'ci',
@@ -389,6 +398,12 @@ export const stages: readonly Stage[] = [
     name: 'installs',
     about: 'all installation tests with every installation method',
     files: [install],
+  },
+  {
+    tier: 'extended',
+    name: 'releases',
+    about: 'the exports and stored data of every release, built from git',
+    files: ['test-cluster/upgrade/releases'],
   },
   {
     tier: 'extended',

@@ -1,0 +1,35 @@
+name: Set up test tools
+description: Installs the tools that the ci and extended test tiers require.
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 24
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 21
+    - uses: actions/setup-go@v6
+      with:
+        go-version: stable
+        cache-dependency-path: test-cluster/**/go.sum
+    - uses: azure/setup-helm@v4
+      with:
+        version: v4.2.0
+    - uses: actions/cache@v4
+      with:
+        path: ~/.m2/repository
+        key: maven-${{ github.workflow }}-${{ hashFiles('**/pom.xml') }}
+    # The runner image already has Chromium, Docker, Maven, Python and a C compiler.
+    - name: Install packages
+      shell: bash
+      run: |
+        sudo apt-get update -qq
+        sudo apt-get install -y -qq kcat nftables fonts-inter fonts-jetbrains-mono
+        go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+    # The full-disk tests mount a tmpfs, and the fault comparison creates private networks.
+    - name: Allow unprivileged user namespaces
+      shell: bash
+      run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -1,0 +1,51 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  extended:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        # Not run here: kubernetes and wire need external tools (see CONTRIBUTING.md), and bench and
+        # more-bench need a dedicated machine.
+        stages:
+          - mutations
+          - coverage-points group-seeds acls scale
+          - more-chaos operator bounds containers groups
+          - old-clients apache-tools streams on-top migration
+          - tutorials images zookeeper more-console bench-tests
+          - installs releases runtimes
+          - differential
+          - soak
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - name: Install MariaDB for the Canal test
+        if: contains(matrix.stages, 'on-top')
+        run: sudo apt-get install -y -qq mariadb-server-core mariadb-client-core
+      - run: .ci/run extended ${{ matrix.stages }}
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm run audit
