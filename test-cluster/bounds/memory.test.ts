@@ -10,7 +10,7 @@ import { runOk } from '../support/run.ts'
 
 const root = join(import.meta.dirname, '../..')
 const MiB = 1024 * 1024
-/** `TRIMARAN_MEMORY_MIB=128 npm run campaign -- bounds` tries another limit. */
+/** `TRIMARAN_MEMORY_MIB=128 npm run test:extended -- bounds` tries another limit. */
 const limitBytes = Number(process.env['TRIMARAN_MEMORY_MIB'] ?? 192) * MiB
 const partitionCount = 12
 const recordSizeBytes = 100_000

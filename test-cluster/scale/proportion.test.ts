@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeAll, expect, test } from 'vitest'
 
-const isCampaign = process.env['TRIMARAN_TIER'] === 'campaign'
+const isCampaign = process.env['TRIMARAN_TIER'] === 'extended'
 const [brokers, partitions, restarts] = isCampaign ? [100, 1_000_000, 2] : [12, 6_000, 1]
 /** Ten times the partitions make the maps of an image one level deeper. A walk through all of them would give 10. */
 const ratioMax = 1.5
