@@ -10,34 +10,43 @@ const warning = (phrase: string, fields: ConfigNotice['fields']): ConfigNotice =
   fields,
 })
 
-/** Warns of settings that protect less, or more, than they seem to. Throws BAD_CONFIG for those that cannot be used. */
+/**
+ * Warns about authorizer settings that protect less, or more, than they appear to. Throws
+ * BAD_CONFIG for invalid ones.
+ */
 export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
   const settings = authorizerSettingsOf(given)
   if (settings === null) {
     const keys = ['super.users', everyoneKey].filter(key => (given.get(key) ?? '') !== '')
     if (keys.length === 0) return []
     const advice = `set authorizer.class.name=${standardAuthorizer}`
-    return [warning('there is no authorizer, so everybody may do everything', { keys, advice })]
+    return [warning('no authorizer is configured, so all operations are allowed', { keys, advice })]
   }
   const { superUsers, allowsIfNoAclFound } = settings
   const notices = [...superUsers].flatMap(superUserNotices)
   const className = given.get('authorizer.class.name')?.trim()
   if (className !== standardAuthorizer) {
     const fields = { given: className, used: standardAuthorizer }
-    notices.push({ level: 'info', phrase: 'authorizer of an older Kafka replaced', fields })
+    notices.push({
+      level: 'info',
+      phrase: 'legacy authorizer class replaced with StandardAuthorizer',
+      fields,
+    })
   }
   const everyone = given.get(everyoneKey)?.trim() ?? ''
   if (!/^(?:true|false|)$/i.test(everyone)) {
-    notices.push(warning('configuration value taken as false', { key: everyoneKey }))
+    notices.push(warning('unrecognized boolean value treated as false', { key: everyoneKey }))
   }
   if (allowsIfNoAclFound) {
-    const advice = 'give the cluster an ACL, or anybody may change all ACLs'
+    const advice = 'add an ACL for the cluster resource; otherwise any user can change all ACLs'
     notices.push(
-      warning('a resource without ACLs is open to everybody', { key: everyoneKey, advice }),
+      warning('resources without ACLs are accessible to all users', { key: everyoneKey, advice }),
     )
   } else if (superUsers.size === 0) {
-    const advice = 'name an administrator: super.users=User:admin'
-    notices.push(warning('there is no super user who could create the first ACL', { advice }))
+    const advice = 'configure an administrator, such as super.users=User:admin'
+    notices.push(
+      warning('no super user is configured, so nobody can create the first ACL', { advice }),
+    )
   }
   return notices
 }
@@ -45,18 +54,23 @@ export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNot
 function superUserNotices(principal: string): ConfigNotice[] {
   const fields = { key: 'super.users', principal }
   if (principal === anonymous) {
-    const phrase = 'a client that neither logs in nor shows a certificate may do everything'
+    const phrase = 'unauthenticated clients are super users and can perform all operations'
     return [
-      warning(phrase, { ...fields, advice: 'name the administrators and the nodes in its place' }),
+      warning(phrase, {
+        ...fields,
+        advice: 'list the principals of the administrators and the nodes instead',
+      }),
     ]
   }
   const advice =
     principal === 'User:*'
-      ? 'name each user: there are no wildcards'
+      ? 'list each user; wildcards are not supported'
       : /,\s*User:/.test(principal)
-        ? 'separate users by semicolons'
+        ? 'separate users with semicolons'
         : principal.startsWith('User:')
           ? null
           : 'write it as User:NAME'
-  return advice === null ? [] : [warning('super user matches nobody', { ...fields, advice })]
+  return advice === null
+    ? []
+    : [warning('super.users entry matches no principal', { ...fields, advice })]
 }

@@ -3,13 +3,13 @@ import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 
 const key = 'log.cleaner.dedupe.buffer.size'
-/** Kafka's cleaner takes no more either. */
+/** Kafka's log cleaner has the same limit. */
 const tableBytesMax = 2 ** 31 - 1
 
 /**
- * Returns a function that tells the present size of compaction's table of keys. A value from the metadata may be meant
- * for larger nodes, and would end this one again after every start. So it is lowered to what fits, or to what the node's
- * own properties allow.
+ * Returns a getter for the current size of the log cleaner's dedupe buffer. A dynamic config may be
+ * sized for larger nodes, and would make this one run out of memory after every restart. The value
+ * is therefore capped at the memory budget or the static config, whichever is larger.
  */
 export function compactionKeyBytes(options: {
   readonly nodeId: NodeId
@@ -25,8 +25,8 @@ export function compactionKeyBytes(options: {
     const wantedBytes = Number(effectiveBrokerConfig(image(), properties, nodeId, key))
     const usedBytes = Math.min(wantedBytes, fittingBytes, tableBytesMax)
     if (usedBytes < wantedBytes && wantedBytes !== lastBytes) {
-      const hint = 'the table must fit into the memory of this node, and into 2 GiB'
-      logEvent('warn', 'setting is lowered', { key, wantedBytes, usedBytes, hint })
+      const hint = "the dedupe buffer must fit in this node's memory and cannot exceed 2 GiB"
+      logEvent('warn', 'configured value reduced', { key, wantedBytes, usedBytes, hint })
     }
     lastBytes = wantedBytes
     return usedBytes

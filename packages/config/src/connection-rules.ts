@@ -11,7 +11,7 @@ import { addressesOf, plainAddress } from '@trimaran/runtime/addresses'
 import { controllerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'
 
-/** Open connections, and new ones per second. Infinity is no limit. */
+/** Limits on open connections and on the connection creation rate. Infinity means unlimited. */
 export interface Limit {
   readonly count: number
   readonly perSecond: number
@@ -20,22 +20,28 @@ export interface Limit {
 export interface ConnectionRules {
   readonly broker: Limit
   ofListener(name: string): Limit
-  /** It holds for each address that the two maps do not have. */
+  /** The default for addresses without an entry in the two maps. */
   readonly anyIp: Limit
   readonly countByIp: ReadonlyMap<string, number>
   readonly rateByIp: ReadonlyMap<string, number>
-  /** This listener has `reservedCount` places beyond the broker's count, and the broker's rate does not hold for it. */
+  /**
+   * This listener may exceed the broker-wide count by `reservedCount` connections, and is exempt
+   * from the broker-wide rate limit.
+   */
   readonly reservedListener: string
-  /** As in Kafka, the connections of so many seconds may come at once: a client opens several when it starts. */
+  /**
+   * As in Kafka, this many seconds' worth of connections may arrive in a burst, because a client
+   * opens several at startup.
+   */
   readonly spanSeconds: number
 }
 
-/** Kafka's default of all these limits, which means none. */
+/** Kafka's default for all these limits. It means unlimited. */
 const intMax = 2 ** 31 - 1
 
 type Config = Pick<ServerConfig, 'nodeId' | 'properties' | 'listeners'>
 
-/** Returns a function that tells the present limits on connections: those of the metadata, else those of the file. */
+/** Returns a getter for the current connection limits. Dynamic configs override static ones. */
 export function connectionRules(
   config: Config,
   imageNow: () => Image,
@@ -66,7 +72,10 @@ function warnOfOtherListeners({ properties, listeners }: Config, logEvent: LogEv
 }
 
 interface Rules extends ConnectionRules {
-  /** The addresses of the hosts that limits name. They are kept, so that a change of other settings leaves no gap. */
+  /**
+   * Resolved addresses of the host names in the limits. They are cached so that the limits stay in
+   * force while another config change is applied.
+   */
   readonly addresses: Map<string, readonly string[]>
 }
 
@@ -120,7 +129,7 @@ function rulesOf(image: Image, config: Config, logEvent: LogEvent, former: Rules
 async function lookUp(host: string, logEvent: LogEvent): Promise<readonly string[] | null> {
   const found = await addressesOf(host)
   if (found[0] !== host) return found
-  const hint = 'its limit on connections holds for no client; name an address instead'
-  logEvent('warn', 'host name has no address', { host, hint })
+  const hint = 'the connection limit for this host applies to no client; use an IP address instead'
+  logEvent('warn', 'cannot resolve host name', { host, hint })
   return null
 }

@@ -6,11 +6,14 @@ import type { ServerConfig } from './server-config.ts'
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 export interface ConsoleConfig {
-  /** The listener at which the console's requests count as having come; null on a node that is no broker. */
+  /** The listener to which console requests are attributed; null if the node is not a broker. */
   readonly listenerName: string | null
-  /** The mechanisms with which visitors log in as Kafka users. */
+  /** The SASL mechanisms with which Kafka users can log in to the console. */
   readonly mechanisms: readonly (typeof passwordMechanisms)[number][]
-  /** A cluster with SASL or ACLs has neither a key nor `console.user`: its users are Kafka's. */
+  /**
+   * Whether the console accepts an access key. With SASL or ACLs there is neither a key nor
+   * `console.user`: users log in with their Kafka credentials.
+   */
   readonly hasKey: boolean
   readonly admits: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
@@ -32,7 +35,9 @@ const mechanismsOf = ({ sasl }: Place, listenerName: string | null) =>
     sasl.get(listenerName ?? '')?.mechanisms.some(each => each.name === name),
   )
 
-/** The listener between brokers comes last, since the commands that the page shows are for clients. */
+/**
+ * Prefers other listeners to the inter-broker one, because the console shows commands for clients.
+ */
 function listenerOf(place: Place, named: string, isForUsers: boolean): string | null {
   const { listeners, links, properties } = place
   const names = listeners
@@ -40,10 +45,10 @@ function listenerOf(place: Place, named: string, isForUsers: boolean): string | 
     .toSorted((a, b) => Number(a === links.interBroker.name) - Number(b === links.interBroker.name))
   if (named !== '' && !names.includes(named))
     throw badConfig(
-      `console.listener.name: ${named} is none of this node's listeners for clients (${names.join(', ')})`,
+      `console.listener.name: ${named} is not one of this node's client listeners (${names.join(', ')})`,
     )
   if (named !== '' || !isForUsers) return named || (names[0] ?? null)
-  // A password alone must not open what takes a certificate too.
+  // A password alone must not grant access through a listener that also requires a certificate.
   const wantsCertificate = (name: string): boolean =>
     properties.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`)?.trim().toLowerCase() ===
     'required'
@@ -52,10 +57,10 @@ function listenerOf(place: Place, named: string, isForUsers: boolean): string | 
 
 function registryUrlOf(text: string): string | null {
   if (text === '' || /^https?:$/.test(URL.parse(text)?.protocol ?? '')) return text || null
-  throw badConfig('console.schema.registry.url must begin with http:// or https://')
+  throw badConfig('console.schema.registry.url must start with http:// or https://')
 }
 
-/** Returns null if the node serves no console. Throws BAD_CONFIG. */
+/** Returns null if the console is disabled on this node. Throws BAD_CONFIG. */
 export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): ConsoleConfig | null {
   const { properties, links, listeners, securityProtocols } = place
   const settings = new Settings(properties)
@@ -73,14 +78,14 @@ export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): Con
   }
   const [user, password] = [text('console.user'), text('console.password')]
   if ((user === '') !== (password === ''))
-    throw badConfig('console.user and console.password belong together; set both or neither')
+    throw badConfig('console.user and console.password must be set together; set both or neither')
   const isForUsers =
     links.authorizer !== null ||
     listeners.some(({ name }) => usesSasl(securityProtocols.get(name) ?? 'PLAINTEXT'))
   if (isForUsers)
     withoutEffect(
       ['console.user', 'console.password'],
-      'with SASL or ACLs, visitors log in as Kafka users',
+      'with SASL or ACLs, console users log in with their Kafka credentials',
     )
   const listenerName = listenerOf(place, text('console.listener.name').toUpperCase(), isForUsers)
   // A controller does not know how the brokers' listeners are secured.

@@ -8,13 +8,14 @@ import { parseProperties } from './properties-file.ts'
 export interface DirectoryIdentity {
   readonly clusterId: string
   readonly nodeId: NodeId
-  /** A wiped disk gets a new directory id, which makes the node another voter (KIP-853). */
+  /** A wiped disk gets a new directory id, so the node counts as a different voter (KIP-853). */
   readonly directoryId: Uuid
 }
 
 /**
- * How a broker with `zookeeper.connect` came into its cluster: it founded it alone or with others waiting, or joined it.
- * A joiner never founds a quorum, even if its log is still empty.
+ * How a broker with `zookeeper.connect` entered its cluster: it bootstrapped the cluster alone
+ * (`alone`), bootstrapped it while other brokers waited (`founder`), or joined it (`joiner`). A
+ * joiner never bootstraps a quorum, even if its log is still empty. These values are stored.
  */
 const roles = ['alone', 'founder', 'joiner'] as const
 export type MeetingRole = (typeof roles)[number]
@@ -24,7 +25,7 @@ const roleKey = 'zookeeper.role'
 const identityFile = 'meta.properties'
 
 /**
- * Reads from meta.properties which node and cluster the data belong to, or writes it there at the first start. Throws
+ * Reads the node and cluster ids from meta.properties, or writes them on first startup. Throws
  * WRONG_DIRECTORY if the directory belongs to another node or cluster.
  */
 export function claimDirectory(
@@ -48,13 +49,13 @@ export function claimDirectory(
   return identity
 }
 
-/** One or both of these names are in every directory that Kafka has formatted for a quorum. */
+/** Every directory that Kafka has formatted for KRaft contains at least one of these. */
 const signsOfKafka = ['__cluster_metadata-0', 'bootstrap.checkpoint']
 
 /**
- * Throws WRONG_DIRECTORY for data of Apache Kafka, before anything is changed. The segments have the same format, but
- * Kafka's metadata are in a log and in checkpoints that are not read here. So all topics would seem to be deleted, and
- * their directories would count as strays.
+ * Throws WRONG_DIRECTORY for an Apache Kafka data directory, before modifying anything. The segment
+ * format is the same, but Trimaran does not read Kafka's metadata log or checkpoints. All topics
+ * would appear to be deleted, and their directories would become strays.
  */
 export function refuseKafkasData(directory: string): void {
   const sign = signsOfKafka.find(name => fs.existsSync(join(directory, name)))
@@ -63,12 +64,12 @@ export function refuseKafkasData(directory: string): void {
   if (sign === undefined && hasBrokerId !== true) return
   throw new ClusterError(
     'WRONG_DIRECTORY',
-    `${directory} holds data of Apache Kafka, which Trimaran cannot open and leaves untouched; ` +
-      'give this node an empty directory, and copy the topics over while both run (docs/deploy/migration.md)',
+    `${directory} holds data of Apache Kafka, which Trimaran cannot open and has not modified; ` +
+      'use an empty directory, and copy the topics while both clusters run (docs/deploy/migration.md)',
   )
 }
 
-/** Returns null where there is no data yet. */
+/** Returns null if the directory has no meta.properties yet. */
 export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 
@@ -105,16 +106,20 @@ function checkOwner(
     throw new ClusterError('WRONG_DIRECTORY', `${path}: ${what}; give this node its own log.dirs`)
   }
   if (stored.get('version') !== '1') {
-    refuse(`version ${stored.get('version') ?? 'missing'} is not 1: the file is damaged`)
+    refuse(
+      `expected version 1, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
+    )
   }
   if (stored.get('node.id') !== String(own.nodeId)) {
-    refuse(`the data is of node ${stored.get('node.id') ?? '?'}, this is node ${own.nodeId}`)
+    refuse(
+      `the data belongs to node ${stored.get('node.id') ?? '?'}, but this is node ${own.nodeId}`,
+    )
   }
   const clusterId = stored.get('cluster.id')
-  if (clusterId === undefined) refuse('it has no cluster.id')
+  if (clusterId === undefined) refuse('cluster.id is missing')
   if (own.clusterId !== null && clusterId !== own.clusterId) {
     refuse(
-      `the data is of cluster ${clusterId ?? '?'}, this node is configured for ${own.clusterId}`,
+      `the data belongs to cluster ${clusterId ?? '?'}, but this node is configured for ${own.clusterId}`,
     )
   }
 }

@@ -10,13 +10,15 @@ const needValues: ReadonlySet<string> = new Set([
   'log.level',
   'metadata.log.dir',
 ])
-/** A node never falls back to `./data` by itself, since it would not find its records there. */
+/**
+ * An empty data directory never falls back to `./data`, because the node's records are not there.
+ */
 const directoryKeys: ReadonlySet<string> = new Set(['log.dir', 'log.dirs'])
 
 /**
- * An empty value is a value, as in Kafka: the empty list or text. Kafka refuses it where it is none, but compose files
- * write `${NAME:-}`. So such a key is taken out of `given`, and named in a warning. The same holds for a key that has one
- * of the image's `defaults`.
+ * As in Kafka, an empty value means the empty list or string. Kafka rejects it for other types, but
+ * compose files often contain `${NAME:-}`. Such a key is therefore removed from `given` with a
+ * warning, as is an empty key that has one of the image's `defaults`.
  */
 export function settleEmptyValues(
   given: Map<string, string>,
@@ -32,15 +34,16 @@ export function settleEmptyValues(
   }
   const notices: ConfigNotice[] = []
   if (keys.length > 0) {
-    const phrase = 'configuration keys that cannot be empty have their defaults'
+    const phrase = 'configuration keys cannot be empty; using their defaults'
     notices.push({ level: 'warn', phrase, fields: { keys } })
   }
-  // Earlier releases read this as `delete`, and a disk that fills should not be the first sign of the change.
+  // Earlier releases treated this as `delete`. Warn now rather than let the disk fill up.
   if (given.get('log.cleanup.policy') === '') {
     notices.push({
       level: 'warn',
-      phrase: 'log.cleanup.policy is empty: records are kept for ever, whatever the retention',
-      fields: { hint: 'remove the key, or set it to delete, to have old records deleted' },
+      phrase:
+        'log.cleanup.policy is empty: records are kept forever, regardless of retention settings',
+      fields: { hint: 'to delete old records, remove the key or set it to delete' },
     })
   }
   return notices

@@ -1,7 +1,10 @@
 import type { ConfigNotice } from './notices.ts'
 import { bitnamiTlsKeysOf } from './tls-keys.ts'
 
-/** These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the broker. */
+/**
+ * These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the
+ * broker.
+ */
 const notSettings = new Set(
   `BASE_DIR CERTIFICATE_PASSWORD CERTS_DIR CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
    CLIENT_LISTENER_NAME CLIENT_SASL_MECHANISM CONTROLLER_PASSWORD CONTROLLER_USER
@@ -12,7 +15,10 @@ const notSettings = new Set(
 /** Variables with these prefixes are not for the broker either. */
 const notSettingPrefixes = ['LOG4J_', 'TLS_', 'ZOOKEEPER_TLS_', 'PORT_', 'SERVICE_', 'CMD_']
 
-/** Kubernetes sets these for each service whose name begins with kafka, such as kafka-0 or kafka-bootstrap. */
+/**
+ * Kubernetes sets these for each service whose name starts with kafka, such as kafka-0 or
+ * kafka-bootstrap.
+ */
 const serviceLink = /_SERVICE_(?:HOST$|PORT(?:$|_))|_PORT_\d+_(?:TCP|UDP|SCTP)(?:$|_)/
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -22,21 +28,32 @@ export interface FromEnvironment {
   /** All variables, without quotes around their values. */
   readonly variables: Environment
   readonly clusterId: string | null
-  /** KAFKA_CREATE_TOPICS of the wurstmeister image, as written: `name:partitions:replicas[:policy],…` */
+  /**
+   * KAFKA_CREATE_TOPICS of the wurstmeister image, as written:
+   * `name:partitions:replicas[:policy],…`
+   */
   readonly createTopics: string
-  /** The value of KAFKA_CREATE_TOPICS_SEPARATOR. If it is empty, commas and new lines separate the topics. */
+  /**
+   * The value of KAFKA_CREATE_TOPICS_SEPARATOR. If it is empty, commas and newlines separate the
+   * topics.
+   */
   readonly createTopicsSeparator: string
-  /** The listeners that follow from the advertised ones if none are given; null for the broker's own default. */
+  /**
+   * The listeners derived from the advertised ones if none are set; null to use the broker default.
+   */
   readonly listeners: string | null
   readonly notices: readonly ConfigNotice[]
-  /** Further arguments of `kafka-storage format`: the apache/kafka image's STORAGE_FORMAT_ARGS, or Bitnami's first voters. */
+  /**
+   * Extra arguments for `kafka-storage format`: the apache/kafka image's STORAGE_FORMAT_ARGS, or
+   * Bitnami's initial controllers.
+   */
   readonly formatArguments: string
 }
 
 /**
- * Reads properties from variables as the common images do. `KAFKA_LOG_DIRS` (apache/kafka, wurstmeister) and
- * `KAFKA_CFG_LOG_DIRS` (bitnami) are `log.dirs`; `__` is `_` and `___` is `-`. If both forms are set, KAFKA_CFG_ wins,
- * because it cannot be anything but a property.
+ * Reads properties from variables as the common images do. `KAFKA_LOG_DIRS` (apache/kafka,
+ * wurstmeister) and `KAFKA_CFG_LOG_DIRS` (bitnami) are `log.dirs`; `__` is `_` and `___` is `-`. If
+ * both forms are set, KAFKA_CFG_ wins, because it cannot be anything but a property.
  */
 export function readEnvironment(given: Environment): FromEnvironment {
   const { environment, unquoted } = cleaned(given)
@@ -65,7 +82,7 @@ export function readEnvironment(given: Environment): FromEnvironment {
   }
 }
 
-/** Bitnami's image hands KAFKA_INITIAL_CONTROLLERS to `kafka-storage format`. */
+/** Bitnami's image passes KAFKA_INITIAL_CONTROLLERS to `kafka-storage format`. */
 function formatArgumentsOf(environment: Environment): string {
   const initial = environment['KAFKA_INITIAL_CONTROLLERS']?.replaceAll(/\s/g, '') ?? ''
   const given = environment['STORAGE_FORMAT_ARGS'] ?? ''
@@ -73,8 +90,8 @@ function formatArgumentsOf(environment: Environment): string {
 }
 
 /**
- * Removes what editors add to files of variables and what some tools pass on: a byte-order mark before the first name,
- * a carriage return after each value, and quotes around it.
+ * Strips what editors add to env files and some tools pass through: a byte-order mark before the
+ * first name, a carriage return after each value, and surrounding quotes.
  */
 function cleaned(given: Environment): {
   readonly environment: Environment
@@ -95,13 +112,13 @@ function cleaned(given: Environment): {
 
 const unquotedNotice = (names: readonly string[]): ConfigNotice => ({
   level: 'info',
-  phrase: 'quotes around values of the environment are left out',
+  phrase: 'removed surrounding quotes from environment variables',
   fields: { names },
 })
 
 /**
- * Without `listeners`, the images of Apache and Confluent listen on every port that they advertise. Returns null in all
- * other cases: a broker by itself listens on 9092, and so does Bitnami's image.
+ * Without `listeners`, the Apache and Confluent images listen on every advertised port. Returns
+ * null in all other cases: a plain broker listens on 9092, and so does Bitnami's image.
  */
 function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
   const advertised = plain.get('advertised.listeners') ?? ''
@@ -129,6 +146,8 @@ const keyOf = (name: string): string =>
     // As in Bitnami's image, the names of these two protocols keep their underscore.
     .replaceAll(/sasl\.(?=ssl$|plaintext$)/g, 'sasl_')
 
-/** Bitnami's image also keeps the underscore in the name of a listener that is called after one of these protocols. */
+/**
+ * Bitnami's image also keeps the underscore when a listener is named after one of these protocols.
+ */
 const bitnamiKeyOf = (name: string): string =>
   keyOf(name).replace(/^listener\.name\.sasl\.(?=(?:ssl|plaintext)\.)/, 'listener.name.sasl_')

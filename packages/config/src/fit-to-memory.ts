@@ -3,13 +3,14 @@ import { memoryBudgets, memoryLimitKey } from '@trimaran/runtime/memory-budgets'
 import type { ConfigNotice } from './notices.ts'
 
 const MiB = 1024 * 1024
-/** The smallest limit under which a node has held a full load (test-cluster/bounds). */
+/** The smallest memory limit with which a node has sustained full load (test-cluster/bounds). */
 const limitBytesMin = 192 * MiB
 
 /**
- * Adds the limit of the process to the properties, and lowers those of Kafka's defaults that do not fit into it.
- * `constrainedBytes` is the value of `process.constrainedMemory()`: the lower of a cgroup's hard and soft limit, 0 if
- * there is no cgroup, and 2^64 if the cgroup has no limit. Returns warnings about given values that do not fit.
+ * Adds the process's memory limit to the properties, and lowers the Kafka defaults that do not fit
+ * within it. `constrainedBytes` is the value of `process.constrainedMemory()`: the lower of the
+ * cgroup's hard and soft limits, 0 without a cgroup, and 2^64 for a cgroup without a limit. Returns
+ * warnings about configured values that do not fit.
  */
 export function fitToMemory(
   properties: Map<string, string>,
@@ -25,7 +26,7 @@ export function fitToMemory(
   const lower = (key: string, bytes: number): void => {
     if (!properties.has(key) && bytes < settings.number(key)) properties.set(key, String(bytes))
   }
-  // A request has a header around its largest batch.
+  // Leave space for the request header in addition to the largest batch.
   lower(
     'socket.request.max.bytes',
     Math.max(frameBytes, settings.number('message.max.bytes') + MiB),
@@ -41,7 +42,7 @@ function warningsOf(settings: Settings, limitBytes: number, frameBytes: number):
     'queued.max.request.bytes',
     'log.cleaner.dedupe.buffer.size',
   ].filter(key => settings.number(key) > frameBytes)
-  const limit = `this node may have ${Math.floor(limitBytes / MiB)} MiB of memory`
+  const limit = `this node is limited to ${Math.floor(limitBytes / MiB)} MiB of memory`
   const texts = tooLarge.map(
     key =>
       `${key} is ${settings.text(key)}, but ${limit} and may be killed under load; set it to ${frameBytes} or less, or give the node more memory`,
@@ -53,7 +54,7 @@ function warningsOf(settings: Settings, limitBytes: number, frameBytes: number):
   }
   return texts.map(text => ({
     level: 'warn',
-    phrase: 'memory may not suffice',
+    phrase: 'memory limit may be too low',
     fields: { hint: text },
   }))
 }

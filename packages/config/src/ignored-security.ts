@@ -19,7 +19,7 @@ interface Listeners {
   readonly sasl: ReadonlyMap<string, SaslListenerConfig>
 }
 
-/** An access restriction that is not in force. */
+/** An access restriction that is not enabled. */
 interface Restriction {
   readonly name: string
   /** The prefixes with which the key would apply. */
@@ -101,7 +101,7 @@ function missingRestrictions(
   return missing
 }
 
-/** Without a trust store, a listener accepts client certificates from any public authority. */
+/** Without a trust store, a listener accepts client certificates from any public CA. */
 function missingTrustStores(
   given: Properties,
   environment: Environment,
@@ -118,7 +118,9 @@ function missingTrustStores(
 
 const normalize = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')
 
-/** Returns the key of the restriction if `key` differs from it only by case, separators or typos. */
+/**
+ * Returns the key of the restriction if `key` differs from it only by case, separators or typos.
+ */
 function intendedKey(key: string, { name, prefixes }: Restriction): string | null {
   // An authorizer applies to all listeners, so it takes no prefix.
   if (name === 'authorizer.class.name' && /(?:^|\.)authorizer\.class(?:\.name)?$/.test(key))
@@ -141,7 +143,7 @@ function rejectStrayAcl(given: Properties, key: string, value: string): void {
     (resemblesRule && given.has('initial.acls'))
   if (!isRule) return
   throw badConfig(
-    `the unknown key '${key}' holds an ACL rule, which would be dropped; put all rules in ` +
+    `the unknown key '${key}' contains an ACL rule, which would be ignored; put all rules in ` +
       "initial.acls, and in a properties file end each of its lines but the last with '; \\'",
   )
 }
@@ -164,7 +166,7 @@ function rejectCertificateChecks(
     const algorithm = filled(settingsOf(given, listener)('ssl.trustmanager.algorithm'))
     if (algorithm !== undefined && !/^(?:Sun|Ibm)?(?:PKIX|X\.?509)$/i.test(algorithm.value)) {
       throw badConfig(
-        `${algorithm.key}: a custom trust manager cannot run here, so listener ${listener} ` +
+        `${algorithm.key}: custom trust managers are not supported, so listener ${listener} ` +
           'would skip its checks; remove the key to rely on the trust store alone',
       )
     }
@@ -177,7 +179,9 @@ function uppercasePrefixNotices(given: Properties): ConfigNotice[] {
   return keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
 }
 
-/** Includes the options with which a Kafka broker logs in as a client: they restrict nothing. */
+/**
+ * Includes the options with which a Kafka broker authenticates as a client. They restrict nothing.
+ */
 function expectedOptionsOf(mechanism: MechanismConfig): RegExp {
   if (mechanism.name === 'PLAIN') return /^(?:username$|password$|serviceName$|user_)/
   if (mechanism.name !== 'OAUTHBEARER') return /^(?:username|password|serviceName)$/

@@ -13,8 +13,8 @@ const interBrokerOf = ({ listeners, interBrokerListenerName }: Listeners) =>
   listeners.find(({ name }) => name === interBrokerListenerName) ?? listeners[0]
 
 /**
- * The inter-node port carries replication, so it binds the host of the inter-broker listener.
- * `configured` is the address that the configuration tells peers to connect to, if there is one.
+ * The inter-node port carries replication, so it binds to the host of the inter-broker listener.
+ * `configured` is the address that the configuration advertises to peers, if any.
  */
 export function implicitNodeHosts(
   place: Listeners & { readonly isAlone: boolean },

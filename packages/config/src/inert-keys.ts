@@ -1,6 +1,8 @@
 import { isListenerConnectionLimit, rackAwareSelector } from '@trimaran/metadata'
 
-/** A key of SASL, which may have the prefix of a listener, and behind that the one of a mechanism. */
+/**
+ * Matches a SASL key, with an optional listener prefix followed by an optional mechanism prefix.
+ */
 export const saslKey =
   /^(?:listener\.name\.(?<listener>[^.]+)\.(?:(?<mechanism>[^.]+)\.)?)?(?<name>sasl\..*|connections\.max\.reauth\.ms|connection\.failed\.authentication\.delay\.ms)$/
 
@@ -68,7 +70,8 @@ const tuning: readonly string[] = [
   'producer.purgatory.purge.interval.requests',
   'queued.max.requests',
   'replica.socket.receive.buffer.bytes',
-  // Nodes do not log in at each other, and scopes decide nothing.
+  // Nodes do not use a SASL client to authenticate to each other, and scopes do not affect
+  // authorization.
   'sasl.client.callback.handler.class',
   'sasl.login.',
   'sasl.oauthbearer.assertion.',
@@ -102,7 +105,7 @@ const withoutListener = (key: string): string =>
 const covers = (entry: string, key: string): boolean =>
   entry.endsWith('.') ? key.startsWith(entry) : key === entry
 
-/** Returns what the node does instead if the key asks for a missing feature, and otherwise null. */
+/** Returns what the node does instead if the key enables an unsupported feature; otherwise null. */
 export function fallbackBehaviorOf(key: string, value = ''): string | null {
   // All other replica selectors are Java classes, which cannot run here.
   if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector)
@@ -112,7 +115,11 @@ export function fallbackBehaviorOf(key: string, value = ''): string | null {
   return Object.entries(promised).find(([entry]) => covers(entry, name))?.[1] ?? null
 }
 
-/** Returns null if the key has an effect or is not Kafka's. For a few keys this depends on the value. */
+/**
+ * Returns `promised` for the key of an unsupported feature, `tuning` for that of a component that
+ * does not exist, and null if the key has an effect or is not Kafka's. For a few keys the result
+ * depends on the value.
+ */
 export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null {
   if (fallbackBehaviorOf(key, value) !== null) return 'promised'
   const name = withoutListener(key)

@@ -1,4 +1,7 @@
-/** Reads `initial.acls`: rules such as `ALLOW User:alice READ,WRITE Topic:PREFIXED:orders- 10.0.0.7`. */
+/**
+ * Reads `initial.acls`: rules such as `ALLOW User:alice READ,WRITE Topic:PREFIXED:orders-
+ * 10.0.0.7`.
+ */
 import { type Acl, aclProblem, canMatchHost } from '@trimaran/metadata'
 import {
   aclCodeName,
@@ -17,11 +20,11 @@ type Codes = Readonly<Record<string, number>>
 const key = 'initial.acls'
 const form = 'ALLOW|DENY PRINCIPAL OPERATION,… TYPE:[PREFIXED:]NAME [HOST]'
 
-/** Semicolons or line ends separate the rules. A rule with several operations is an ACL for each. */
+/** Rules are separated by semicolons or newlines. A rule yields one ACL per operation. */
 export const parseInitialAcls = (text: string): Acl[] =>
   rulesOf(text).flatMap(rule => aclsOf(rule, []))
 
-/** Warns of ALLOW rules that match nothing. Such a DENY rule is an error. */
+/** Warns about ALLOW rules that match nothing. A DENY rule that matches nothing is an error. */
 export function initialAclNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
   const notices: ConfigNotice[] = []
   for (const rule of rulesOf(given.get(key) ?? ''))
@@ -54,7 +57,7 @@ function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
   return [{ level: 'warn', phrase, fields: { key, rule, problem } }]
 }
 
-/** A word with blanks, semicolons or quotes is written as a JSON string. */
+/** A word that contains spaces, semicolons or quotes is written as a JSON string. */
 function rulesOf(text: string): string[][] {
   const rules: string[][] = [[]]
   for (const [word] of text.matchAll(/[;\n]|"(?:[^"\\]|\\.)*"?|[^\s;]+/gs)) {
@@ -71,7 +74,7 @@ function unquoted(word: string): string {
     return JSON.parse(word) as string
   } catch {
     throw badConfig(
-      `${key}: ${word} is not a JSON string; close the quotes, and write \\" and \\\\ in them`,
+      `${key}: ${word} is not a JSON string; close the quotes, and escape " and \\ as \\" and \\\\`,
     )
   }
 }
@@ -87,7 +90,7 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
       name => name.toLowerCase() === word.replaceAll(/[-_]/g, '').toLowerCase(),
     )
     const valid = names.map(name => aclCodeName(codes, codes[name] ?? 0)).join(', ')
-    return codes[found ?? ''] ?? refuse(`'${word}' is none of ${valid}`)
+    return codes[found ?? ''] ?? refuse(`'${word}' is not one of ${valid}`)
   }
   if (words.length < 4 || words.length > 5) refuse(`write a rule as ${form}`)
   const [permission = '', principal = '', operations = '', resource = '', host = '*'] = words
@@ -103,7 +106,7 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
     permissionType: codeOf(aclPermissions, permission),
   }
   if (/.\*$/s.test(common.resourceName) && resourceType === resourceTypes.topic) {
-    refuse('* stands only for a whole name; write a prefix as Topic:PREFIXED:NAME')
+    refuse('* is only valid as the entire name; write a prefix as Topic:PREFIXED:NAME')
   }
   const acls = operations.split(',').map(operation => {
     const acl = { ...common, operation: codeOf(aclOperations, operation) }

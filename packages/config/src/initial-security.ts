@@ -3,10 +3,15 @@ import { parseInitialAcls } from './initial-acls.ts'
 import { addScramOf, keptCredentials, parseCredential, parseCredentials } from './initial-users.ts'
 import { badConfig } from './notices.ts'
 
-/** They are one entry of the metadata log, which has 10,000 records at most. */
+/**
+ * Initial users and ACLs are written as one metadata log entry, which holds at most 10,000 records.
+ */
 const initialItemsMax = 5000
 
-/** Returns the users and ACLs that the cluster begins with. `addScram` has the values of `start --add-scram`. */
+/**
+ * Returns the users and ACLs that are created at bootstrap. `addScram` has the values of
+ * `start --add-scram`.
+ */
 export function initialSecurityOf(
   given: ReadonlyMap<string, string>,
   formatArguments: string,
@@ -28,13 +33,13 @@ export function initialSecurityOf(
   ]
   if (credentials.length + acls.length > initialItemsMax) {
     throw badConfig(
-      `initial.acls and ${key} have more than ${initialItemsMax} items; add the others with kafka-acls and kafka-configs`,
+      `initial.acls and ${key} have more than ${initialItemsMax} items; add the rest with kafka-acls and kafka-configs`,
     )
   }
   return { credentials, acls }
 }
 
-/** Adds the users with which `kafka-storage format` has formatted the data directory. */
+/** Adds the users that `kafka-storage format` stored in the data directory. */
 export function withKeptCredentials<
   C extends { readonly dataDirectory: string; readonly initialSecurity: InitialSecurity },
 >(config: C): C {

@@ -9,9 +9,10 @@ export interface InitialTopic {
 }
 
 /**
- * Parses `name:partitions:replicas[:policy]`, separated by commas or lines, or by any character of `separator`, which
- * the wurstmeister image makes the shell's IFS. That image passes the policy on to `kafka-topics`, so people write more
- * options of that tool after it. Topics that exist already stay as they are.
+ * Parses `name:partitions:replicas[:policy]` items. They are separated by commas or newlines, or by
+ * any character of `separator`, which the wurstmeister image uses as the shell's IFS. That image
+ * passes the policy to `kafka-topics` unquoted, so users append more options of that tool to it.
+ * Existing topics are not changed.
  */
 export function parseInitialTopics(text: string, separator = ''): readonly InitialTopic[] {
   const characters = separator === '' ? ',\n' : separator.replaceAll(/[\]\\^-]/g, '\\$&')
@@ -41,7 +42,7 @@ function configsOf(item: string, text: string): InitialTopic['configs'] {
   })
   if (before !== '' || configs.some(({ name, value }) => name === '' || /(^| )--/.test(value))) {
     throw badConfig(
-      `KAFKA_CREATE_TOPICS: behind the policy in '${item}' only --config=key=value can stand`,
+      `KAFKA_CREATE_TOPICS: only --config=key=value can follow the policy in '${item}'`,
     )
   }
   return policy === undefined ? configs : [{ name: 'cleanup.policy', value: policy }, ...configs]

@@ -1,4 +1,7 @@
-/** Reads SCRAM credentials as `kafka-storage format --add-scram` takes them. No message quotes a value. */
+/**
+ * Parses SCRAM credentials in the format of `kafka-storage format --add-scram`. Error messages
+ * never include a value.
+ */
 import { pbkdf2Sync, randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -35,7 +38,10 @@ const knownParts = [
 const keyBytes = { sha256: 32, sha512: 64 }
 const saltBytes = 24
 
-/** Reads a list of credentials. Semicolons, commas or blanks separate them. `source` is the key, for messages. */
+/**
+ * Parses credentials separated by semicolons, commas or spaces. `source` is the key, for error
+ * messages.
+ */
 export function parseCredentials(source: string, text: string): InitialCredential[] {
   const items = text
     .trim()
@@ -52,7 +58,7 @@ export const addScramOf = (formatArguments: string): string[] =>
     ),
   ].map(([, , value = '']) => value)
 
-/** Throws BAD_CONFIG. It runs PBKDF2 for some milliseconds, so it is for the start of a node. */
+/** Throws BAD_CONFIG. PBKDF2 blocks for a few milliseconds, so call this only at startup. */
 export function parseCredential(source: string, text: string): InitialCredential {
   const refuse: Refuse = why => {
     throw badConfig(`${source}: ${why}`)
@@ -60,7 +66,7 @@ export function parseCredential(source: string, text: string): InitialCredential
   const [, name, inner = ''] = /^([\w-]+)=\[(.*)\]$/s.exec(text.trim()) ?? []
   if (name === undefined) refuse(`write it as ${example}`)
   if (!Object.hasOwn(scramMechanisms, name))
-    refuse('the mechanism is neither SCRAM-SHA-256 nor SCRAM-SHA-512')
+    refuse('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
   const mechanism = name as ScramMechanism
   const parts = partsOf(inner, refuse)
   const iterations = Number(parts.get('iterations') ?? scramIterationsMin)
@@ -81,7 +87,10 @@ export function parseCredential(source: string, text: string): InitialCredential
   return problem === null ? credential : refuse(problem)
 }
 
-/** As in Kafka nothing is escaped. A value in double quotes ends at the first quote before a comma or the end. */
+/**
+ * As in Kafka, there is no escaping. A quoted value ends at the first double quote that is followed
+ * by a comma or the end of the text.
+ */
 function partsOf(text: string, refuse: Refuse): ReadonlyMap<string, string> {
   const parts = new Map<string, string>()
   const part = /\s*(\w+)=(?:"(.*?)"|([^,]*))(?:,|$)/sy
@@ -89,7 +98,7 @@ function partsOf(text: string, refuse: Refuse): ReadonlyMap<string, string> {
     const [, key = '', quoted, bare = ''] = part.exec(text) ?? []
     if (!knownParts.includes(key)) {
       refuse(
-        `part ${parts.size + 1} is none of ${knownParts.join('=, ')}=; put a value with a comma in double quotes`,
+        `part ${parts.size + 1} is not one of ${knownParts.join('=, ')}=; put a value with a comma in double quotes`,
       )
     }
     if (parts.has(key)) refuse(`'${key}' is given twice`)
@@ -115,12 +124,12 @@ function keysOf(
     const bytes = bytesOf(key)
     return bytes.length === keyBytes[algorithm]
       ? bytes
-      : refuse(`'${key}' does not have the ${keyBytes[algorithm]} bytes of ${mechanism}`)
+      : refuse(`'${key}' must be ${keyBytes[algorithm]} bytes long for ${mechanism}`)
   }
   const password = parts.get('password')
   if (password === '') refuse("'password' is empty")
   if (['password', 'saltedpassword', 'storedkey'].filter(key => parts.has(key)).length !== 1) {
-    refuse("give one of 'password' and 'saltedpassword'")
+    refuse("specify exactly one of 'password' and 'saltedpassword'")
   }
   const salt =
     password !== undefined && !parts.has('salt') ? randomBytes(saltBytes) : bytesOf('salt')
@@ -134,7 +143,7 @@ function keysOf(
   return { salt, ...scramKeysOf(hashingWith(systemRandom()), mechanism, salted) }
 }
 
-/** Returns the text of a credential, with its keys in place of a password. */
+/** Formats a credential, with its derived keys in place of a password. */
 export function credentialText(credential: InitialCredential): string {
   const { name, mechanism, iterations, salt, storedKey, serverKey } = credential
   const [saltText, stored, server] = [salt, storedKey, serverKey].map(bytes =>
@@ -143,7 +152,7 @@ export function credentialText(credential: InitialCredential): string {
   return `${scramMechanismOf(mechanism)}=[name="${name}",iterations=${iterations},salt=${saltText},storedkey=${stored},serverkey=${server}]`
 }
 
-/** Returns the text of a credential for a password that may hold any character. */
+/** Formats a credential for a password that may contain any character. */
 export function credentialTextOf(
   mechanism: ScramMechanism,
   name: string,
@@ -153,7 +162,9 @@ export function credentialTextOf(
     throw badConfig(`user ${name}: ${why}`)
   }
   if (/",|\][\s;,]/.test(name))
-    refuse('the name cannot be written in a credential; add the user with kafka-configs')
+    refuse(
+      'the name contains characters that --add-scram cannot express; add the user with kafka-configs',
+    )
   const keys = keysOf(mechanism, scramIterationsMin, new Map([['password', password]]), refuse)
   return credentialText({
     name,
@@ -163,7 +174,7 @@ export function credentialTextOf(
   })
 }
 
-/** A file beside meta.properties that keeps the credentials of `kafka-storage format`. */
+/** A file next to meta.properties that stores the credentials of `kafka-storage format`. */
 const fileName = 'initial-scram-credentials'
 
 export function keepCredentials(

@@ -4,7 +4,9 @@ import type { ConfigNotice } from './notices.ts'
 
 const variables = ['JMX_PORT', 'KAFKA_JMX_PORT', 'KAFKA_JMX_OPTS', 'KAFKA_JMX_HOSTNAME'] as const
 
-/** Tells users who have configured JMX where the same beans are served, or how to have them served. */
+/**
+ * If JMX is configured, explains where the same MBeans are served over HTTP, or how to enable that.
+ */
 export function jmxNotices(
   environment: Environment,
   httpListener: HostPort | null,
@@ -16,11 +18,11 @@ export function jmxNotices(
   return [
     {
       level: 'info',
-      phrase: 'no JMX is served, which only Java speaks: the same beans are served over HTTP',
+      phrase: 'JMX is not supported; the same MBeans are available over HTTP',
       fields: {
         ignored: given,
         ...(httpListener === null
-          ? { hint: 'set http.listener=0.0.0.0:8080 to have them at /metrics and /jolokia' }
+          ? { hint: 'set http.listener=0.0.0.0:8080 to serve them at /metrics and /jolokia' }
           : { prometheus: `${url}/metrics`, jolokia: `${url}/jolokia` }),
       },
     },

@@ -10,7 +10,7 @@ import { isProviderKey } from '@trimaran/security/config-providers'
 import { fallbackBehaviorOf, inertKind } from './inert-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
-/** Names that older releases or images used, and that are still read. */
+/** Legacy keys of older Kafka releases and images that are still supported. */
 const olderKeys: ReadonlySet<string> = new Set([
   'advertised.host.name',
   'advertised.port',
@@ -18,7 +18,10 @@ const olderKeys: ReadonlySet<string> = new Set([
   'port',
 ])
 
-/** Keys that name Java classes, which cannot run here. Ignoring one would promise a check that never happens. */
+/**
+ * Keys that name Java classes, which cannot be loaded. They are rejected because ignoring one would
+ * silently skip its checks.
+ */
 export const refusedKeys: readonly string[] = [
   'create.topic.policy.class.name',
   'alter.config.policy.class.name',
@@ -30,19 +33,29 @@ export type KeyKind = 'known' | 'zookeeper' | 'client' | 'unknown'
 export function kindOfKey(key: string): KeyKind {
   if (olderKeys.has(key) || isProviderKey(key) || settingDef(key) !== undefined) return 'known'
   if (key.startsWith('zookeeper.')) return 'zookeeper'
-  // Kafka passes unknown keys on to its plugins, so a file may have settings of clients with such a prefix.
+  // Kafka passes unknown keys to its plugins, so a file may contain client settings with these
+  // prefixes.
   if (/^(?:producer|consumer|admin|confluent|log4j)\./.test(key)) return 'client'
   return 'unknown'
 }
 
-/** Returns whether the value may appear in logs and on screens. Passwords may not, and an unknown key may be one. */
+/**
+ * Returns whether the value may be logged or displayed. Passwords may not, and an unknown key might
+ * hold one.
+ */
 export const isPublic = (key: string): boolean =>
   olderKeys.has(key) || settingDef(key)?.sensitive === false
 
-/** Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these quotes. */
+/**
+ * Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these
+ * quotes.
+ */
 const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.length > 1
 
-/** Throws BAD_CONFIG for an invalid value, and returns notices about keys that are unknown or have no effect. */
+/**
+ * Throws BAD_CONFIG for an invalid value, and returns notices about keys that are unknown or have
+ * no effect.
+ */
 export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
   const notices: ConfigNotice[] = []
   const inert = { promised: [] as string[], tuning: [] as string[] }
@@ -50,7 +63,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   for (const [key, text] of given) {
     if (refusedKeys.includes(key) && text !== '') {
       throw badConfig(
-        `${key}: ${text} is a Java class and cannot run here; remove the key to start without it`,
+        `${key}: ${text} is a Java class and cannot be loaded; remove the key to start without it`,
       )
     }
     const def = settingDef(key)
@@ -65,7 +78,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
     if (isQuoted(text)) {
       notices.push({
         level: 'warn',
-        phrase: 'configuration value in quotes, which are taken as a part of it',
+        phrase: 'configuration value is quoted; the quotes are treated as part of the value',
         fields: { key },
       })
     }
@@ -86,17 +99,18 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   for (const problem of groupSettingsWarnings(given)) {
     notices.push({
       level: 'warn',
-      phrase: 'settings of groups not taken as given',
+      phrase: 'unsupported or invalid group settings adjusted',
       fields: { problem },
     })
   }
   if (inert.promised.length > 0) {
-    const phrase = 'configuration keys without effect: what they ask for is not supported'
+    const phrase = 'configuration keys without effect: the feature is not supported'
     const instead = [...new Set(inert.promised.map(key => fallbackBehaviorOf(key, given.get(key))))]
     notices.push({ level: 'warn', phrase, fields: { keys: inert.promised, instead } })
   }
   if (inert.tuning.length > 0) {
-    const phrase = 'configuration keys without effect: there is nothing to tune by them'
+    const phrase =
+      'configuration keys without effect: they tune components that Trimaran does not have'
     notices.push({ level: 'info', phrase, fields: { keys: inert.tuning } })
   }
   if (ofOthers.length > 0) {
@@ -114,7 +128,7 @@ export function nearestKey(key: string): string | null {
 
 export function nearestOf(word: string, known: Iterable<string>): string | null {
   let best: string | null = null
-  // With more than a third of the letters wrong, it is another word.
+  // Make no suggestion if more than a third of the letters differ.
   let bestDistance = Math.floor(word.length / 3) + 1
   for (const candidate of known) {
     if (Math.abs(candidate.length - word.length) >= bestDistance) continue

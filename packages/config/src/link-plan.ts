@@ -19,32 +19,43 @@ import type { MeetingConfig } from './zookeeper.ts'
 
 const modes = ['auto', 'none', 'accept', 'require'] as const
 
-/** One of the two listeners over which Kafka's nodes talk to each other. */
+/** The inter-broker listener or the controller listener. */
 export interface NodeListener {
   readonly name: string
   readonly protocol: SecurityProtocol
-  /** The key that names the SASL mechanism with which Kafka's nodes log in there. */
+  /**
+   * The key that selects the SASL mechanism with which Kafka nodes authenticate on this listener.
+   */
   readonly mechanismKey: string
 }
 
-/** What the settings ask of the links between nodes. link-security/ reads the keys and passwords for it. */
+/**
+ * The security that the configuration requires of inter-node links. The transport package loads the
+ * keys and passwords.
+ */
 export interface LinkPlan {
   readonly mode: (typeof modes)[number]
   readonly interBroker: NodeListener
   readonly controller: NodeListener
-  /** The links are to be secured, by `mode` or by what `auto` follows. */
+  /**
+   * Whether link security is enabled, either by `mode` or, with `auto`, by the listeners or a
+   * secret.
+   */
   readonly isAsked: boolean
   /** The links or a listener are secured, or there is an authorizer. */
   readonly isAnythingSecured: boolean
-  /** `none`: the settings name neither a quorum nor a ZooKeeper. `unknown`: this node needs no other, but some may come. */
+  /**
+   * `none`: neither a quorum nor ZooKeeper is configured. `unknown`: this node can run alone, but
+   * others may join.
+   */
   readonly peers: 'none' | 'unknown' | 'some'
-  /** The hosts that Kafka dials at the controller listener. */
+  /** The controller hosts that Kafka would connect to. */
   readonly controllerHosts: readonly string[]
   /** The listeners' credentials are offered and accepted in addition to `node.link.secret`. */
   readonly hasSecretFallback: boolean
   /** The value of `node.link.principals`; null if it is not set. */
   readonly principals: readonly Principal[] | null
-  /** This is null without an authorizer. */
+  /** Null without an authorizer. */
   readonly authorizer: {
     readonly superUsers: readonly Principal[]
     readonly allowsEveryone: boolean
@@ -62,11 +73,11 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
   const modeText = text('node.link.security') || 'auto'
   const mode = modes.find(known => known === modeText.toLowerCase())
   if (mode === undefined)
-    throw badConfig(`node.link.security: '${modeText}' is none of ${modes.join(', ')}`)
+    throw badConfig(`node.link.security: '${modeText}' is not one of ${modes.join(', ')}`)
   const listenerOf = (name: string, mechanismKey: string): NodeListener => {
     const protocol = place.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
     const listener = { name, protocol, mechanismKey }
-    // Anybody can write an unsigned token, so such a listener asks for no authentication.
+    // Anyone can create an unsigned token, so such a listener counts as unauthenticated.
     return usesSasl(protocol) && usesUnsignedTokens(given, listener)
       ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
       : listener
@@ -159,6 +170,6 @@ function principalsOf(text: string): readonly Principal[] | null {
   const invalid = principals.find(each => !/^(User:|DNS:.)/.test(each) || each === 'User:*')
   if (invalid === undefined) return principals
   throw badConfig(
-    `node.link.principals: '${invalid}' is not the principal of a node; write User:NAME;User:NAME, as in super.users, or DNS:NAME for a certificate without a subject`,
+    `node.link.principals: '${invalid}' is not a valid node principal; write User:NAME;User:NAME, as in super.users, or DNS:NAME for a certificate without a subject`,
   )
 }

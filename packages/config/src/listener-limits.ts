@@ -3,13 +3,13 @@ export interface ConnectionLimits {
   readonly requestMaxBytes: number
   /** The value of `connections.max.idle.ms`. If it is negative, idle connections stay open. */
   readonly connectionsMaxIdleMs: number
-  /** How long a connection may be without progress after the client has sent FIN. */
+  /** How long a half-closed connection (the client sent FIN) may stay open without progress. */
   readonly halfClosedMaxMs?: number
 }
 
 export interface ListenerLimits extends ConnectionLimits {
-  /** The value of `queued.max.request.bytes`, which limits the requests held, unfinished ones included. */
+  /** The value of `queued.max.request.bytes`. Partially received requests count too. */
   readonly queuedMaxBytes: number
-  /** The limit on all clients' unread response bytes. */
+  /** The limit on response bytes that clients have not yet read, across all connections. */
   readonly unreadMaxBytes: number
 }

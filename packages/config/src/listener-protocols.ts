@@ -6,11 +6,14 @@ import { controllerNames } from './quorum-config.ts'
 const mapKey = 'listener.security.protocol.map'
 
 export interface ListenerProtocols {
-  /** By name: each of `listeners`, and the controller listeners, which a broker only dials. */
+  /** By listener name. Includes the controller listeners, to which a broker only connects. */
   readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>
-  /** One of them is not PLAINTEXT. */
+  /** At least one listener is not PLAINTEXT. */
   readonly isSecured: boolean
-  /** The controller listener that serves Kafka's clients at the port of nodes; null if none are served there. */
+  /**
+   * The controller listener that serves Kafka clients on the inter-node port; null if that port
+   * serves no clients.
+   */
   readonly nodePortListenerName: string | null
   readonly interBrokerListenerName: string
 }
@@ -18,7 +21,10 @@ export interface ListenerProtocols {
 const protocolNamed = (name: string): SecurityProtocol | undefined =>
   securityProtocols.find(protocol => protocol === name)
 
-/** `all` are those of the key `listeners`, and `ofClients` those of them that a broker serves. */
+/**
+ * `all` holds every entry of `listeners`, and `ofClients` the ones on which a broker serves
+ * clients.
+ */
 export function protocolsOf(
   given: ReadonlyMap<string, string>,
   all: readonly NamedAddress[],
@@ -34,7 +40,7 @@ export function protocolsOf(
     const text = map.get(name) ?? protocolNamed(name)
     const protocol = protocolNamed(text ?? 'PLAINTEXT')
     if (protocol === undefined) {
-      throw badConfig(`${mapKey}: ${text} is none of ${securityProtocols.join(', ')}`)
+      throw badConfig(`${mapKey}: ${text} is not one of ${securityProtocols.join(', ')}`)
     }
     protocols.set(name, protocol)
     const isWritten = ownNames.includes(name) || given.has('controller.listener.names')
@@ -42,7 +48,7 @@ export function protocolsOf(
   }
   const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
   const guessed = unmapped.filter(name => isSecured || !controllers.includes(name))
-  // An entry that secures a name which no listener has may be the missing one, misspelled.
+  // A secure entry whose name matches no listener may be a misspelling of the missing entry.
   const isMeantSecure = [...map].some(([name, text]) => text !== name && /SSL|SASL/.test(text))
   if (guessed.length > 0 && (isSecured || isMeantSecure)) {
     const [name] = guessed
@@ -55,7 +61,7 @@ export function protocolsOf(
     notices.push({ level: 'warn', phrase, fields: { listeners: guessed } })
   }
   if (isSecured) checkInterBrokerListener(given, ofClients)
-  // A secured node opens no way in for clients that its settings do not name.
+  // A secured node accepts clients only on listeners that are explicitly configured.
   const nodePortListenerName =
     ownNames.find(name => controllers.includes(name)) ?? (isSecured ? null : (controllers[0] ?? ''))
   const interBrokerListenerName = interBrokerNameOf(given, ofClients)
@@ -72,7 +78,7 @@ function interBrokerNameOf(
   return text('inter.broker.listener.name') || text('security.inter.broker.protocol') || usualName
 }
 
-/** Returns the protocol of a listener that this node need not have. */
+/** Returns the protocol of a listener, even one that this node does not have. */
 export const mappedProtocol = (
   given: ReadonlyMap<string, string>,
   name: string,
@@ -87,7 +93,9 @@ const parseMap = (text: string): ReadonlyMap<string, string> =>
     }),
   )
 
-/** This listener says how nodes protect their links, so a name that is misspelled must not pass. */
+/**
+ * This listener determines the security of inter-node links, so a misspelled name must be rejected.
+ */
 function checkInterBrokerListener(
   given: ReadonlyMap<string, string>,
   ofClients: readonly NamedAddress[],
@@ -99,7 +107,5 @@ function checkInterBrokerListener(
     throw badConfig(`${nameKey} and ${protocolKey} are both set; keep one of them`)
   const names = ofClients.map(listener => listener.name)
   if (names.length === 0 || names.includes(name)) return
-  throw badConfig(
-    `${nameKey}: ${name} is none of the listeners for clients; use one of ${names.join(', ')}`,
-  )
+  throw badConfig(`${nameKey}: ${name} is not a client listener; use one of ${names.join(', ')}`)
 }

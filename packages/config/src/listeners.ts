@@ -34,7 +34,7 @@ export function parseListeners(key: string, text: string): readonly NamedAddress
     }
     const name = (parts['name'] ?? '').toUpperCase()
     if (names.has(name))
-      throw badConfig(`${key}: listener ${name} is given twice; each needs a name of its own`)
+      throw badConfig(`${key}: listener ${name} is given twice; listener names must be unique`)
     names.add(name)
     return { name, host: parts['v6'] ?? parts['host'] ?? '', port }
   })
@@ -79,7 +79,7 @@ export function parseVoters(
     return { nodeId: Number(id), ...parseHostPort(key, item.slice(at + 1)) }
   })
   if (new Set(voters.map(({ nodeId }) => nodeId)).size < voters.length) {
-    throw badConfig(`${key}: '${text}' names a node twice`)
+    throw badConfig(`${key}: '${text}' contains a duplicate node id`)
   }
   return voters.toSorted((a, b) => a.nodeId - b.nodeId)
 }

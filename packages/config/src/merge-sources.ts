@@ -20,7 +20,9 @@ export interface MergedSources {
   readonly notices: readonly ConfigNotice[]
 }
 
-/** Merges first, so that one source can declare the provider that another uses. Throws BAD_CONFIG. */
+/**
+ * Merges first, so that one source can declare the provider that another uses. Throws BAD_CONFIG.
+ */
 export function mergeSources(sources: ConfigSources): MergedSources {
   const { file = '', environment = {}, overrides = {}, addScram = [] } = sources
   const fromEnvironment = readEnvironment(environment)

@@ -17,11 +17,11 @@ import { checkTlsKeys } from './tls-keys.ts'
 const defaultBrokerPort = 9092
 
 export interface NodeAddresses extends ListenerProtocols {
-  /** Where clients connect; empty without the broker role. */
+  /** The client listeners; empty without the broker role. */
   readonly listeners: readonly NamedAddress[]
-  /** The addresses that clients are told. Port 0 stands for the one that was bound. */
+  /** The addresses advertised to clients. Port 0 means the port that was actually bound. */
   readonly advertised: readonly NamedAddress[]
-  /** Where nodes connect (gRPC), and the address that they are told. */
+  /** The bind address of the inter-node (gRPC) port. `nodeAdvertised` is its advertised address. */
   readonly nodeListener: BindAddress
   readonly nodeAdvertised: HostPort
 }
@@ -31,7 +31,7 @@ interface Place {
   readonly roles: { readonly broker: boolean }
   readonly voters: readonly VoterAddress[] | null
   readonly joins: readonly HostPort[]
-  /** The node is configured as a cluster of its own. */
+  /** The node is configured as a single-node cluster. */
   readonly isAlone: boolean
 }
 
@@ -47,7 +47,7 @@ export function addressesOf(
   const listeners = place.roles.broker ? all.filter(isClients) : []
   if (place.roles.broker && listeners.length === 0) {
     throw badConfig(
-      'listeners: there is none for clients; add one beside the controller listener, as in PLAINTEXT://:9092',
+      'listeners: no client listener is configured; add one in addition to the controller listener, such as PLAINTEXT://:9092',
     )
   }
   const ownHost = isBare ? 'localhost' : hostname()
@@ -84,7 +84,10 @@ function loopbackNotices({ host, extraHost = host }: BindAddress, place: Place):
   return [{ level: 'warn', phrase, fields: { controller: remote.host, hint } }]
 }
 
-/** Without this check the node would end with "address already in use", and that would be its own doing. */
+/**
+ * Without this check, the node would conflict with itself and exit with a confusing "address
+ * already in use".
+ */
 function requireOwnPort(
   given: ReadonlyMap<string, string>,
   { host, port }: HostPort,
@@ -94,10 +97,10 @@ function requireOwnPort(
     other === host || isEveryInterface(other) || isEveryInterface(host)
   const taken = listeners.find(each => port !== 0 && each.port === port && isOnHost(each.host))
   if (taken === undefined) return
-  const clash = `listener ${taken.name} is for clients, but its port ${port} is the one at which other nodes reach this one`
+  const clash = `listener ${taken.name} is a client listener, but its port ${port} is also the inter-node port`
   if (optionalAddress(given, 'node.listener') !== null)
     throw badConfig(`${clash}; give node.listener another port`)
-  const state = given.get('controller.listener.names') === '' ? 'is empty' : 'does not name it'
+  const state = given.get('controller.listener.names') === '' ? 'is empty' : 'does not include it'
   throw badConfig(
     `${clash}, and controller.listener.names ${state}; set controller.listener.names=${taken.name}, or give the listener another port`,
   )
@@ -109,14 +112,17 @@ function olderPort(text: string): number {
   throw badConfig(`advertised.port: '${text}' is not a port; use a number up to 65535`)
 }
 
-/** Returns the default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
+/**
+ * Returns the default inter-node port, or a higher one if a listener uses it, as is common for
+ * ZooKeeper-mode brokers.
+ */
 function freeNodePort(listeners: readonly NamedAddress[]): number {
   let port = defaultNodePort
   while (listeners.some(listener => listener.port === port)) port += 1000
   return port
 }
 
-/** `host.name` and `port` are from before 0.9 and still in files. */
+/** `host.name` and `port` predate Kafka 0.9, but still appear in config files. */
 const olderListener = (given: ReadonlyMap<string, string>): string =>
   `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
 
@@ -142,7 +148,7 @@ function advertisedOf(
   for (const { name, host } of advertised) {
     if (host !== '' && reachable(host) === null) {
       throw badConfig(
-        `advertised.listeners: clients cannot connect to '${host}' (${name}); name the host that they reach`,
+        `advertised.listeners: clients cannot connect to '${host}' (${name}); use a host name or address that they can reach`,
       )
     }
   }
@@ -151,13 +157,13 @@ function advertisedOf(
   const isAnyAdvertised = listeners.some(({ name }) => advertised.some(each => each.name === name))
   if (first !== undefined && !isAnyAdvertised) {
     throw badConfig(
-      `advertised.listeners names none of the listeners for clients; add ${first.name}://host:port`,
+      `advertised.listeners does not include any client listener; add ${first.name}://host:port`,
     )
   }
   return advertised.map(address => withHost(address, ownHost))
 }
 
-/** As in Kafka, an empty host stands for the machine's own name. */
+/** As in Kafka, an empty host means the machine's host name. */
 function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
   return address === null || address.host !== '' ? address : { ...address, host: ownHost }
 }
@@ -165,8 +171,8 @@ function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
 const reachable = (host: string): string | null => (isEveryInterface(host) ? null : host)
 
 /**
- * The first build of 0.1.0 listened on 9092 whatever KAFKA_ADVERTISED_LISTENERS said, and there are compose files that
- * map a port to it. So 9092 is served as well if it is free.
+ * The first build of 0.1.0 listened on 9092 regardless of KAFKA_ADVERTISED_LISTENERS, and existing
+ * compose files map a port to it. The node therefore also listens on 9092 if that port is free.
  */
 export function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
   const hasPort = listeners.some(({ port }) => port === defaultBrokerPort)

@@ -1,6 +1,6 @@
 import { ClusterError } from '@trimaran/common'
 
-/** A line for the log about a configuration with which the node starts all the same. */
+/** A log message about a configuration problem that does not prevent startup. */
 export interface ConfigNotice {
   readonly level: 'info' | 'warn'
   readonly phrase: string

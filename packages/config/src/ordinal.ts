@@ -1,9 +1,12 @@
-/** Lets one set of settings serve all pods of a StatefulSet, which differ only in the number at the end of their names. */
+/**
+ * Lets all pods of a StatefulSet share one configuration, using the ordinal at the end of the pod
+ * name.
+ */
 import { Settings } from '@trimaran/metadata'
 import { nodeIdMax } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
-/** Only these keys are searched, since a password or a pattern may have braces of its own. */
+/** Only these keys are templates, because a password or a pattern may contain braces. */
 const templateKeys = [
   'listeners',
   'advertised.listeners',
@@ -11,10 +14,13 @@ const templateKeys = [
   'broker.rack',
   'http.allowed.hosts',
 ]
-/** `${ordinal}` is a shell's, and is reported as a placeholder that nobody has filled in. */
+/** `${ordinal}` is shell syntax, and is reported as an unresolved placeholder instead. */
 const template = /(?<!\$)\{ordinal([^}]*)\}/g
 
-/** Returns the id that is given or follows from `node.ordinal`, and fills the ordinal into `given`. */
+/**
+ * Returns the node id, either configured or derived from `node.ordinal`, and expands the ordinal
+ * templates in `given`.
+ */
 export function applyOrdinal(given: Map<string, string>, givenId: number | null): number | null {
   const offset = new Settings(given).number('node.id.offset')
   const named = ordinalOf(given.get('node.ordinal') ?? '')
@@ -25,12 +31,12 @@ export function applyOrdinal(given: Map<string, string>, givenId: number | null)
     )
   }
   if (offset > 0 && (nodeId === null || nodeId < offset)) {
-    throw badConfig(
-      `node.id.offset is added to node.ordinal, which is missing; set that to the name of the pod`,
-    )
+    throw badConfig(`node.id.offset requires node.ordinal; set node.ordinal to the name of the pod`)
   }
   if (nodeId !== null && nodeId > nodeIdMax)
-    throw badConfig(`node.ordinal and node.id.offset make the id ${nodeId}; use 0 to ${nodeIdMax}`)
+    throw badConfig(
+      `node.ordinal and node.id.offset result in node id ${nodeId}; it must be between 0 and ${nodeIdMax}`,
+    )
   for (const key of templateKeys) {
     const filled = given.get(key)?.replaceAll(template, (whole, rule: string) => {
       if (nodeId === null) throw badConfig(`${key}: ${whole} needs node.ordinal or node.id`)
@@ -53,8 +59,12 @@ function ordinalOf(text: string): number | null {
 function valueOf(where: string, rule: string, ordinal: number): string {
   if (/^(?:\+\d+)?$/.test(rule)) return String(ordinal + Number(rule))
   if (!rule.startsWith(':'))
-    throw badConfig(`${where} is none of {ordinal}, {ordinal+NUMBER} and {ordinal:FIRST|SECOND|…}`)
+    throw badConfig(
+      `${where} is not one of {ordinal}, {ordinal+NUMBER} and {ordinal:FIRST|SECOND|…}`,
+    )
   const item = rule.slice(1).split('|')[ordinal]?.trim() ?? ''
   if (item !== '') return item
-  throw badConfig(`${where} has no item for ordinal ${ordinal}; list one for each pod, from 0 on`)
+  throw badConfig(
+    `${where} has no item for ordinal ${ordinal}; list one for each pod, starting at 0`,
+  )
 }

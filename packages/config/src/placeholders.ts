@@ -2,16 +2,22 @@ import { isPlaceholder } from '@trimaran/metadata'
 import type { ConfigNotice } from './notices.ts'
 
 /**
- * Takes the placeholders that nobody has filled in out of the advertised addresses, where an empty host stands for the
- * machine's name. Clients would connect once, be told the placeholder, and fail without a word about the cause.
+ * Removes unresolved placeholders from the advertised addresses; the empty host then means the
+ * machine's host name. Otherwise clients would bootstrap, receive the placeholder as a broker
+ * address, and fail with no indication of the cause.
  */
 export function dropPlaceholders(given: Map<string, string>): ConfigNotice[] {
   const notices: ConfigNotice[] = []
   const isDropped = (key: string, host: string): boolean => {
     if (!isPlaceholder(host)) return false
-    const hint = "write the host that clients reach; until then they are told this machine's name"
+    const hint =
+      "set the host that clients connect to; until then, this machine's host name is advertised"
     const fields = { key, placeholder: host, hint }
-    notices.push({ level: 'warn', phrase: 'placeholder is not advertised', fields })
+    notices.push({
+      level: 'warn',
+      phrase: 'ignoring unresolved placeholder in advertised address',
+      fields,
+    })
     return true
   }
   const [listKey, hostKey] = ['advertised.listeners', 'advertised.host.name']

@@ -11,9 +11,12 @@ import {
 import type { VoterAddress } from './listeners.ts'
 
 export interface QuorumConfig {
-  /** The voters that a new quorum begins with, or null if none are configured. */
+  /** The initial voters of a new quorum, or null if none are configured. */
   readonly voters: readonly VoterAddress[] | null
-  /** Addresses of an existing quorum. If there are any, this node joins it as an observer and is no voter by itself. */
+  /**
+   * Addresses of an existing quorum. If there are any, this node joins as an observer and does not
+   * become a voter automatically.
+   */
   readonly joins: readonly HostPort[]
 }
 
@@ -22,9 +25,10 @@ const serversKey = 'controller.quorum.bootstrap.servers'
 export const defaultNodePort = 9093
 
 /**
- * `controller.quorum.voters` names the voters of a new quorum. Without it, `controller.quorum.bootstrap.servers` says
- * where to find an existing one. A controller that is its own only bootstrap server begins a new quorum, as after
- * `kafka-storage format --standalone`. All other nodes join, as after `--no-initial-controllers`.
+ * `controller.quorum.voters` lists the voters of a new quorum. Without it,
+ * `controller.quorum.bootstrap.servers` locates an existing one. A controller that is its own only
+ * bootstrap server bootstraps a new quorum, as after `kafka-storage format --standalone`. All other
+ * nodes join, as after `--no-initial-controllers`.
  */
 export function quorumOf(
   given: ReadonlyMap<string, string>,
@@ -54,9 +58,9 @@ export function quorumOf(
 }
 
 /**
- * Returns the voters from `--initial-controllers 1@host1:9093:DIRECTORY,…` of `kafka-storage format`, which the
- * apache/kafka image gets in STORAGE_FORMAT_ARGS; null if the option is missing. The directories are left out: voters
- * report theirs themselves.
+ * Returns the voters from `--initial-controllers 1@host1:9093:DIRECTORY,…` of
+ * `kafka-storage format`, which the apache/kafka image receives in STORAGE_FORMAT_ARGS; null if the
+ * option is missing. The directory ids are dropped, because each voter reports its own.
  */
 function initialControllers(
   formatArguments: string,
@@ -71,7 +75,10 @@ function initialControllers(
   return parseVoters(withoutDirectories, source)
 }
 
-/** A server with this node's own port is this node, unless the configuration gives this node another host name. */
+/**
+ * A server with this node's own port is this node, unless the configuration gives this node another
+ * host name.
+ */
 function isOwn(server: HostPort, given: ReadonlyMap<string, string>): boolean {
   const own = ownAddress(given)
   if (server.port !== own.port) return false
@@ -96,7 +103,7 @@ function ownAddress(given: ReadonlyMap<string, string>): {
   }
 }
 
-/** Returns the listener for other nodes among those that the key lists; null if there is none. */
+/** Returns the controller listener among those in `key`; null if there is none. */
 export function controllerListener(
   given: ReadonlyMap<string, string>,
   key: 'listeners' | 'advertised.listeners',

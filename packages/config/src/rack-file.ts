@@ -4,7 +4,7 @@ import { badConfig, type ConfigNotice } from './notices.ts'
 
 const key = 'broker.rack.file'
 
-/** Sets `broker.rack` to what `broker.rack.file` holds. */
+/** Sets `broker.rack` to the contents of `broker.rack.file`. */
 export function readRackFile(given: Map<string, string>): ConfigNotice[] {
   const path = given.get(key) ?? ''
   if (path === '') return []

@@ -18,7 +18,7 @@ export interface SignedTokens extends Claims {
 }
 
 export interface KeySource {
-  /** The setting that names the URL, for messages. The URL itself may hold a password. */
+  /** The config key of the URL. Messages use it because the URL itself may contain a password. */
   readonly key: string
   readonly url: string
   readonly refreshMs: number
@@ -51,7 +51,7 @@ const allowedUrlsProperty = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 
 /**
  * Returns true if OAUTHBEARER does not verify token signatures on a listener. That is Kafka's
- * default; here the settings must ask for it.
+ * default; here it must be configured explicitly.
  */
 export function acceptsUnsignedTokens({
   setting,
@@ -69,13 +69,13 @@ export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
   const url = setting(urlKey)
   if (url === undefined) {
     throw new UnusableMechanism(
-      `${urlKey} is not set, so OAUTHBEARER cannot check tokens; name the provider's keys, or, for tests with unsigned tokens, give ${settings.jaasKey} the option unsecuredLoginStringClaim_sub="NAME"`,
+      `${urlKey} is not set, so OAUTHBEARER cannot verify tokens; set it to the provider's JWKS URL, or, to test with unsigned tokens, add the option unsecuredLoginStringClaim_sub="NAME" to ${settings.jaasKey}`,
     )
   }
   const validator = setting('sasl.oauthbearer.jwt.validator.class')
   if (validator !== undefined && !ownValidators.includes(validator.value))
     throw new UnusableMechanism(
-      `${validator.key}: ${validator.value} is Java code and cannot run here; remove the key`,
+      `${validator.key}: ${validator.value} is a Java class and cannot be loaded; remove the key`,
     )
   checkUrl(url, settings)
   return {
@@ -96,21 +96,23 @@ export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
   }
 }
 
-/** Keys that are changed on their way let an attacker log in as anybody. So HTTP needs the permission that Kafka 4 asks for. */
+/**
+ * An attacker who replaces the keys in transit can authenticate as any user, so an HTTP URL must be
+ * on Kafka 4's allowlist.
+ */
 function checkUrl(
   url: { readonly key: string; readonly value: string },
   { systemProperties, warn }: MechanismSettings,
 ): void {
   const protocol = URL.parse(url.value)?.protocol
   if (protocol === 'https:' || protocol === 'file:') return
-  if (protocol !== 'http:')
-    throw badSetting(url, 'it is no URL that begins with https:// or file:/')
+  if (protocol !== 'http:') throw badSetting(url, 'the URL must start with https:// or file:/')
   if (!itemsOf(systemProperties.get(allowedUrlsProperty) ?? '').includes(url.value)) {
     throw new UnusableMechanism(
-      `${url.key}: keys that come over HTTP can be forged; use https, or on a network that you trust allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
+      `${url.key}: keys fetched over HTTP can be forged; use https, or on a trusted network allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
     )
   }
-  warn('the keys for OAUTHBEARER come over HTTP, where they can be forged', { key: url.key })
+  warn('OAUTHBEARER keys are fetched over HTTP and can be forged', { key: url.key })
 }
 
 function unsignedOf({ options, jaasKey, warn }: MechanismSettings): UnsignedTokens {
@@ -118,9 +120,9 @@ function unsignedOf({ options, jaasKey, warn }: MechanismSettings): UnsignedToke
   const skewMs = Number(option('AllowableClockSkewMs'))
   if (!Number.isInteger(skewMs) || skewMs < 0)
     throw badConfig(
-      `${jaasKey}: unsecuredValidatorAllowableClockSkewMs must be a whole number from 0 on`,
+      `${jaasKey}: unsecuredValidatorAllowableClockSkewMs must be a non-negative integer`,
     )
-  warn('OAUTHBEARER takes unsigned tokens, so anybody can log in as any user', {
+  warn('OAUTHBEARER accepts unsigned tokens, so anyone can authenticate as any user', {
     hint: `set ${urlKey}`,
   })
   return {

@@ -1,6 +1,7 @@
 /**
- * Users come from a listener's key, from a JAAS file and from the variables of Bitnami's image. This turns the latter two
- * into the keys, so that listeners and links read only properties.
+ * SASL users come from a listener's `sasl.jaas.config`, a JAAS file, or the variables of Bitnami's
+ * image. This module converts the latter two to `sasl.jaas.config` keys, so that listeners and
+ * links only read properties.
  */
 import { readFileSync } from 'node:fs'
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
@@ -19,7 +20,7 @@ import { badConfig } from './notices.ts'
 import { controllerNames } from './quorum-config.ts'
 
 const kafkaSecurity = 'org.apache.kafka.common.security'
-/** The mechanisms that are served, each with its login module. */
+/** The supported mechanisms and their login modules. */
 export const loginModules: ReadonlyMap<string, string> = new Map([
   ['PLAIN', `${kafkaSecurity}.plain.PlainLoginModule`],
   ['SCRAM-SHA-256', `${kafkaSecurity}.scram.ScramLoginModule`],
@@ -40,7 +41,10 @@ export const mechanismsOf = (
   ...new Set(itemsOf(settingsOf(given, listener)(mechanismsKey)?.value ?? '')),
 ]
 
-/** A broker that only dials a listener need not enable the mechanism with which Kafka's nodes log in there. */
+/**
+ * Includes the controller mechanism, which a broker need not enable because it only connects to
+ * that listener.
+ */
 export function jaasMechanismsOf(
   given: ReadonlyMap<string, string>,
   listener: string,
@@ -51,7 +55,7 @@ export function jaasMechanismsOf(
   return [...mechanismsOf(given, listener), ...itemsOf(ofNodes ?? '')]
 }
 
-/** Adds to `given` the JAAS key of each listener with SASL and each of its mechanisms, unless it has that key. */
+/** Adds the missing JAAS keys to `given`, for each mechanism of each SASL listener. */
 export function addJaasKeys(
   given: Map<string, string>,
   environment: Environment,
@@ -86,7 +90,7 @@ export function addJaasKeys(
       file ??= readJaasFile(environment)
       const section = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
       const modules = (section ?? []).filter(module => module.className === className)
-      // As in Kafka, the first module that has an option counts.
+      // As in Kafka, the first module that sets an option takes precedence.
       const options = new Map(modules.toReversed().flatMap(module => [...module.options]))
       if (mechanism !== 'OAUTHBEARER')
         for (const [name, password] of nodes)
@@ -99,7 +103,7 @@ export function addJaasKeys(
   }
 }
 
-/** Bitnami's users are the first users of SCRAM, too. */
+/** Bitnami's users also become initial SCRAM credentials. */
 function addScramUsers(
   given: Map<string, string>,
   users: BitnamiUsers,
@@ -144,7 +148,7 @@ function readJaasFile(environment: Environment): JaasFile {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     throw badConfig(
-      `-D${jaasFileProperty}: cannot read ${path} (${code}); mount the file, and let this user read it`,
+      `-D${jaasFileProperty}: cannot read ${path} (${code}); mount the file, and make it readable by this user`,
     )
   }
   return parseJaasFile(path, textOfFile(bytes), systemProperties)
@@ -153,7 +157,9 @@ function readJaasFile(environment: Environment): JaasFile {
 type Login = readonly [name: string, password: string]
 type BitnamiUsers = Readonly<Record<'clients' | 'broker' | 'controller', readonly Login[]>>
 
-/** The image has a default password too, which everybody knows. Here a user without a password is refused. */
+/**
+ * Bitnami's image has a well-known default password. Here a user without a password is rejected.
+ */
 function bitnamiUsers(environment: Environment): BitnamiUsers {
   const logins = (usersName: string, passwordsName: string, defaultUser: string): Login[] => {
     const valuesOf = (name: string): readonly string[] =>
@@ -162,7 +168,7 @@ function bitnamiUsers(environment: Environment): BitnamiUsers {
     const users = named.length === 0 && passwords.length > 0 ? [defaultUser] : named
     if (users.length !== passwords.length) {
       throw badConfig(
-        `${usersName} names ${users.length} and ${passwordsName} has ${passwords.length}; give each user a password`,
+        `${usersName} has ${users.length} entries, but ${passwordsName} has ${passwords.length}; give each user a password`,
       )
     }
     return users.map((user, at) => [user, passwords[at] as string])

@@ -57,12 +57,12 @@ const ownHandlers: readonly string[] = [
   `${kafkaSecurity}.scram.internals.ScramServerCallbackHandler`,
   ...Object.values(bearerHandlers).flat(),
 ]
-/** Clients log in again some seconds before the end; kafkajs does so 10 s before it. */
+/** Clients re-authenticate several seconds before the session expires (kafkajs: 10 s). */
 const shortSessionMs = 60_000
 
 /**
- * Returns the settings of each listener with SASL that this node serves, and completes the JAAS keys of `given`. Throws
- * BAD_CONFIG.
+ * Returns the settings of each SASL listener on this node, and adds the missing JAAS keys to
+ * `given`. Throws BAD_CONFIG.
  */
 export function saslListenersOf(
   given: Map<string, string>,
@@ -84,7 +84,7 @@ export function saslListenersOf(
       .map(({ name }) => name)
       .filter(name => !name.startsWith('SCRAM'))
     if (protocol === 'SASL_PLAINTEXT' && inClear.length > 0)
-      warn('passwords or tokens cross the network in clear', {
+      warn('passwords or tokens are sent unencrypted', {
         mechanisms: inClear,
         hint: 'use SASL_SSL',
       })
@@ -120,8 +120,8 @@ function unusedKeyNotices(
   const keys = [...given.keys()].filter(isUnused)
   if (keys.length === 0) return []
   const phrase =
-    'configuration keys without effect: they reach no mechanism of a listener with SASL'
-  const hint = `check listener.security.protocol.map and ${mechanismsKey}; JAAS text needs a key like ${jaasKeyOf('out', 'plain')}`
+    'configuration keys without effect: they apply to no enabled mechanism of a SASL listener'
+  const hint = `check listener.security.protocol.map and ${mechanismsKey}; a JAAS config needs a key like ${jaasKeyOf('out', 'plain')}`
   return [{ level: 'warn', phrase, fields: { keys, hint } }]
 }
 
@@ -138,7 +138,7 @@ function listenerMechanismsOf(
 ): Pick<SaslListenerConfig, 'mechanisms' | 'disabled'> {
   const enabledKey = settingsOf(given, listener)(mechanismsKey)?.key ?? mechanismsKey
   const unsupported = (problem: string): string =>
-    `${enabledKey}: listener ${listener} ${problem}; name some of ${[...loginModules.keys()].join(', ')}`
+    `${enabledKey}: listener ${listener} ${problem}; use one or more of ${[...loginModules.keys()].join(', ')}`
   const mechanisms: MechanismConfig[] = []
   const disabled: DisabledMechanism[] = []
   const disable = (name: string, reason: string): void => {
@@ -183,7 +183,7 @@ function listenerOf(
     .map(({ sessionMaxMs }) => sessionMaxMs)
     .find(ms => ms > 0 && ms < shortSessionMs)
   if (shortMs !== undefined)
-    warn('sessions shorter than a minute make some clients fail', {
+    warn('some clients fail with SASL sessions shorter than a minute', {
       key: 'connections.max.reauth.ms',
       sessionMs: shortMs,
     })
@@ -191,10 +191,12 @@ function listenerOf(
   const failureDelayMs = numberOf(ofListener, delayKey)
   const idleMs = new Settings(given).number('connections.max.idle.ms')
   if (idleMs >= 0 && failureDelayMs >= idleMs)
-    throw badConfig(`${delayKey}: it must be less than connections.max.idle.ms, which is ${idleMs}`)
+    throw badConfig(`${delayKey} must be less than connections.max.idle.ms, which is ${idleMs}`)
   const receiveBytesMax = numberOf(ofListener, 'sasl.server.max.receive.size')
   if (receiveBytesMax <= 0)
-    throw badConfig('sasl.server.max.receive.size: no login fits; remove the key to have 524288')
+    throw badConfig(
+      'sasl.server.max.receive.size must be positive; remove the key to use the default of 524288',
+    )
   return { mechanisms, disabled, failureDelayMs, receiveBytesMax }
 }
 
@@ -202,15 +204,15 @@ function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMa
   if (text === '') {
     if (mechanism !== 'PLAIN') return new Map()
     throw new UnusableMechanism(
-      `${jaasKey} is not set, so PLAIN has no users; set it to '${loginModules.get(mechanism)} required user_NAME="…";', or give the module in the section KafkaServer of a file that KAFKA_OPTS=-D${jaasFileProperty}=FILE names, or set KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS`,
+      `${jaasKey} is not set, so PLAIN has no users; set it to '${loginModules.get(mechanism)} required user_NAME="…";', or add the module to the KafkaServer section of a JAAS file (KAFKA_OPTS=-D${jaasFileProperty}=FILE), or set KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS`,
     )
   }
   const { className, options } = parseJaasConfig(jaasKey, text)
-  // Kafka does not mind the module of another mechanism, and finds no users in it.
+  // Kafka accepts the login module of another mechanism, and finds no users in it.
   if ([...loginModules.values()].includes(className)) return options
   const named = /^[\w.]+LoginModule$/.test(className) ? className : 'its login module'
   throw new UnusableMechanism(
-    `${jaasKey}: ${named} is Java code and cannot run here; use ${loginModules.get(mechanism)}`,
+    `${jaasKey}: ${named} is a Java class and cannot be loaded; use ${loginModules.get(mechanism)}`,
   )
 }
 
@@ -218,14 +220,14 @@ function mechanismOf(name: string, settings: MechanismSettings): MechanismConfig
   const handler = settings.setting('sasl.server.callback.handler.class')
   if (handler !== undefined && !ownHandlers.includes(handler.value))
     throw new UnusableMechanism(
-      `${handler.key}: ${handler.value} is Java code and cannot run here; remove the key`,
+      `${handler.key}: ${handler.value} is a Java class and cannot be loaded; remove the key`,
     )
   const sessionMaxMs = settings.number('connections.max.reauth.ms')
   if (name === 'OAUTHBEARER') return { name, sessionMaxMs, bearer: bearerConfigOf(settings) }
   if (name !== 'PLAIN') return { name: name as ScramMechanism, sessionMaxMs }
   const users = [...settings.options].filter(([option]) => option.startsWith('user_'))
   if (users.length === 0)
-    settings.warn('nobody can log in with PLAIN', {
+    settings.warn('PLAIN has no users, so no client can authenticate with it', {
       key: settings.jaasKey,
       hint: 'add user_NAME="…" for each user',
     })

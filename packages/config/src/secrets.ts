@@ -4,7 +4,7 @@ import { hasPlaceholder } from '@trimaran/security/config-providers'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
-/** Nothing slows down a stranger who guesses these secrets. */
+/** Attempts to guess these secrets are not rate limited, so they must be long. */
 const lengthMin = 16
 
 const fileKeys = { 'http.token': 'http.token.file', 'node.link.secret': 'node.link.secret.file' }
@@ -13,7 +13,10 @@ type SecretKey = keyof typeof fileKeys
 export const hasSecret = (properties: ReadonlyMap<string, string>, key: SecretKey): boolean =>
   [key, fileKeys[key]].some(each => (properties.get(each) ?? '') !== '')
 
-/** Returns the value of `key`, or the lines of the file that `key.file` names; nothing if neither is set. Throws BAD_CONFIG. */
+/**
+ * Returns the value of `key`, or the lines of the file in `key.file`; empty if neither is set.
+ * Throws BAD_CONFIG.
+ */
 export async function readSecrets(
   properties: ReadonlyMap<string, string>,
   key: SecretKey,
@@ -32,7 +35,7 @@ export async function readSecrets(
   if (secrets.length > 0 && secrets.every(({ length }) => length >= lengthMin)) return secrets
   const where = path === '' ? key : `${key}.file: ${path}`
   throw badConfig(
-    `${where} needs a secret of ${lengthMin} characters or more; 'openssl rand -base64 32' makes one`,
+    `${where} needs a secret of ${lengthMin} characters or more; generate one with 'openssl rand -base64 32'`,
   )
 }
 

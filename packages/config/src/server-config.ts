@@ -35,40 +35,53 @@ import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
 export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
-  /** The id is null unless it is given or follows from the voters. A lone node then makes one up at first start. */
+  /**
+   * Null unless configured or derived from the voters. A single node then generates an id on first
+   * startup.
+   */
   readonly clusterId: Uuid | null
-  /** The voters that a new quorum begins with; empty for a node that joins one. */
+  /** The initial voters of a new quorum; empty for a node that joins an existing one. */
   readonly voters: readonly VoterAddress[]
-  /** Where a node that joins finds the quorum; empty for all others. */
+  /** The quorum addresses for a joining node; otherwise empty. */
   readonly bootstrapServers: readonly HostPort[]
-  /** This is null if the settings name a quorum. */
+  /** Settings for ZooKeeper-based discovery; null if a quorum is configured. */
   readonly meeting: MeetingConfig | null
-  /** Nodes connect to the port of this listener for clients, too. Only a meeting sets it. */
+  /**
+   * The client listener whose port also accepts inter-node connections. Only ZooKeeper-based
+   * discovery sets it.
+   */
   readonly sharedListenerName: string | null
   readonly links: LinkPlan
   readonly httpListener: BindAddress | null
-  /** If false, `clusterId` is only for a new directory: the list of voters that it follows from may change. */
+  /**
+   * If false, `clusterId` applies only to a new directory, because the voter list that it is
+   * derived from may change.
+   */
   readonly isClusterIdGiven: boolean
   readonly dataDirectory: string
   readonly metadataDirectory: string
-  /** The listeners with SASL that this node serves, by name. */
+  /** This node's SASL listeners, by name. */
   readonly sasl: ReadonlyMap<string, SaslListenerConfig>
   readonly jvmTrustStore: JvmTrustStore | undefined
   readonly limits: ListenerLimits
   readonly memory: MemoryBudgets
   readonly logLevel: LogLevel | 'silent'
   readonly logFormat: 'json' | 'text'
-  /** The known keys that are given, and the defaults that differ from Kafka's. `Settings` reads them. */
+  /**
+   * The known keys that are set, plus the defaults that differ from Kafka's. `Settings` reads them.
+   */
   readonly properties: ReadonlyMap<string, string>
-  /** The node sets V8's flags and starts collections of its own (heap-memory.ts). */
+  /** Whether the node sets V8 flags and triggers garbage collections (heap-memory.ts). */
   readonly tunesV8: boolean
-  /** The node can be failed on command (faults/). */
+  /** Whether fault injection is enabled (faults/). */
   readonly testFaults: boolean
-  /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
+  /**
+   * Overrides the advertised addresses of peers, to route links through fault injection proxies.
+   */
   readonly testPeerAddresses: readonly VoterAddress[]
   readonly initialTopics: readonly InitialTopic[]
   readonly initialSecurity: InitialSecurity
-  /** Notices to log as soon as the log is open. */
+  /** Notices to log once the logger exists. */
   readonly notices: readonly ConfigNotice[]
 }
 
@@ -83,16 +96,19 @@ export interface ConfigSources {
   readonly overrides?: Readonly<Record<string, string>>
   /** The values of `--add-scram`. */
   readonly addScram?: readonly string[] | undefined
-  /** The value of `process.constrainedMemory()`, for a node that has its process to itself. */
+  /** The value of `process.constrainedMemory()`, if the node does not share its process. */
   readonly constrainedBytes?: number
 }
 
-/** Kafka's /tmp/kafka-logs is emptied by many systems at boot. */
+/** Kafka's default, /tmp/kafka-logs, is cleared at boot on many systems. */
 const defaultDataDirectory = 'data'
-/** With less, the small requests of long polls could fill the budget. */
+/** With a smaller budget, waiting long-poll requests could exhaust it. */
 const queuedBytesMin = 1024 * 1024
 
-/** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
+/**
+ * Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its
+ * valid values.
+ */
 export function loadConfig(sources: ConfigSources): ServerConfig {
   const merged = mergeSources(sources)
   try {
@@ -206,13 +222,13 @@ function nodeIdOf(given: ReadonlyMap<string, string>): NodeId | null {
     if (text === undefined || text === '' || text === '-1') return null
     const id = Number(text)
     if (!Number.isInteger(id) || id < 0 || id > nodeIdMax)
-      throw badConfig(`${key}: '${text}' is not an id; use 0 to ${nodeIdMax}`)
+      throw badConfig(`${key}: '${text}' is not a valid id; use 0 to ${nodeIdMax}`)
     return id
   }
   const [nodeId, brokerId] = [idOf('node.id'), idOf('broker.id')]
   if (nodeId !== null && brokerId !== null && nodeId !== brokerId) {
     throw badConfig(
-      `node.id is ${nodeId} and broker.id is ${brokerId}: they are two names of one thing; keep one of them`,
+      `node.id is ${nodeId} and broker.id is ${brokerId}, but they are synonyms; keep one of them`,
     )
   }
   return nodeId ?? brokerId
@@ -230,38 +246,41 @@ function rolesOf(
   if (text === '') return { broker: true, controller: isVoter }
   const words = itemsOf(text)
   const roles = { broker: words.includes('broker'), controller: words.includes('controller') }
-  // A node that joins is an observer. With the role controller it can be made a voter.
+  // A joining node is an observer. With the controller role, it can be promoted to a voter.
   if (joins.length > 0) return roles
-  // All pods of a StatefulSet have the same settings, also those beyond the voters.
+  // All pods of a StatefulSet share one configuration, including the pods that are not voters.
   if (roles.controller && roles.broker && !isVoter) {
     notices.push({
       level: given.has('node.ordinal') ? 'info' : 'warn',
-      phrase: 'controller.quorum.voters does not name this node, so it is a broker only',
+      phrase: 'controller.quorum.voters does not include this node, so it runs as a broker only',
       fields: {
-        hint: 'a node that shall become a voter needs controller.quorum.bootstrap.servers instead',
+        hint: 'to add this node as a voter later, set controller.quorum.bootstrap.servers instead',
       },
     })
     return { broker: true, controller: false }
   }
   if (roles.controller && !isVoter) {
     throw badConfig(
-      `node ${nodeId} has the role controller, but controller.quorum.voters does not name it; add ${nodeId}@host:port, or, if it joins a quorum that runs already, give it controller.quorum.bootstrap.servers=host:port,… instead`,
+      `node ${nodeId} has the controller role, but controller.quorum.voters does not include it; add ${nodeId}@host:port, or, to join a running quorum, set controller.quorum.bootstrap.servers=host:port,… instead`,
     )
   }
   if (!roles.controller && voters === null) {
     throw badConfig(
-      'process.roles=broker needs controller.quorum.voters=id@host:port,… or controller.quorum.bootstrap.servers=host:port,…: where the controllers are',
+      'process.roles=broker needs controller.quorum.voters=id@host:port,… or controller.quorum.bootstrap.servers=host:port,… to locate the controllers',
     )
   }
   if (!roles.controller && isVoter) {
     throw badConfig(
-      `controller.quorum.voters names node ${nodeId}, which does not have the role controller; add it to process.roles or take the voter out`,
+      `controller.quorum.voters includes node ${nodeId}, which does not have the controller role; add the role to process.roles, or remove the voter`,
     )
   }
   return roles
 }
 
-/** One node cannot hold several replicas of internal topics. Kafka's own file for one node sets these to 1, too. */
+/**
+ * A single node cannot host several replicas of the internal topics. Kafka's single-node sample
+ * config also sets these to 1.
+ */
 const loneKeys = [
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
@@ -296,22 +315,26 @@ function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
   const text = given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory
   const directories = itemsOf(text)
   const [first] = directories
-  if (first === undefined)
-    throw badConfig('log.dirs is empty; name the directory that holds the data')
+  if (first === undefined) throw badConfig('log.dirs is empty; set it to the data directory')
   if (directories.length > 1) {
     throw badConfig(
-      `log.dirs names ${directories.length} directories, and this broker keeps its data in one; keep ${first} or join the disks below it`,
+      `log.dirs lists ${directories.length} directories, but only one is supported; keep ${first}, or combine the disks into one volume`,
     )
   }
   return first
 }
 
-/** Without a given id the id follows from the voters, so that all nodes with the same voters have the same one. */
+/**
+ * Without a configured id, derives one from the voters, so that all nodes with the same voters
+ * agree.
+ */
 function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
   if (given !== null) {
     // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.
     if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given
-    throw badConfig(`cluster id '${given}' is not valid; 'kafka-storage random-uuid' makes one`)
+    throw badConfig(
+      `cluster id '${given}' is not valid; generate one with 'kafka-storage random-uuid'`,
+    )
   }
   if (voters === null) return null
   const text = voters.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`).join(',')
@@ -335,7 +358,7 @@ function testSettingsOf(
   const key = 'test.peer.addresses'
   const peers = settings.text(key) ?? ''
   if (!testFaults && peers !== '') {
-    throw badConfig(`${key} is for tests; it needs test.faults=true beside it`)
+    throw badConfig(`${key} is for tests and requires test.faults=true`)
   }
   return { testFaults, testPeerAddresses: parseVoters(peers, key) }
 }
@@ -345,12 +368,13 @@ const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as
 function logFormatOf(settings: Settings): 'json' | 'text' {
   const text = settings.text('log.format')
   if (text === 'json' || text === 'text') return text
-  throw badConfig(`log.format: '${text}' is none of json, text`)
+  throw badConfig(`log.format: '${text}' is not one of json, text`)
 }
 
 function logLevelOf(settings: Settings): LogLevel | 'silent' {
   const text = settings.text('log.level')
   const level = levels.find(known => known === text?.toLowerCase())
-  if (level === undefined) throw badConfig(`log.level: '${text}' is none of ${levels.join(', ')}`)
+  if (level === undefined)
+    throw badConfig(`log.level: '${text}' is not one of ${levels.join(', ')}`)
   return level
 }

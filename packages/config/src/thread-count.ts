@@ -3,8 +3,8 @@ import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import type { ServerConfig } from './server-config.ts'
 
 /**
- * Returns a function that tells how many threads the node's pool may have now. `coreCount` is the value of
- * `availableParallelism()`, which follows the affinity of the process and the quota of its cgroup.
+ * Returns a getter for the current maximum size of the worker thread pool. `coreCount` is the value
+ * of `availableParallelism()`, which reflects the process's CPU affinity and cgroup quota.
  */
 export function threadCountMax(
   { nodeId, properties }: Pick<ServerConfig, 'nodeId' | 'properties'>,
@@ -12,7 +12,8 @@ export function threadCountMax(
   coreCount: number,
 ): () => number {
   const { threadCount } = memoryBudgets(new Settings(properties))
-  // On one core a thread only adds its cost. With more, none is set aside for the loop, which leaves much of its own.
+  // On a single core, a worker only adds overhead. With more cores, none is reserved for the event
+  // loop, which leaves much of its core idle.
   const fitting = Math.min(coreCount > 1 ? coreCount : 0, threadCount)
   let known: { readonly configs: Image['configs']; readonly count: number } | null = null
   return () => {

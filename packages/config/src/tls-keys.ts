@@ -8,7 +8,10 @@ const ownPrincipalBuilder =
   'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder'
 const listenerKey = /^(?:listener\.name\.(?<listener>[^.]+)\.)?(?<name>.*)$/s
 
-/** Returns the keys that the variables of Bitnami's image for TLS stand for. As there, they win over KAFKA_CFG_SSL_…. */
+/**
+ * Translates the TLS variables of Bitnami's image to config keys. As in that image, they override
+ * KAFKA_CFG_SSL_….
+ */
 export function bitnamiTlsKeysOf(environment: Environment): ReadonlyMap<string, string> {
   const keys = new Map<string, string>()
   for (const [name, value = ''] of Object.entries(environment)) {
@@ -26,7 +29,10 @@ export function bitnamiTlsKeysOf(environment: Environment): ReadonlyMap<string, 
   return keys
 }
 
-/** Returns a notice of the keys for TLS that reach no listener. Throws BAD_CONFIG for a foreign source of principals. */
+/**
+ * Returns a notice about TLS keys that apply to no listener. Throws BAD_CONFIG for a custom
+ * principal builder.
+ */
 export function checkTlsKeys(
   given: ReadonlyMap<string, string>,
   { securityProtocols: kafkaProtocols, isSecured }: ListenerProtocols,
@@ -42,7 +48,7 @@ export function checkTlsKeys(
     if (name === 'principal.builder.class' && text !== ownPrincipalBuilder) {
       if (isSecured || given.get('authorizer.class.name')) {
         throw badConfig(
-          `${key}: ${text} is a Java class and cannot run here; remove the key, and name users by ssl.principal.mapping.rules`,
+          `${key}: ${text} is a Java class and cannot be loaded; remove the key, and map certificates to users with ssl.principal.mapping.rules`,
         )
       }
       unused.push(key)
@@ -64,7 +70,7 @@ export function checkTlsKeys(
   return [
     {
       level: 'warn',
-      phrase: 'configuration keys without effect: they reach no listener with TLS',
+      phrase: 'configuration keys without effect: they apply to no TLS listener',
       fields: { keys: unused, hint },
     },
   ]

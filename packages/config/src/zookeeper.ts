@@ -9,38 +9,46 @@ import type { NodeAddresses } from './node-addresses.ts'
 import type { ConfigNotice } from './notices.ts'
 import { controllerListener } from './quorum-config.ts'
 
-/** Docker names a container's machine like this unless it is given a name. */
+/** Matches the host name that Docker generates for a container by default. */
 export const isGeneratedHost = (host: string): boolean => /^[0-9a-f]{12}$/.test(host)
 
 export interface EnsembleAddress {
   readonly servers: readonly HostPort[]
-  /** The path after the servers, without a slash at its end; empty for the root. */
+  /** The path after the servers, without a trailing slash; empty for the root. */
   readonly chroot: string
-  /** The settings say that the servers expect TLS, which this client does not support. */
+  /** The configuration enables TLS to ZooKeeper, which this client does not support. */
   readonly usesTls?: boolean
 }
 
-/** What a broker needs whose settings name no quorum, in case it meets others at a ZooKeeper (meeting/). */
+/**
+ * Settings for a broker without a configured quorum, which may discover other brokers through
+ * ZooKeeper.
+ */
 export interface MeetingConfig {
   /** The value of `zookeeper.connect`. */
   readonly connect: string
   readonly ensemble: EnsembleAddress | null
-  /** How long a new broker waits for a ZooKeeper that it has reason to expect. */
+  /** How long a new broker waits for ZooKeeper when the configuration suggests that it exists. */
   readonly timeoutMs: number
   readonly isIdGiven: boolean
   readonly isContainer: boolean
-  /** The setting that says that there are several brokers; null if none does. */
+  /** The setting that implies a multi-broker cluster; null if there is none. */
   readonly signOfOthers: string | null
-  /** Only its id tells this broker of others, so the one with id 1 knows of none. */
+  /**
+   * Only the node id implies other brokers, so the broker with id 1 may believe that it is alone.
+   */
   readonly mayHaveLoneNeighbour: boolean
-  /** The setting with which several brokers do without ZooKeeper. */
+  /** A suggested `controller.quorum.voters` setting that would replace ZooKeeper. */
   readonly votersLine: string
-  /** The listener for clients where nodes connect too; null if the settings give nodes a port of their own. */
+  /**
+   * The client listener that also accepts inter-node connections; null if a separate inter-node
+   * port is configured.
+   */
   readonly sharedListener: NamedAddress | null
   readonly nodeAdvertised: HostPort
-  /** What clients are told if there are several brokers. */
+  /** The addresses advertised to clients in a multi-broker cluster. */
   readonly advertised: readonly NamedAddress[]
-  /** The properties without the defaults of a node that stays alone. */
+  /** The properties without the single-node defaults. */
   readonly properties: ReadonlyMap<string, string>
 }
 
@@ -51,7 +59,7 @@ interface Place extends NodeAddresses {
   readonly isContainer: boolean
 }
 
-/** Keys that are above 1 only where there are several brokers. */
+/** A value above 1 in any of these keys implies several brokers. */
 const countKeys = [
   'default.replication.factor',
   'min.insync.replicas',
@@ -59,13 +67,16 @@ const countKeys = [
   'transaction.state.log.min.isr',
   'transaction.state.log.replication.factor',
 ]
-/** Kafka itself assigns ids above this one, so such an id says nothing about other brokers. */
+/** Kafka generates broker ids above this value, so such an id does not imply other brokers. */
 const chosenIdMax = 1000
-/** This port is proposed for nodes because published files give clients 9092 to 9094, also after a 1, 2 or 3. */
+/**
+ * The suggested inter-node port. Published compose files use 9092 to 9094 for clients, also with
+ * the prefix 1, 2 or 3.
+ */
 const proposedPort = 9193
 const fewestNodes = 3
 const defaultZookeeperPort = 2181
-/** Kafka's default of both timeouts. */
+/** Kafka's default for both timeouts. */
 const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 
@@ -102,7 +113,7 @@ export function ensembleOf(given: ReadonlyMap<string, string>): EnsembleAddress 
   return ensemble && { ...ensemble, usesTls }
 }
 
-/** Parses `host:port,…/chroot`. Returns null unless it names a server, and nothing that is none. */
+/** Parses `host:port,…/chroot`. Returns null if there is no server or any server is invalid. */
 export function parseEnsemble(connect: string): EnsembleAddress | null {
   const [hosts = '', ...path] = connect.split('/')
   const servers = itemsOf(hosts).map(item => {
@@ -116,8 +127,9 @@ export function parseEnsemble(connect: string): EnsembleAddress | null {
 }
 
 /**
- * Kafka's brokers reach each other at the advertised address of one listener, and files for them publish no other port.
- * So nodes connect there too, unless the settings give them a port.
+ * Kafka brokers connect to each other at the advertised address of the inter-broker listener, and
+ * their compose files publish no other port. Nodes therefore share that listener unless a separate
+ * inter-node port is configured.
  */
 function betweenBrokers(
   given: ReadonlyMap<string, string>,
@@ -126,7 +138,8 @@ function betweenBrokers(
   const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
   const keys = ['inter.broker.listener.name', 'security.inter.broker.protocol'].filter(isGiven)
   const wanted = (given.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
-  // Without any of these keys a single broker tells clients localhost, which leads no other machine here.
+  // Without any of these keys a single broker advertises localhost, which other machines cannot
+  // reach.
   const isNamed = ['listeners', 'advertised.listeners', 'advertised.host.name', 'host.name'].some(
     isGiven,
   )
@@ -142,11 +155,13 @@ function betweenBrokers(
   return { sharedListener, nodeAdvertised: { host: told.host, port: told.port }, advertised }
 }
 
-/** What the data directory of such a broker says. */
+/** The discovery state that is stored in the broker's data directory. */
 export interface StoredMeeting {
   /** The directory has never been in a cluster. It may have been formatted. */
   readonly isNew: boolean
-  /** This is null for a new directory, and for one that was begun without a meeting. */
+  /**
+   * Null for a new directory, and for one that was initialized without ZooKeeper-based discovery.
+   */
   readonly role: MeetingRole | null
   readonly nodeId: NodeId | null
   readonly clusterId: string | null
@@ -158,12 +173,12 @@ export function storedMeeting(place: {
 }): StoredMeeting {
   const role = storedRole(place.dataDirectory)
   const { nodeId = null, clusterId = null } = storedIdentity(place.dataDirectory) ?? {}
-  // Every database of LevelDB has this file.
+  // Every LevelDB database has this file.
   const hasStore = existsSync(join(place.metadataDirectory, 'CURRENT'))
   return { isNew: role === null && (!hasStore || nodeId === null), role, nodeId, clusterId }
 }
 
-/** Returns a notice of the keys for ZooKeeper that have no effect. */
+/** Returns a notice about ZooKeeper keys that have no effect. */
 export function zookeeperNotices(
   given: ReadonlyMap<string, string>,
   meeting: MeetingConfig | null,
@@ -175,11 +190,13 @@ export function zookeeperNotices(
   if (ignored.length === 0) return []
   const removable = { ignored, hint: 'these keys can be removed' }
   if (used.length > 0)
-    return [{ level: 'info', phrase: 'zookeeper is only where brokers meet', fields: removable }]
-  const phrase = 'no zookeeper is used: metadata lives in the quorum'
+    return [
+      { level: 'info', phrase: 'ZooKeeper is used only for broker discovery', fields: removable },
+    ]
+  const phrase = 'ZooKeeper is not used: metadata is stored in the controller quorum'
   if (meeting === null || meeting.connect === '')
     return [{ level: 'info', phrase, fields: removable }]
-  const hint = `'${meeting.connect}' is not host:port,…/path, so this node meets no other brokers`
+  const hint = `'${meeting.connect}' is not host:port,…/path, so this node cannot discover other brokers`
   return [{ level: 'warn', phrase, fields: { ignored, hint } }]
 }
 
@@ -200,7 +217,10 @@ function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
   return `${key}=${voters.join(',')}`
 }
 
-/** Returns the name under which other brokers reach this one. A container's generated hostname is of no use. */
+/**
+ * Returns the host name at which other brokers can reach this one, avoiding a container's generated
+ * name.
+ */
 function ownName({ advertised }: Place): string {
   const machine = hostname()
   if (!isGeneratedHost(machine)) return machine

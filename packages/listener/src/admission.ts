@@ -5,36 +5,70 @@ import type { ByteBudget } from './byte-budget.ts'
 import type { FirstFetches } from './first-fetches.ts'
 import { Reservation, type ResponseBudget } from './response-budget.ts'
 
-/** Requests that one connection may have in flight. */
+/** Maximum in-flight requests per connection. */
 const inFlightMax = 64
-/** Each connection may always have as many in flight as Kafka's clients (max.in.flight.requests.per.connection). */
+/**
+ * In-flight requests that every connection is guaranteed: the Kafka clients' default for
+ * max.in.flight.requests.per.connection.
+ */
 const ownInFlight = 5
 /**
- * Requests that all clients together may have in flight beyond `ownInFlight` of each. All requests queue in the logs
- * and on the way to the followers, and the longer that queue, the later every response (docs/internals/performance.md).
+ * Node-wide limit on in-flight requests beyond each connection's `ownInFlight`. Requests queue in
+ * the logs and in replication, and a longer queue delays every response
+ * (docs/internals/performance.md).
  */
 const pipelinedMax = 16
-/** A client's requests wait while it has more unread bytes than this. One response of each api may exceed it. */
+/**
+ * A client's requests wait while it has more unread response bytes than this. One response per API
+ * may exceed it.
+ */
 const unreadBytesMax = 1024 * 1024
-/** A connection may have this many request bytes in flight. One frame may exceed it; the rest stays in the kernel. */
+/**
+ * Maximum in-flight request bytes per connection. One frame may exceed it; further input stays in
+ * the kernel's buffer.
+ */
 const requestBytesMax = 8 * 1024 * 1024
-/** For so long a client must have had more requests waiting than it may have in flight to count as backlogged. */
+/**
+ * A client counts as backlogged after it has been at its in-flight limit, with more requests
+ * waiting, for this long.
+ */
 const backlogMs = 250
-/** A connection that holds fewer request bytes than this is always read, so small requests never wait for large ones. */
+/**
+ * A connection that holds fewer request bytes than this is always read, so small requests never
+ * wait for large ones.
+ */
 const ownRequestBytes = 16 * 1024
-/** While others wait for room, a client is closed if it takes longer than this to read a response. */
+/**
+ * While other clients wait for memory, a connection is closed if it takes longer than this to read
+ * a response.
+ */
 const unreadStallMs = 10_000
-/** While others wait for room, a client is closed if it sends less than `progressBytes` of its frame in this time. */
+/**
+ * While other clients wait for memory, a connection is closed if it sends less than `progressBytes`
+ * of its frame in this time.
+ */
 const unfinishedStallMs = 5_000
 const progressBytes = 64 * 1024
-/** A client that may finish its frame before all others loses that privilege when it is silent for this long. */
+/**
+ * The connection that is privileged to finish its frame (see `ByteBudget`) loses the privilege if
+ * it sends nothing for this long.
+ */
 const privilegedSilenceMs = 50
-/** Produce responses are always small, and Produce is the only request that clients pipeline for speed. */
+/**
+ * Produce responses are always small, and Produce is the only request that clients pipeline for
+ * speed.
+ */
 const produceKey = apis.produce.key
-/** These take records, for which a connection has one reservation. So they take turns as if they were one api. */
+/**
+ * Fetch and ShareFetch share a connection's single memory reservation, so they are serialized as if
+ * they were one API.
+ */
 const isFetch = (apiKey: number): boolean =>
   apiKey === apis.fetch.key || apiKey === apis.shareFetch.key
-/** These never wait for room. A response is about as large as its request, and a fetch reserves for its records. */
+/**
+ * These APIs never wait for the response budget: a response is about as large as its request, and
+ * fetches reserve memory for their records separately.
+ */
 const neverWaitingKeys: ReadonlySet<number> = new Set(
   [
     apis.fetch,
@@ -61,11 +95,11 @@ export interface SharedLimits {
   readonly responses: ResponseBudget
   readonly pace: BacklogPace
   readonly firstFetches: FirstFetches
-  /** Requests in flight beyond those that each connection may always have. */
+  /** In-flight requests beyond each connection's guaranteed number. */
   pipelinedCount: number
 }
 
-/** A request that is being handled, or whose response waits for those before it. */
+/** A request that is being handled, or whose response is queued behind earlier ones. */
 export interface RequestInFlight {
   readonly apiKey: number
   /** Bytes of the request's frame, including its size field. */
@@ -75,12 +109,12 @@ export interface RequestInFlight {
 }
 
 /**
- * Decides when a node reads on from one client and when it handles the client's next request. This depends on what the
- * client makes the node hold, and on what all clients do together.
+ * Per-connection backpressure. Decides when to read from the socket and when to start the next
+ * request, based on the memory held for this client and for all clients together.
  *
- * A request other than Produce waits until the response to an earlier one of the same api is written. The size of a
- * response is known only when it is there, and fifty fetches at once are fifty times `fetch.max.bytes`. (In Kafka every
- * request waits for the response to the one before.)
+ * A request other than Produce waits until the previous response of the same API has been written.
+ * A response's size is unknown until it is built, so fifty concurrent fetches could use fifty times
+ * `fetch.max.bytes`. (In Kafka, every request waits for the previous response.)
  */
 export class Admission {
   readonly recordRoom: Reservation
@@ -88,32 +122,35 @@ export class Admission {
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
   readonly #askAgain: () => void
-  /** Bytes of this client that `requests` has counted: received, and in flight. */
+  /** This client's bytes in the request budget: buffered and in flight. */
   #heldBytes = 0
-  /** Those of `heldBytes` that belong to whole frames. */
+  /** The part of `heldBytes` that belongs to complete frames. */
   #wholeBytes = 0
   #inFlightBytes = 0
-  /** Bytes of responses that wait for those before them. */
+  /** Bytes of responses that are queued behind earlier ones. */
   #unwrittenBytes = 0
-  /** Bytes of responses that are written and that the client has not read. */
+  /** Response bytes that were written to the socket but not yet read by the client. */
   #unreadBytes = 0
   #readMs: number
-  /** Since when the client is being read without making progress with its frame; null while it is not read. */
+  /** When the current wait for more of the frame started; null while the socket is paused. */
   #sendsSinceMs: number | null = null
-  /** For how long it was read without progress before that. */
+  /** Time without progress that accumulated before the socket was last paused. */
   #silentMs = 0
   #sentBytes = 0
   #privilegeTimer: NodeJS.Timeout | null = null
   #hasLeft = false
   #mayFetch = false
-  /** Since when the client has always had more requests than it may have in flight; null if it has not. */
+  /**
+   * Since when the client has continuously been at its in-flight limit with more requests waiting;
+   * otherwise null.
+   */
   #backlogSinceMs: number | null = null
-  /** This timer runs while the client has to pause. */
+  /** Set while the client is being delayed. */
   #pause: NodeJS.Timeout | null = null
-  /** The client has had to pause and is still backlogged. */
+  /** The client has been delayed and is still backlogged. */
   #isPaced = false
 
-  /** `askAgain` is called when the node has room again, and when a pause of the client is over. */
+  /** `recheck` is called when memory becomes available, and when the client's delay ends. */
   constructor(socket: Socket, shared: SharedLimits, nowMs: () => number, askAgain: () => void) {
     this.#socket = socket
     this.#shared = shared
@@ -127,17 +164,20 @@ export class Admission {
     return this.#readMs
   }
 
-  /** Returns why the client has to give up room that others wait for; null if it need not. */
+  /**
+   * Returns the reason to close a stalled client that holds memory that others need; otherwise
+   * null.
+   */
   stallReason(nowMs: number): string | null {
     const { requests, responses } = this.#shared
     const holdsUpRequests = requests.hasWaiters && this.#heldBytes >= ownRequestBytes
     const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
     if (isSlowReader && (holdsUpRequests || !responses.hasRoomForRecords))
-      return `it has not read its response in ${unreadStallMs} ms, and others wait for the memory`
+      return `the client has not read its response in ${unreadStallMs} ms while other clients wait for memory`
     const isSlowSender =
       this.#sendsSinceMs !== null && this.#silentMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
     if (isSlowSender && holdsUpRequests)
-      return `it has not gone on with its request in ${unfinishedStallMs} ms, and others wait for the memory`
+      return `the client has made no progress sending its request in ${unfinishedStallMs} ms while other clients wait for memory`
     return null
   }
 
@@ -148,7 +188,7 @@ export class Admission {
     if (this.#sentBytes >= progressBytes) this.#progressed()
   }
 
-  /** A frame of this size, including its size field, is whole. */
+  /** Records a completely received frame. `byteCount` includes its size field. */
   finished(byteCount: number): void {
     this.#wholeBytes += byteCount
     this.#shared.requests.finished(this, byteCount)
@@ -161,7 +201,10 @@ export class Admission {
     this.#sendsSinceMs = null
   }
 
-  /** Counts what the client has not read. `writtenBytes` of responses have been written since the last call. */
+  /**
+   * Updates the count of unread response bytes. `writtenBytes` is the amount written since the last
+   * call.
+   */
   countUnread(writtenBytes = 0): void {
     const unreadBytes = this.#socket.destroyed ? 0 : this.#socket.writableLength
     const change = unreadBytes - this.#unreadBytes
@@ -172,12 +215,15 @@ export class Admission {
     this.#shared.responses.change(change - writtenBytes)
   }
 
-  /** Reads on from the client, or stops reading until the node has room. With `isWaiting` a whole frame waits. */
+  /**
+   * Resumes reading, or pauses until the request budget has capacity. `isWaiting` means that a
+   * complete frame awaits admission.
+   */
   readOn(isWaiting: boolean): void {
     const { requests } = this.#shared
     const isSmall = this.#heldBytes < ownRequestBytes
     if (!isSmall && !requests.mayRead(this)) {
-      // The pause comes first, because `wait` may call back at once.
+      // Pause first, because `wait` may call back synchronously.
       this.#stopReading()
       requests.wait(this, this.#askAgain)
       return
@@ -185,7 +231,8 @@ export class Admission {
     this.#socket.resume()
     const isAmidFrame = !isWaiting && this.#heldBytes > this.#wholeBytes
     if (isAmidFrame) this.#sendsSinceMs ??= this.#nowMs()
-    // A client without a large unfinished frame may stay silent for long, so it must not keep the privilege.
+    // A client without a large partial frame may be idle for a long time, so it must not keep the
+    // privilege.
     if (isSmall || !isAmidFrame) requests.leave(this)
     else if (requests.isPrivileged(this)) {
       this.#privilegeTimer ??= setTimeout(() => requests.passOn(this), privilegedSilenceMs).unref()
@@ -205,7 +252,10 @@ export class Admission {
     this.#sendsSinceMs = null
   }
 
-  /** After a refusal, ask again when a response is written, the client has read, or `askAgain` is called. */
+  /**
+   * Returns whether the request may start. If not, call again when a response is written, the
+   * client reads, or `recheck` is called.
+   */
   mayHandle(apiKey: number, inFlight: readonly RequestInFlight[]): boolean {
     if (this.#pause !== null) return false
     const { responses, pipelinedCount } = this.#shared
@@ -225,7 +275,7 @@ export class Admission {
       if (inFlight.some(request => isFetch(request.apiKey))) return false
       if (!this.#mayFetch && this.#waitsForAccepts()) return false
     }
-    // While room is short, a client gets no further response before it has read those that it has.
+    // Under memory pressure, a client must read its pending responses before it gets more.
     if (!responses.hasRoomForRecords && this.#socket.writableNeedDrain) return false
     if (responses.hasRoom || neverWaitingKeys.has(apiKey)) return true
     responses.wait(this, this.#askAgain)
@@ -244,8 +294,8 @@ export class Admission {
   }
 
   /**
-   * The client has as many requests in flight as it may, and one more waits. If this lasts, the client has to pause
-   * between its requests, and may have no more than `ownInFlight`.
+   * Called when the client is at its in-flight limit and another request is waiting. If that
+   * persists, its requests are delayed and it is limited to `ownInFlight`.
    */
   #backlogged(): void {
     const nowMs = this.#nowMs()
@@ -259,13 +309,16 @@ export class Admission {
       this.#askAgain()
     }, waitMs)
   }
-  /** The client has no whole request left that waits. */
+  /** Called when the client has no complete request waiting. */
   caughtUp(): void {
     this.#backlogSinceMs = null
     this.#isPaced = false
   }
 
-  /** The request is being handled from now on, beside `inFlightCount` others of this client. */
+  /**
+   * Records the start of a request. `inFlightCount` is the number of this client's other in-flight
+   * requests.
+   */
   begin(request: RequestInFlight, inFlightCount: number, nowMs: number): void {
     if (this.#backlogSinceMs === null) this.#shared.pace.servesOthers(nowMs)
     this.#inFlightBytes += request.heldBytes
@@ -273,7 +326,7 @@ export class Admission {
     if (request.isPipelined) this.#shared.pipelinedCount++
   }
 
-  /** The request has its response, of `responseBytes`, which counts from now on. */
+  /** Records the completion of a request, and charges `responseBytes` to the response budget. */
   end(request: RequestInFlight, responseBytes: number): void {
     if (request.isPipelined) this.#shared.pipelinedCount--
     if (this.#hasLeft) return
@@ -286,7 +339,10 @@ export class Admission {
     this.#shared.requests.release(request.heldBytes, request.heldBytes)
   }
 
-  /** The socket is closed. What is still being handled ends later, and holds its records until `pendingProduce`. */
+  /**
+   * Releases the memory of a closed connection. In-flight requests finish later, and their records
+   * stay counted until `pendingProduce` resolves.
+   */
   leave(pendingProduce?: Promise<void>): void {
     this.#hasLeft = true
     if (this.#pause !== null) clearTimeout(this.#pause)

@@ -1,18 +1,26 @@
-/** Limits for backlogged clients, which always have more requests waiting than they may have in flight. */
+/**
+ * Throttling parameters for backlogged clients, which are continuously at their in-flight limit.
+ */
 interface Bounds {
-  /** Backlogged clients pause while the event loop is busy for more than this share of its time. */
+  /** Backlogged clients are delayed while event loop utilization exceeds this fraction. */
   readonly busyShare: number
   readonly waitMaxMs: number
 }
 
-/** These apply without other active clients, because the node may follow a leader whose clients wait. */
+/**
+ * Throttling applies even without other active clients, because this node may be a follower for a
+ * leader whose clients are waiting.
+ */
 const boundsAlone: Bounds = { busyShare: 0.5, waitMaxMs: 20 }
 const boundsBesideOthers: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
-/** The pause is adjusted at most this often: a shorter time says too little about how busy the event loop is. */
+/**
+ * Minimum interval between adjustments of the delay. Event loop utilization is too noisy over a
+ * shorter one.
+ */
 const judgeEveryMs = 20
 /**
- * A pause is forgotten when no backlogged client has asked for it in this time. Other clients that were silent for this
- * long do not count as active.
+ * The delay resets when no backlogged client has queried it for this long. Other clients count as
+ * inactive after the same time.
  */
 const forgottenAfterMs = 250
 const waitMinMs = 1
@@ -20,11 +28,12 @@ const growthFactor = 1.5
 const shrinkFactor = 0.8
 
 /**
- * Decides how long backlogged clients pause before their next requests. Without the pause their requests are always in
- * the queue, and those of all other clients wait behind them on every node that they pass.
+ * Computes how long backlogged clients are delayed between requests. Without the delay their
+ * requests always fill the queues, and the requests of other clients wait behind them on every
+ * node.
  *
- * The pause grows as long as the event loop is busy, and disappears when it is not. So a client that is alone on a
- * machine with room gets all that the node can do.
+ * The delay grows while the event loop is busy, and decays to zero otherwise, so a single client on
+ * a machine with spare capacity gets the node's full throughput.
  */
 export class BacklogPace {
   readonly #nowMs: () => number
@@ -33,14 +42,14 @@ export class BacklogPace {
   #othersMs = Number.NEGATIVE_INFINITY
   #waitMs = 0
 
-  /** `busyShare` returns for which share of the time since its last call the event loop was busy, from 0 to 1. */
+  /** `busyShare` returns the event loop utilization since its last call, from 0 to 1. */
   constructor(nowMs: () => number, busyShare: () => number) {
     this.#nowMs = nowMs
     this.#busyShare = busyShare
     this.#judgedMs = nowMs()
   }
 
-  /** Returns the current pause; 0 while no client has to pause. */
+  /** Returns the current delay; 0 if no client is being delayed. */
   get presentWaitMs(): number {
     return this.#isForgotten(this.#nowMs()) ? 0 : this.#waitMs
   }
@@ -49,7 +58,7 @@ export class BacklogPace {
     this.#othersMs = nowMs
   }
 
-  /** Returns the pause for a backlogged client that asks now; 0 if it need not wait. */
+  /** Returns the delay for a backlogged client's next request; 0 if there is none. */
   waitMs(): number {
     const nowMs = this.#nowMs()
     if (nowMs - this.#judgedMs >= judgeEveryMs) {

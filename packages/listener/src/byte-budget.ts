@@ -1,14 +1,19 @@
-/** Unfinished frames may take this share of the limit if their clients have fallen silent. */
+/** Partial frames of stalled clients may use this fraction of the limit. */
 const passOnShare = 7 / 8
-/** Whole frames of up to this share may be long polls, so no unfinished frame waits for their release. */
+/**
+ * Complete frames up to this fraction of the limit may be long polls, so partial frames do not wait
+ * for their release.
+ */
 const parkedShare = 1 / 8
 
 /**
- * Limits the bytes of requests that a node holds: unfinished frames, and whole ones that wait or are being handled.
- * Above the limit connections stop reading until bytes are released, and the one that has waited longest goes on first.
+ * Limits the request bytes that a node holds: partial frames, and complete ones that are queued or
+ * being handled. Above the limit, connections stop reading until bytes are released, and then
+ * resume in FIFO order.
  *
- * Unfinished frames release nothing, so they may take only half of the limit. From there on one connection at a time is
- * privileged to finish its frame, as long as whole frames do not fill the rest.
+ * Partial frames never release memory, so they could deadlock and may use only half of the limit.
+ * Beyond that, one connection at a time is privileged to finish its frame, as long as complete
+ * frames do not fill the rest.
  */
 export class ByteBudget {
   readonly #limitBytes: number
@@ -46,7 +51,10 @@ export class ByteBudget {
     return this.#privileged === client
   }
 
-  /** `client` has the privilege and sends nothing. The next one gets it, unless such frames take too much already. */
+  /**
+   * Passes the privilege from a stalled `client` to the next waiter, unless partial frames already
+   * use too much memory.
+   */
   passOn(client: object): void {
     if (this.#privileged === client && this.#unfinishedBytes < this.#limitBytes * passOnShare) {
       this.leave(client)
@@ -57,13 +65,13 @@ export class ByteBudget {
     this.#heldBytes += count
   }
 
-  /** `count` of the held bytes have become a whole frame of `client`. */
+  /** Records that `count` of the held bytes now form a complete frame of `client`. */
   finished(client: object, count: number): void {
     this.#wholeBytes += count
     if (this.#privileged === client) this.#privileged = null
   }
 
-  /** Releases `count` bytes, of which `wholeCount` belong to whole frames. */
+  /** Releases `count` bytes, of which `wholeCount` belong to complete frames. */
   release(count: number, wholeCount: number): void {
     this.#heldBytes -= count
     this.#wholeBytes -= wholeCount
@@ -76,14 +84,17 @@ export class ByteBudget {
     this.#admit()
   }
 
-  /** `client` neither waits nor needs the privilege any longer. */
+  /** Removes `client` from the wait queue, and revokes its privilege. */
   leave(client: object): void {
     this.#waiting.delete(client)
     if (this.#privileged === client) this.#privileged = null
     this.#admit()
   }
 
-  /** Called now and then, so that unfinished frames get on even if long polls take more than `parkedShare`. */
+  /**
+   * Called periodically, so that partial frames make progress even if long polls use more than
+   * `parkedShare`.
+   */
   unblock(): void {
     const [first] = this.#waiting
     if (first === undefined || this.#privileged !== null) return
@@ -93,7 +104,10 @@ export class ByteBudget {
     first[1]()
   }
 
-  /** A client that is resumed calls back into this budget, so the calls would nest as deep as there are waiters. */
+  /**
+   * Guards against re-entry: a resumed client calls back into this budget, so the stack would grow
+   * with each waiter.
+   */
   #admit(): void {
     if (this.#isAdmitting) return
     this.#isAdmitting = true

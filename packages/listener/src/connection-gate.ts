@@ -14,20 +14,27 @@ export const noRules: ConnectionRules = {
   spanSeconds: 1,
 }
 
-/** These are enough for a few tools of an administrator. */
+/** Extra connections on the reserved listener; enough for a few admin tools. */
 export const reservedCount = 16
-/** So many connections may wait for a rate, as many as the kernel keeps for a port. More are closed. */
+/**
+ * Maximum connections waiting on a rate limit, equal to the listen backlog. Further ones are
+ * closed.
+ */
 export const waitingMax = 1024
-/** A connection over the rate of its address is closed after this time at the latest, so that its client slows down. */
+/**
+ * A connection over its IP address's rate is closed after a delay of at most this long, which slows
+ * its client's retries.
+ */
 const closeDelayMaxMs = 1_000
-/** Waiting connections notice a changed rate within this time. */
+/** How often waiting connections check for a changed rate limit. */
 const rateCheckMs = 1_000
-/** Refused connections are counted, not logged one by one. */
+/** Rejected connections are logged as one count per interval. */
 const refusalLogIntervalMs = 10_000
 
 /**
- * Decides on each connection that TCP has accepted, before a byte of it is read. Over a count it is closed at once, over
- * the rate of its address a moment later, and over the rate of the broker or the listener it waits.
+ * Applies connection limits to each accepted socket before anything is read from it. A connection
+ * over a count limit is closed immediately, one over its IP address's rate is closed after a delay,
+ * and one over the broker or listener rate waits.
  */
 export class ConnectionGate {
   refusedCount = 0
@@ -39,9 +46,9 @@ export class ConnectionGate {
   readonly #countByIp = new Map<string, number>()
   readonly #countByListener = new Map<string, number>()
   readonly #ipBuckets = new TokenBuckets()
-  /** The broker's bucket has the empty name. */
+  /** By listener name. The broker-wide bucket has the empty name. */
   readonly #buckets = new Map<string, TokenBucket>()
-  /** By listener, the oldest first. */
+  /** By listener, oldest first. */
   readonly #waiting = new Map<string, Map<Socket, () => void>>()
   /** The connections that wait to be served or to be closed. */
   readonly #held = new Set<Socket>()
@@ -79,7 +86,7 @@ export class ConnectionGate {
     for (const socket of this.#held) socket.destroy()
   }
 
-  /** Returns the key of the limit that leaves no place, or null. */
+  /** Returns the config key of the count limit that has been reached, or null. */
   #reachedCount(rules: ConnectionRules, listenerName: string, ip: string): string | null {
     const spare = listenerName === rules.reservedListener ? reservedCount : 0
     if (this.#count >= rules.broker.count + spare) return 'max.connections'
@@ -96,7 +103,10 @@ export class ConnectionGate {
     add(this.#countByIp, ip, by)
   }
 
-  /** Returns for how long the address is over its rate. With 0 the connection has been counted. */
+  /**
+   * Returns how long until the address is within its rate. If that is 0, the connection has been
+   * counted.
+   */
   #overIpRateMs({ rateByIp, anyIp, spanSeconds }: ConnectionRules, ip: string): number {
     const perSecond = rateByIp.get(ip) ?? anyIp.perSecond
     if (perSecond === Infinity) return 0
@@ -110,7 +120,10 @@ export class ConnectionGate {
     return waitMs
   }
 
-  /** Returns how long the listener's next connection has to wait. With 0 it has been counted. */
+  /**
+   * Returns how long the listener's next connection must wait. If that is 0, the connection has
+   * been counted.
+   */
   #takeTurn(rules: ConnectionRules, listenerName: string): number {
     const nowMs = this.#nowMs()
     const rates = [
@@ -135,7 +148,7 @@ export class ConnectionGate {
     this.delayedCount++
     const queue = this.#waiting.get(listenerName) ?? new Map<Socket, () => void>()
     this.#waiting.set(listenerName, queue)
-    // A socket that is not read ends only if its client has sent nothing.
+    // A paused socket emits `end` only if its client has sent nothing.
     const leave = (): void => void socket.destroy()
     socket.once('end', leave).once('close', () => queue.delete(socket))
     this.#hold(socket)
@@ -161,7 +174,7 @@ export class ConnectionGate {
         queue.delete(socket)
         if (!socket.destroyed) serve()
       }
-      // A listener that was served goes to the back, so that all get their part of the broker's rate.
+      // Round-robin between listeners, so that each gets a share of the broker-wide rate.
       if (queue.size < before || queue.size === 0) this.#waiting.delete(listenerName)
       if (queue.size > 0) this.#waiting.set(listenerName, queue)
     }
@@ -174,7 +187,8 @@ export class ConnectionGate {
   }
 
   #refuse(socket: Socket, ip: string, limit: string, afterMs = 0): void {
-    // These take at most half of the places, so that one address cannot keep others from waiting.
+    // Delayed closes use at most half of the wait slots, so that one address cannot crowd out the
+    // others.
     if (afterMs === 0 || this.#held.size >= waitingMax / 2) socket.destroy()
     else {
       this.#hold(socket)

@@ -1,10 +1,14 @@
-/** While connections keep coming, a first fetch goes on after this many turns. */
+/**
+ * While connections keep arriving, one waiting fetch is released per this many event loop
+ * iterations.
+ */
 const acceptsPerFetch = 16
 
 /**
- * Lets the first fetches of new connections wait while further connections are being accepted. libuv accepts one in each
- * turn of the event loop, and a fetch of a backlog makes its turn last for milliseconds. Without this, a client that
- * connects behind a crowd of consumers is not even accepted before all of them have their records.
+ * Delays the first fetch of each new connection while more connections are being accepted. libuv
+ * accepts one connection per event loop iteration, and a catch-up fetch makes an iteration last
+ * milliseconds. Without this, a client that connects after many consumers would not be accepted
+ * until all of them had their records.
  */
 export class FirstFetches {
   readonly #waiting = new Map<object, () => void>()
@@ -23,7 +27,7 @@ export class FirstFetches {
     setImmediate(this.#tick)
   }
 
-  /** `resume` is called once, when it is the client's turn. Only call this if `mustWait`. */
+  /** Calls `resume` once, when the client may fetch. Call this only if `mustWait` is true. */
   wait(client: object, resume: () => void): void {
     this.#waiting.set(client, resume)
   }

@@ -9,15 +9,23 @@ import { createLocalJWKSet, type JSONWebKeySet } from 'jose'
 import type { KeySource } from '@trimaran/config/sasl-oauth'
 
 const documentBytesMax = 1024 * 1024
-/** A login that waits for the keys still ends within its 10 s. */
+/**
+ * Short enough that an authentication waiting for the keys still finishes within its 10 s timeout.
+ */
 const readMaxMs = 5_000
-/** Strangers choose the `kid` of their tokens, so these cause one request to the provider in this time. */
+/**
+ * Unauthenticated clients choose the `kid` of their tokens, so unknown key ids trigger at most one
+ * request to the provider per interval.
+ */
 const unknownKeyIntervalMs = 30_000
 const intervalMinMs = 100
 
 type KeySet = ReturnType<typeof createLocalJWKSet>
 
-/** The keys of an identity provider. Those that were read last stay in use while the provider is down. */
+/**
+ * Caches an identity provider's keys. The last keys that were loaded stay in use while the provider
+ * is down.
+ */
 export class Jwks {
   readonly #source: KeySource
   readonly #clock: Clock
@@ -30,7 +38,10 @@ export class Jwks {
   #askedForUnknownMs = Number.NEGATIVE_INFINITY
   #cancelRefresh = (): void => {}
 
-  /** Throws BAD_CONFIG for a file that cannot be used. The start does not wait for a server, which may start later. */
+  /**
+   * Throws BAD_CONFIG for an unusable file. Startup does not wait for an HTTP endpoint, which may
+   * come up later.
+   */
   static async open(source: KeySource, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
     // Errors in the login module's own TLS options stop startup, as in Kafka.
     await requestOptionsOf({ tls: source.tls })
@@ -38,7 +49,10 @@ export class Jwks {
     if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
     else {
       jwks.#keys = await jwks.#read().catch((error: unknown) => {
-        throw badSetting(source, `${reasonOf(error)}; name a readable file with a JSON Web Key Set`)
+        throw badSetting(
+          source,
+          `${reasonOf(error)}; specify a readable file that contains a JSON Web Key Set`,
+        )
       })
       jwks.#refreshIn(source.refreshMs)
     }
@@ -51,12 +65,15 @@ export class Jwks {
     this.#logEvent = logEvent
   }
 
-  /** True if the last attempt has failed, so that the provider may have keys that are unknown here. */
+  /** True if the last refresh failed, so the provider may have keys that are not cached. */
   get isStale(): boolean {
     return this.#failureCount > 0
   }
 
-  /** Why there are no keys. Null once any were read, and during the first attempt. */
+  /**
+   * The reason that no keys are available. Null during the first attempt, and once keys have been
+   * loaded.
+   */
   get problem(): string | null {
     if (this.#keys !== null || !this.isStale) return null
     return `the keys at ${this.#source.key} cannot be read (${this.#lastFailure})`
@@ -68,7 +85,9 @@ export class Jwks {
     return this.#keys
   }
 
-  /** A token names an unknown key, which the provider may have added. */
+  /**
+   * Refreshes the keys because a token has an unknown key id, which the provider may have added.
+   */
   async keysAfterMiss(): Promise<KeySet | null> {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs - this.#askedForUnknownMs >= unknownKeyIntervalMs) {
@@ -89,7 +108,7 @@ export class Jwks {
     this.#reading ??= this.#read().then(
       keys => {
         this.#keys = keys
-        if (this.isStale) this.#logEvent('info', 'keys for OAUTHBEARER read', { key: source.key })
+        if (this.isStale) this.#logEvent('info', 'OAUTHBEARER keys loaded', { key: source.key })
         this.#failureCount = 0
         this.#refreshIn(source.refreshMs)
       },
@@ -101,7 +120,7 @@ export class Jwks {
             reason: this.#lastFailure,
             hasKeys: this.#keys !== null,
           }
-          this.#logEvent('warn', 'keys for OAUTHBEARER cannot be read', fields)
+          this.#logEvent('warn', 'cannot load OAUTHBEARER keys', fields)
         }
         this.#refreshIn(backoffMs(source.backoffMs, this.#failureCount, source.backoffMaxMs))
       },
@@ -139,7 +158,7 @@ export class Jwks {
 const verifyOnly = (name: string, value: unknown): unknown =>
   name === 'key_ops' && Array.isArray(value) ? value.filter(each => each === 'verify') : value
 
-/** The message of JSON.parse quotes the text, and the file may be any file. */
+/** Hides the message of JSON.parse, which quotes the input. The URL may point to any file. */
 const reasonOf = (error: unknown): string =>
   error instanceof SyntaxError ? 'the key set is not JSON' : (error as Error).message
 
@@ -163,6 +182,6 @@ async function openUrl(url: URL, options: RequestOptions, signal: AbortSignal): 
   if (response.statusCode === 200) return response
   response.destroy()
   throw new Error(
-    `the provider answers with status ${response.statusCode}; redirects are not followed`,
+    `the provider responded with status ${response.statusCode}; redirects are not followed`,
   )
 }

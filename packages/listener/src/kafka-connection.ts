@@ -22,14 +22,21 @@ import type { RareLines } from './rare-lines.ts'
 import { Mute } from './mute.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 
-/** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
+/**
+ * Maximum frames per connection per event loop iteration, so that a burst of small requests does
+ * not block the loop.
+ */
 const framesPerTurn = 64
 /**
- * Bytes read ahead while earlier requests are handled, which is room for a few hundred small requests. A socket that is
- * not read never reports a reset, so a dead client would keep its memory until its long poll ends.
+ * Bytes to read ahead while earlier requests are in flight; enough for a few hundred small
+ * requests. A paused socket never reports a reset, so without read-ahead a dead client would hold
+ * its memory until its long poll ends.
  */
 const readAheadBytes = 64 * 1024
-/** TCP does not tell whether a client that has sent FIN still reads. It may be gone, with a 24-day long poll open. */
+/**
+ * TCP does not reveal whether a client that has sent FIN is still reading. It may be gone, with a
+ * 24-day long poll still open.
+ */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
 const lingerMs = 1_000
@@ -39,15 +46,18 @@ export interface ConnectionHost {
   readonly shared: SharedLimits
   readonly logEvent: LogEvent
   readonly rareLines: RareLines
-  /** Resolves with null if there is no response. A rejection closes the connection after the responses before it. */
+  /**
+   * Resolves with null if there is no response. A rejection closes the connection after the earlier
+   * responses are written.
+   */
   handle(context: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
   nowMs(): number
-  /** Reports a rejection other than `CloseConnection`, because a broken invariant may be behind it. */
+  /** Reports a rejection other than `CloseConnection`, which may indicate a violated invariant. */
   failed(error: unknown): void
   closed(connection: KafkaConnection): void
 }
 
-/** The place of a response in the order of the requests. */
+/** An entry in the response queue, which is in request order. */
 interface Slot extends RequestInFlight {
   response: readonly Uint8Array[] | null | undefined
   responseBytes: number
@@ -55,8 +65,8 @@ interface Slot extends RequestInFlight {
 }
 
 /**
- * The connection of one client. Requests are handled without waiting for earlier responses, and responses are written
- * in the order of the requests. `Admission` says when the next request may be handled.
+ * One client connection. Requests are handled without waiting for earlier responses, and responses
+ * are written in request order. `Admission` decides when the next request may start.
  */
 export class KafkaConnection {
   readonly context: ClosableContext
@@ -64,23 +74,25 @@ export class KafkaConnection {
   readonly #host: ConnectionHost
   readonly #frames: FrameReader
   readonly #admission: Admission
-  /** It gets all that arrives until the client has logged in; null from then on, and without SASL. */
+  /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
   #login: Login | null = null
   readonly #mute: Mute
   readonly #slots: Slot[] = []
   /** Buffers whose write has failed. */
   readonly #unsent: Uint8Array[] = []
-  /** The next frame, if it has been read and has to wait. */
+  /** The next frame, if it has been read but not yet admitted. */
   #next: Uint8Array | null = null
-  /** When the next frame began to wait; null if it does not. */
+  /** When the next frame started waiting; null if it is not waiting. */
   #waitsSinceMs: number | null = null
   readonly #openedMs: number
   #lastActiveMs: number
   #turnPending = false
   #uncorkPending = false
-  /** When the client sent FIN; null if it has not. What it sent before is still handled. */
+  /**
+   * When the client sent FIN; null if it has not. Requests sent before the FIN are still handled.
+   */
   #inputEndedMs: number | null = null
-  /** No further request is handled, and what still arrives is dropped. */
+  /** No more requests are handled, and further input is discarded. */
   #closing = false
   #ended = false
 
@@ -113,7 +125,7 @@ export class KafkaConnection {
     socket.on('close', () => this.#gone())
   }
 
-  /** Returns whether the client has made no progress for longer than it may. */
+  /** Returns whether the connection has exceeded one of its timeouts and should be closed. */
   isStalled(): boolean {
     if (this.#login?.isOverdue() === true) return true
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
@@ -121,7 +133,8 @@ export class KafkaConnection {
     const isBusy = this.#slots.length > 0
     this.#admission.countUnread()
     if (this.#inputEndedMs !== null) {
-      // Such a client only waits for a request to be handled, or has not read a response.
+      // A half-closed client is either waiting for a request to complete, or has not read a
+      // response.
       const { readMs } = this.#admission
       const sinceMs = isBusy ? this.#inputEndedMs : Math.max(this.#inputEndedMs, readMs)
       if (nowMs - sinceMs > halfClosedMaxMs) return true
@@ -140,7 +153,7 @@ export class KafkaConnection {
     this.#socket.destroy()
   }
 
-  /** Takes no further requests. Responses under way are still written. */
+  /** Stops accepting requests. Responses to in-flight requests are still written. */
   finish(): void {
     this.#closing = true
     this.#flush()
@@ -164,7 +177,7 @@ export class KafkaConnection {
     else this.#work()
   }
 
-  /** Handles the complete frames as far as the limits allow, and decides whether to read on. */
+  /** Handles as many complete frames as the limits allow, then pauses or resumes the socket. */
   #work(): void {
     if (this.#turnPending || this.#closing || this.#login !== null) return
     let isFull = false
@@ -173,7 +186,8 @@ export class KafkaConnection {
         this.#nextTurn()
         return
       }
-      // No frame is completed meanwhile, so a muted client holds little of the memory that all clients share.
+      // No frames are assembled while muted, so a muted client holds little of the shared request
+      // memory.
       if (this.#mute.holds()) {
         isFull = this.#next !== null || this.#frames.bufferedBytes > 0
         break
@@ -197,7 +211,10 @@ export class KafkaConnection {
     else this.#admission.readOn(isFull)
   }
 
-  /** The time of a mute does not count against the client, whose last requests may wait behind its FIN. */
+  /**
+   * Time spent muted does not count toward the timeouts, because a half-closed client may still
+   * have requests queued.
+   */
   #afterMute(): void {
     this.#lastActiveMs = this.#host.nowMs()
     if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
@@ -212,7 +229,8 @@ export class KafkaConnection {
       return this.#next
     } catch (error) {
       if (!(error instanceof FramingError)) throw error
-      // The error takes its place in the order, so that the responses to earlier requests are still written.
+      // Queue the error like a response, so that the responses to earlier requests are still
+      // written.
       const ended = { heldBytes: 0, isPipelined: false, response: null, closeReason: error.message }
       this.#slots.push({ apiKey: -1, responseBytes: 0, ...ended })
       this.finish()
@@ -247,8 +265,7 @@ export class KafkaConnection {
     this.#host.handle(this.context, frame).then(
       response => {
         slot.response = response
-        if (this.context.sasl?.hasFailed === true)
-          slot.closeReason = 'its re-authentication has failed'
+        if (this.context.sasl?.hasFailed === true) slot.closeReason = 're-authentication failed'
         this.#settled(slot)
       },
       (error: unknown) => {
@@ -300,16 +317,20 @@ export class KafkaConnection {
     }
   }
 
-  /** Gives a buffer back after it was written. After a failure the system may read it until the socket is closed. */
+  /**
+   * Frees a buffer after it was written. After a failed write, the kernel may read it until the
+   * socket is closed.
+   */
   #giveBack(part: Uint8Array, error: Error | null | undefined): void {
     if (error === null || error === undefined || this.context.closed) free(part)
     else this.#unsent.push(part)
   }
 
   /**
-   * The responses of a turn of the event loop are sent together, which gives several times the rate for small ones. But
-   * a lone response would lose a tenth of its latency by waiting for the rest of the turn. So if no request is left,
-   * the responses are sent right after the current event.
+   * Responses from one event loop iteration are sent together, which multiplies the throughput of
+   * small responses. Waiting for the end of the iteration would add about 10% to the latency of a
+   * single response, so if no request is in flight, the socket is flushed right after the current
+   * event.
    */
   #uncork(): void {
     const isLast = this.#slots.length === 0
@@ -333,7 +354,7 @@ export class KafkaConnection {
     })
   }
 
-  /** The client has sent FIN. As in Kafka, what it sent before is still answered. */
+  /** The client has sent FIN. As in Kafka, its earlier requests still get responses. */
   #halfClosed(): void {
     this.#inputEndedMs = this.#host.nowMs()
     this.#login?.inputEnded()
@@ -343,7 +364,8 @@ export class KafkaConnection {
   #logClose(reason: string): void {
     const [phrase, fields] = ['connection closed by this broker', { ...this.#names(), reason }]
     if (reason === tlsOnPlaintext) {
-      const hint = 'give the client a security.protocol without SSL, or the port of a TLS listener'
+      const hint =
+        "set the client's security.protocol to PLAINTEXT or SASL_PLAINTEXT, or connect to a TLS listener"
       this.#host.rareLines.warn(phrase, this.context.listenerName, { ...fields, hint })
     } else this.#host.logEvent('info', phrase, fields)
   }
@@ -356,8 +378,9 @@ export class KafkaConnection {
   }
 
   /**
-   * Closing a socket with unread input resets the connection, and a reset can overtake the last responses. So this
-   * sends FIN, and then reads and drops what still comes until the client closes or `lingerMs` are over.
+   * Closing a socket with unread input resets the connection, and the reset can overtake the last
+   * responses. This method therefore sends FIN, then discards input until the client closes or
+   * `lingerMs` elapses.
    */
   #end(): void {
     if (this.#ended) return
@@ -385,15 +408,18 @@ export class KafkaConnection {
   }
 }
 
-/** Returns the api key, with which the header begins; −1 if the frame is too short for one. */
+/** Returns the API key at the start of the header, or -1 if the frame is too short. */
 const apiKeyOf = (frame: Uint8Array): number =>
   frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
 
-/** Produces queue behind one that is not in the log yet. Any other request waits here, and then finds its records. */
+/**
+ * A Produce request can queue behind one that has not been appended yet. Any other request must
+ * wait, so that it sees the appended records.
+ */
 const wouldOvertake = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
   pendingProduce !== undefined && apiKey !== apis.produce.key
 
-/** What handlers see of a connection. They can ask to be called when it closes. */
+/** The view of a connection that request handlers get. They can register close callbacks. */
 export class ClosableContext implements ConnectionContext {
   readonly id: number
   readonly listenerName: string

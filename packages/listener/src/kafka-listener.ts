@@ -29,21 +29,21 @@ import type { ListenerLimits } from '@trimaran/config/listener-limits'
 
 export interface KafkaListenerOptions {
   readonly listeners: readonly NamedAddress[]
-  /** By the listener's name. Without it all are PLAINTEXT. */
+  /** By listener name. If omitted, all listeners are PLAINTEXT. */
   readonly securityProtocols?: ReadonlyMap<string, SecurityProtocol>
-  /** It has each listener whose protocol is SSL or SASL_SSL, and is closed with this one. */
+  /** Covers every SSL and SASL_SSL listener. Closing the `KafkaListener` closes it too. */
   readonly tls?: TlsListeners | null
-  /** The same for SASL_PLAINTEXT and SASL_SSL. */
+  /** Like `tls`, for the SASL_PLAINTEXT and SASL_SSL listeners. */
   readonly sasl?: SaslListeners | null
   readonly limits: ListenerLimits
-  /** The present limits on the number of connections. Without it there are none. */
+  /** Returns the current connection limits. If omitted, there are no limits. */
   readonly connectionRules?: () => ConnectionRules
   readonly logEvent: LogEvent
-  /** The default is the machine's clock. */
+  /** Defaults to the system clock. */
   readonly clock?: Pick<Clock, 'monotonicMs'>
-  /** For which share of the time since the last call the event loop was busy; measured by default. */
+  /** Returns the event loop utilization since the last call. Tests override the measurement. */
   readonly busyShare?: () => number
-  /** Nodes connect to the port of this listener, too. `grpc` gets their connections. */
+  /** The listener whose port is shared with inter-node connections, which are passed to `grpc`. */
   readonly nodes?: { readonly listenerName: string; readonly grpc: (socket: Socket) => void }
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
   failed(error: unknown): void
@@ -103,7 +103,10 @@ export class KafkaListener {
     return this.#host.nowMs()
   }
 
-  /** A request that has come without a socket takes the same way as the others, and memory of the same budget. */
+  /**
+   * For in-process requests, which have no socket. They use the same handler and response budget as
+   * other requests.
+   */
   forInnerRequest(): Pick<ConnectionHost, 'handle' | 'failed'> & { readonly room: Reservation } {
     const { handle, failed, shared } = this.#host
     return { handle, failed, room: new Reservation(shared.responses) }
@@ -150,7 +153,8 @@ export class KafkaListener {
   }
 
   /**
-   * Opens the ports. Clients may connect at once, and are answered from the moment `handle` can. Throws CANNOT_LISTEN.
+   * Binds the ports. Clients can connect immediately, and get responses once `handle` is ready.
+   * Throws CANNOT_LISTEN.
    */
   async listen(): Promise<readonly NamedAddress[]> {
     const { listeners } = this.#options
@@ -158,14 +162,18 @@ export class KafkaListener {
     for (const spare of listeners.filter(address => !isNeeded(address))) {
       await this.#listenOn(spare).catch((err: unknown) => {
         const { host, port } = spare
-        this.#options.logEvent('info', 'port not served, it is taken', { host, port, err })
+        this.#options.logEvent('info', 'optional port is in use and was skipped', {
+          host,
+          port,
+          err,
+        })
       })
     }
     this.#stopSweeping = repeat(sweepIntervalMs, () => this.#closeStalled())
     return bound
   }
 
-  /** Accepts no further connections and requests. Resolves when the last connection is closed. */
+  /** Stops accepting connections and requests. Resolves when the last connection is closed. */
   async close(): Promise<void> {
     this.#stopAccepting()
     for (const connection of this.#connections) connection.finish()
@@ -176,7 +184,7 @@ export class KafkaListener {
     setTimeout(() => this.destroy(), delayMs).unref()
   }
 
-  /** Closes all connections at once, as if the process had been killed. */
+  /** Closes all connections immediately, as if the process had been killed. */
   destroy(): void {
     this.#stopAccepting()
     for (const connection of this.#connections) connection.destroy()
@@ -203,13 +211,16 @@ export class KafkaListener {
     return { ...address, port: bound }
   }
 
-  /** Takes a connection to one of the ports, or to the port that is shared with gRPC. That one may have no listener. */
+  /**
+   * Accepts a connection to a listener, or to the inter-node port. `listenerName` is null if the
+   * inter-node port serves no clients.
+   */
   accept(socket: Socket, listenerName: string | null): void {
     if (listenerName === null) {
       const hint =
-        'use a listener for clients, or give a controller a controller listener in listeners'
+        'connect to a client listener; on a controller, add the controller listener to listeners'
       const fields = { remoteAddress: socket.remoteAddress, hint }
-      this.#rareLines.warn('a client at the port of nodes, which is no listener', '', fields)
+      this.#rareLines.warn('rejected a client connection to the inter-node port', '', fields)
       socket.destroy()
       return
     }

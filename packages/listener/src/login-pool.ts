@@ -1,11 +1,12 @@
 export interface LoginPoolUser {
-  /** The pool has taken the room back, so the connection must drop what it holds. */
+  /** The pool has reclaimed this connection's memory, so the connection must drop its buffers. */
   evicted(): void
 }
 
 /**
- * The bytes of all connections that have not logged in, apart from the budget of the others. A real client holds some
- * hundred bytes for a moment. So nothing waits for room: the connection that has held bytes for longest gives them up.
+ * The memory budget of unauthenticated connections, separate from the request budget. A legitimate
+ * client holds a few hundred bytes briefly, so nothing waits when the pool is full: the connection
+ * that has held memory longest is evicted.
  */
 export class LoginPool {
   readonly #limitBytes: number

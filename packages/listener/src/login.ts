@@ -5,7 +5,7 @@ import type { RequestInFlight } from './admission.ts'
 import type { ConnectionHost } from './kafka-connection.ts'
 import type { LoginPool } from './login-pool.ts'
 
-/** A chunk costs about this much beside its bytes, which counts if a stranger sends byte by byte. */
+/** Approximate per-chunk memory overhead. It matters if an attacker sends one byte at a time. */
 const chunkOverheadBytes = 256
 
 export interface LoginRules {
@@ -18,15 +18,15 @@ export interface LoginRules {
 }
 
 export interface LoginOutcomes {
-  /** `rest` is what the client has sent behind its last SASL message. */
+  /** `rest` is the input that followed the client's last SASL message. */
   succeeded(rest: readonly Buffer[]): void
-  /** The connection is to be ended after what has been written. */
+  /** The connection must be closed once pending writes are flushed. */
   failed(): void
 }
 
 /**
- * A connection until its client has logged in. It handles one frame at a time, and takes nothing of the budgets that
- * the others share.
+ * Drives a connection until its client has authenticated. It handles one frame at a time, and does
+ * not use the budgets of authenticated connections.
  */
 export class Login {
   readonly #socket: Socket
@@ -59,9 +59,9 @@ export class Login {
   isOverdue(): boolean {
     const { loginMaxMs, closed } = this.#rules
     if (this.#host.nowMs() - this.#sinceMs <= loginMaxMs) return false
-    // Probes and pools open connections and say nothing.
+    // Don't log health probes and connection pools, which connect without sending anything.
     if (this.#state !== 'over' && this.#socket.bytesRead > 0)
-      closed(`it has not logged in within ${loginMaxMs} ms`)
+      closed(`authentication did not complete within ${loginMaxMs} ms`)
     return true
   }
 
@@ -78,7 +78,7 @@ export class Login {
   }
 
   evicted(): void {
-    this.#rules.closed('connections without a login hold too many bytes')
+    this.#rules.closed('unauthenticated connections exceeded their memory limit')
     this.#end()
     this.#socket.destroy()
   }
@@ -139,8 +139,9 @@ const isSaslKey = (apiKey: number | undefined): boolean =>
   apiKey === apis.saslHandshake.key || apiKey === apis.saslAuthenticate.key
 
 /**
- * The frames of a re-authentication are handled alone. Otherwise a Produce behind one that fails would still run, and
- * one before it would be taken for a part of it.
+ * Re-authentication frames are never in flight together with other requests. Otherwise a Produce
+ * after a failed re-authentication would still run, and an earlier one would be mistaken for part
+ * of the exchange.
  */
 export const waitsForSasl = (
   { sasl }: ConnectionContext,

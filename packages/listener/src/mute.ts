@@ -1,9 +1,9 @@
 import type { ConnectionContext } from '@trimaran/broker'
 
-/** A change of the quotas ends a mute, which a connection notices within this time. */
+/** A quota change can unmute a connection. This is how often a muted connection checks. */
 const checkMs = 1_000
 
-/** Holds back the requests of a connection whose client is over a quota. */
+/** Delays the requests of a connection whose client has exceeded a quota. */
 export class Mute {
   readonly #context: ConnectionContext
   readonly #askAgain: () => void
@@ -14,7 +14,7 @@ export class Mute {
     this.#askAgain = askAgain
   }
 
-  /** While this returns true, `askAgain` will be called. */
+  /** Returns whether the connection is muted. If so, the callback is scheduled to check again. */
   holds(): boolean {
     const context = this.#context
     if (context.mutedForMs === undefined) return false

@@ -3,34 +3,43 @@ import type { LogEvent } from '@trimaran/common'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { TcpPorts } from './tcp-ports.ts'
 
-/** The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB. */
+/**
+ * The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB.
+ */
 const http2Preface = 'PRI '
-/** The first bytes of a secured link (link-security/handshake.ts). As a size they would be 1.3 GiB. */
+/**
+ * The first bytes of a secured link (see handshake.ts in the transport package). As a request size
+ * they would be 1.3 GiB.
+ */
 export const securedPreface = 'TRMN'
 /**
- * Nodes and tools send their first bytes at once. A connection that is silent for longer, or the oldest of more silent
- * ones than this, counts as a client's.
+ * Nodes and tools send their first bytes immediately. A connection is treated as a Kafka client if
+ * it sends nothing for this long, or if it is the oldest when too many connections are still
+ * unclassified.
  */
 const silentMaxMs = 5_000
 const silentMax = 256
-/** The last frames to other nodes get this long to leave. */
+/** On close, how long the last frames to other nodes have to be flushed. */
 const lastFramesMs = 250
 
 export interface NodePortOptions {
   readonly logEvent: LogEvent
   readonly grpc: (socket: Socket) => void
-  /** Receives all other connections: Kafka's protocol, silent ones, and unknown protocols. */
+  /** Receives all other connections: Kafka protocol, idle, and unknown protocols. */
   readonly clients: (socket: Socket) => void
 }
 
 /**
- * The port where nodes connect to each other, which is also Kafka's controller listener: the first bytes of a connection
- * tell to which of the two protocols it belongs. From then on the socket belongs to the server of that protocol.
+ * The inter-node port, which is also Kafka's controller listener. The first bytes of a connection
+ * identify its protocol, and the socket is then handed to the server for that protocol.
  */
 export class NodePort {
   readonly #options: NodePortOptions
   readonly #ports: TcpPorts
-  /** Silent connections, the oldest first. Calling the function makes one count as a client's. */
+  /**
+   * Connections that have sent nothing yet, oldest first. Calling the function classifies one as a
+   * Kafka client.
+   */
   readonly #silent = new Map<Socket, () => void>()
   readonly #ofGrpc = new Set<Socket>()
 
@@ -39,7 +48,10 @@ export class NodePort {
     this.#ports = new TcpPorts(options.logEvent)
   }
 
-  /** Listens on every interface if the host is empty, and resolves with the port. Throws CANNOT_LISTEN. */
+  /**
+   * Listens on every interface if the host is empty, and resolves with the port. Throws
+   * CANNOT_LISTEN.
+   */
   listen(address: BindAddress): Promise<number> {
     const { host, port } = address
     const name = host.includes(':') ? `[${host}]` : host
@@ -49,8 +61,9 @@ export class NodePort {
   }
 
   /**
-   * Accepts no further connections. Those of clients are closed by their new owner. grpc-js closes none of its own
-   * without channelz, and a peer that gave up while it connected leaves one open, which would keep the process alive.
+   * Stops accepting connections. The Kafka listener closes the client connections. gRPC sockets are
+   * destroyed here: grpc-js does not close them without channelz, and one left by a peer that gave
+   * up while connecting would keep the process alive.
    */
   close(): void {
     this.#ports.close()
@@ -58,7 +71,10 @@ export class NodePort {
     if (this.#ofGrpc.size > 0) setTimeout(destroyAll, lastFramesMs, this.#ofGrpc).unref()
   }
 
-  /** Takes a connection to this port, or to a listener for clients that nodes share. */
+  /**
+   * Accepts a connection to this port, or to a client listener that is shared with inter-node
+   * traffic.
+   */
   accept(socket: Socket): void {
     const settled = (): void => {
       this.#silent.delete(socket)
@@ -81,7 +97,8 @@ export class NodePort {
     }
     const leave = (): void => void socket.destroy()
     this.#silent.set(socket, isClient)
-    // `close` follows every error. An error may also come when the socket has just been passed on.
+    // `close` follows every error. An error can also occur just after the socket has been handed
+    // off.
     socket.on('error', () => {})
     socket.on('readable', look).on('timeout', isClient).on('end', leave).on('close', settled)
     socket.setTimeout(silentMaxMs)
@@ -89,7 +106,10 @@ export class NodePort {
     if (this.#silent.size > silentMax) holdOldest?.()
   }
 
-  /** HTTP/2 has no half-open connections: with the peer's FIN the link is gone, as when its process is killed. */
+  /**
+   * HTTP/2 has no half-open connections: the peer's FIN ends the link, as when its process is
+   * killed.
+   */
   #giveToGrpc(socket: Socket): void {
     socket.allowHalfOpen = false
     this.#ofGrpc.add(socket)

@@ -3,7 +3,7 @@ import { configKey, type Image, noConfigs } from '@trimaran/metadata'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { TlsListeners } from './tls-listeners.ts'
 
-/** Returns null, and loads nothing of TLS, if no listener has it. Throws BAD_CONFIG. */
+/** Returns null, without loading the TLS modules, if no listener uses TLS. Throws BAD_CONFIG. */
 export async function openTlsListeners(
   { listeners, nodePortListenerName, securityProtocols, properties, jvmTrustStore }: ServerConfig,
   logEvent: LogEvent,
@@ -18,7 +18,7 @@ export async function openTlsListeners(
   return TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent })
 }
 
-/** Hands this node's dynamic settings to its listeners or its links whenever they change. It never resolves. */
+/** Passes this node's dynamic config to its listeners or links on every change. Never resolves. */
 export async function followDynamicStores(
   tls: Pick<TlsListeners, 'follow'>,
   node: { readonly image: Image; whenImage(isMet: (image: Image) => boolean): Promise<unknown> },

@@ -2,7 +2,10 @@ import type { LogEvent } from '@trimaran/common'
 
 const intervalMs = 10_000
 
-/** Warnings that clients cause, and repeat with each retry: one line per phrase and listener in ten seconds. */
+/**
+ * Rate-limits warnings that clients trigger on every retry: one line per message and listener every
+ * ten seconds.
+ */
 export class RareLines {
   readonly #logEvent: LogEvent
   readonly #nowMs: () => number
@@ -13,14 +16,18 @@ export class RareLines {
     this.#nowMs = nowMs
   }
 
-  /** The line's `count` says how often it happened since the last one. */
+  /** The logged `count` is the number of occurrences since the previous line. */
   warn(phrase: string, listener: string, fields: Readonly<Record<string, unknown>>): void {
     const key = `${listener} ${phrase}`
     const last = this.#last.get(key) ?? { loggedMs: Number.NEGATIVE_INFINITY, count: 0 }
     const nowMs = this.#nowMs()
     last.count++
     if (nowMs - last.loggedMs < intervalMs)
-      return this.#logEvent('trace', 'line left out', { line: phrase, listener, ...fields })
+      return this.#logEvent('trace', 'warning suppressed by rate limit', {
+        line: phrase,
+        listener,
+        ...fields,
+      })
     this.#last.set(key, { loggedMs: nowMs, count: 0 })
     this.#logEvent('warn', phrase, {
       ...(listener !== '' && { listener }),

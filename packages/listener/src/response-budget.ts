@@ -1,16 +1,26 @@
 import type { RecordRoom } from '@trimaran/broker'
 
-/** Records may take this share of the limit. The rest is kept for other responses, so they never wait for consumers. */
+/**
+ * The fraction of the limit that fetched records may use. The rest is reserved for other responses,
+ * so that slow consumers never block them.
+ */
 const recordShare = 7 / 8
-/** A fetch gets at most this share of the free room: the more consumers hold room, the smaller their responses. */
+/**
+ * A fetch gets at most this fraction of the free budget, so responses shrink as more consumers hold
+ * memory.
+ */
 const grantShare = 1 / 8
 const grantBytesMin = 64 * 1024
-/** A fetch reserves at most this share for a first batch of unknown size, so that four can always read at once. */
+/**
+ * A fetch reserves at most this fraction for a first batch of unknown size, so that four fetches
+ * can always read concurrently.
+ */
 const batchShare = 1 / 4
 
 /**
- * Limits the bytes of responses that a node holds, from before they are built until their clients have read them.
- * Fetches reserve room for their records through a `Reservation`. Other responses count as soon as they exist.
+ * Limits the response bytes that a node holds, from before a response is built until the client has
+ * read it. Fetches reserve memory for their records through a `Reservation`. Other responses are
+ * counted once they exist.
  */
 export class ResponseBudget {
   readonly #limitBytes: number
@@ -37,7 +47,7 @@ export class ResponseBudget {
     return this.#heldBytes < this.#recordBytesMax
   }
 
-  /** Adds `count` to the held bytes; a negative one releases them. */
+  /** Adds `count` to the held bytes. A negative count releases bytes. */
   change(count: number): void {
     this.#heldBytes += count
     if (count >= 0) return
@@ -50,7 +60,7 @@ export class ResponseBudget {
     }
   }
 
-  /** Returns how many bytes of records a fetch may have that wants `wantedBytes`. */
+  /** Returns how many record bytes to grant to a fetch that requests `wantedBytes`. */
   grantOf(wantedBytes: number): number {
     const shareBytes = Math.floor((this.#recordBytesMax - this.#heldBytes) * grantShare)
     return Math.min(wantedBytes, Math.max(shareBytes, grantBytesMin))
@@ -68,7 +78,7 @@ export class ResponseBudget {
     this.#fetches.delete(fetch)
   }
 
-  /** `resume` is called once, when there is room for a response without records. */
+  /** Calls `resume` once, when the budget has capacity for a response without records. */
   wait(client: object, resume: () => void): void {
     this.#others.set(client, resume)
   }
@@ -77,7 +87,10 @@ export class ResponseBudget {
     this.#others.delete(client)
   }
 
-  /** Resumes one waiter in each turn of the event loop, so that its response is counted before the next is built. */
+  /**
+   * Resumes one waiter per event loop iteration, so that its response is counted before the next is
+   * built.
+   */
   #admitOther(): void {
     if (this.#isAdmitting || !this.hasRoom) return
     this.#isAdmitting = true
@@ -92,7 +105,7 @@ export class ResponseBudget {
   }
 }
 
-/** The room of one connection, which has one fetch at a time. */
+/** The memory reserved by one connection, which has at most one fetch in flight. */
 export class Reservation implements RecordRoom {
   readonly #budget: ResponseBudget
   #heldBytes = 0
@@ -124,7 +137,7 @@ export class Reservation implements RecordRoom {
     if (!this.#isClosed) this.#hold(sizeBytes)
   }
 
-  /** The fetch has waited, and it is its turn. */
+  /** Called by the budget when this queued fetch may proceed. */
   admit(): void {
     this.#take()
     this.#granted()

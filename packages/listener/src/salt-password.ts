@@ -4,7 +4,7 @@ import type { SaltPassword } from '@trimaran/broker'
 
 const keyBytes = { sha256: 32, sha512: 64 }
 
-/** Runs one PBKDF2 at a time, because the thread pool also carries the calls to the disk. */
+/** Runs one PBKDF2 at a time, because disk I/O shares the libuv thread pool. */
 export function saltPasswordsInTurn(): SaltPassword {
   let last: Promise<unknown> = Promise.resolve()
   return (algorithm, password, salt, iterations) => {

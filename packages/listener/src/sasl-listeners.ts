@@ -21,18 +21,32 @@ import type { LoginRules } from './login.ts'
 import { LoginPool } from './login-pool.ts'
 import { RareLines } from './rare-lines.ts'
 
-/** A login takes a few round trips. Without a deadline strangers would keep their places for `connections.max.idle.ms`. */
+/**
+ * Authentication takes a few round trips. Without a timeout, unauthenticated clients could hold
+ * connection slots for `connections.max.idle.ms`.
+ */
 const defaultLoginMaxMs = 10_000
-/** This is room for sixteen frames of the default limit, or for thousands of real logins. */
+/**
+ * Enough for sixteen frames at the default size limit, or for thousands of ordinary
+ * authentications.
+ */
 const poolBytesMin = 8 * 1024 * 1024
 
-/** Kafka's names. */
+/** The metric names are Kafka's. */
 const counted: readonly (readonly [SaslEvent, string, string])[] = [
-  ['authenticated', 'successful-authentication-total', 'Connections that have logged in'],
-  ['authenticationFailed', 'failed-authentication-total', 'Connections whose login has failed'],
-  ['reauthenticated', 'successful-reauthentication-total', 'Sessions that were renewed'],
-  ['reauthenticationFailed', 'failed-reauthentication-total', 'Renewals that have failed'],
-  ['sessionEnded', 'expired-connections-killed-count', 'Connections closed after their session'],
+  [
+    'authenticated',
+    'successful-authentication-total',
+    'Connections that authenticated successfully',
+  ],
+  ['authenticationFailed', 'failed-authentication-total', 'Connections that failed authentication'],
+  ['reauthenticated', 'successful-reauthentication-total', 'Successful re-authentications'],
+  ['reauthenticationFailed', 'failed-reauthentication-total', 'Failed re-authentications'],
+  [
+    'sessionEnded',
+    'expired-connections-killed-count',
+    'Connections closed because their session expired',
+  ],
 ]
 
 export interface SaslListenersOptions {
@@ -42,7 +56,7 @@ export interface SaslListenersOptions {
   readonly loginMaxMs?: number
 }
 
-/** The mechanisms of a node's listeners, and what is counted and logged of logins. */
+/** The SASL mechanisms of a node's listeners, with authentication metrics and logging. */
 export class SaslListeners {
   readonly #options: SaslListenersOptions
   readonly #listeners = new Map<string, SaslListener>()
@@ -87,7 +101,9 @@ export class SaslListeners {
     return this.#pool.heldBytes
   }
 
-  /** Gives a new connection its SASL state, and returns the rules for its login. */
+  /**
+   * Creates the SASL session of a new connection, and returns the limits for its authentication.
+   */
   begin(context: ConnectionContext): LoginRules {
     const { listenerName, remoteAddress } = context
     const listener = must(this.#listeners.get(listenerName), 'a listener with SASL has mechanisms')
@@ -96,10 +112,10 @@ export class SaslListeners {
     return {
       pool: this.#pool,
       frameBytesMax: listener.receiveBytesMax,
-      // OAUTHBEARER answers a failure twice.
+      // A failed OAUTHBEARER exchange has two responses, and each is delayed.
       loginMaxMs: loginMaxMs + 2 * listener.failureDelayMs,
       closed: reason =>
-        this.#lines.warn('connection closed before its login', listenerName, {
+        this.#lines.warn('connection closed before authentication completed', listenerName, {
           remoteAddress,
           reason,
         }),
@@ -115,7 +131,7 @@ export class SaslListeners {
         })
       }
     }
-    const help = 'Bytes held for connections that have not logged in'
+    const help = 'Bytes buffered for unauthenticated connections'
     registry.gauge(
       bean('kafka.network', 'SocketServer', 'LoginPoolUsed', help),
       () => this.heldBytes,
@@ -158,8 +174,13 @@ export class SaslListeners {
     const { listenerName: listener, remoteAddress, principal } = connection
     const key = `${listener} ${event}`
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1)
-    if (reason !== undefined) this.#lines.warn('login failed', listener, { remoteAddress, reason })
+    if (reason !== undefined)
+      this.#lines.warn('authentication failed', listener, { remoteAddress, reason })
     else if (event === 'authenticated')
-      this.#options.logEvent('debug', 'client logged in', { listener, remoteAddress, principal })
+      this.#options.logEvent('debug', 'client authenticated', {
+        listener,
+        remoteAddress,
+        principal,
+      })
   }
 }

@@ -3,7 +3,7 @@ import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { bindHostsOf } from '@trimaran/runtime/addresses'
 
-/** Connections that the kernel keeps while the event loop is busy. */
+/** Connections that the kernel queues while the event loop is busy. */
 const acceptBacklog = 1024
 
 const absentAddressCodes: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT'])
@@ -16,7 +16,10 @@ export class TcpPorts {
     this.#logEvent = logEvent
   }
 
-  /** Listens on every address of the host, and resolves with their common port. Throws CANNOT_LISTEN with `where`. */
+  /**
+   * Listens on every address of the host, and resolves with their common port. Throws
+   * CANNOT_LISTEN, with `where` in the message.
+   */
   async listen(
     address: BindAddress,
     where: string,
@@ -27,14 +30,15 @@ export class TcpPorts {
     for (const other of others) {
       await this.#listenAt({ host: other, port }, where, accept).catch((error: ClusterError) => {
         const { code = '' } = (error.cause ?? {}) as NodeJS.ErrnoException
-        // The name may have an address for which the machine has no interface, as without IPv6.
+        // The name may resolve to an address that this machine lacks, for example when IPv6 is
+        // disabled.
         if (!absentAddressCodes.has(code)) throw error
       })
     }
     return port
   }
 
-  /** Accepts no further connections. Those that are open stay open. */
+  /** Stops accepting connections. Open connections stay open. */
   close(): void {
     for (const server of this.#servers) server.close(() => {})
   }
@@ -44,7 +48,8 @@ export class TcpPorts {
     where: string,
     accept: (socket: Socket) => void,
   ): Promise<number> {
-    // Without keep-alive, the connection of a client that lost its power would stay until the idle timeout.
+    // Without keep-alive, the connection of a client that lost power would stay open until the idle
+    // timeout.
     const options = { allowHalfOpen: true, noDelay: true, keepAlive: true }
     const server = createServer(options, accept)
     this.#servers.push(server)
@@ -54,7 +59,7 @@ export class TcpPorts {
         reject(new ClusterError('CANNOT_LISTEN', text, { cause }))
       })
       server.listen({ ...(host === '' ? {} : { host }), port, backlog: acceptBacklog }, () => {
-        // A failed accept (no file descriptor left) concerns that one connection.
+        // A failed accept (out of file descriptors) affects only that connection.
         server.on('error', err => this.#logEvent('warn', 'accept failed', { err }))
         resolve((server.address() as AddressInfo).port)
       })

@@ -8,7 +8,10 @@ import type { TlsMaterial } from '@trimaran/security/tls-options'
 import { addressPairOf, tlsServerOf } from './tls-server.ts'
 import type { RareLines } from './rare-lines.ts'
 
-/** The first byte of a TLS connection. As the first of a Kafka request it would announce 352 MiB. */
+/**
+ * The first byte of a TLS connection. At the start of a Kafka request it would mean a size of 352
+ * MiB.
+ */
 const handshakeRecord = 0x16
 const subjectCharsMax = 256
 
@@ -18,13 +21,13 @@ export interface Secured {
   readonly principal: Principal
 }
 
-/** Gets null if the socket is closed. */
+/** Receives null if the socket was closed. */
 export type HandshakeDone = (secured: Secured | null) => void
 
 export interface TlsHandshakesOptions {
   readonly listenerName: string
   readonly material: TlsMaterial
-  /** This is null where the principal comes from SASL. */
+  /** Null if the principal comes from SASL. */
   readonly rules: MappingRules | null
   readonly deadlineMs: number
   readonly lines: RareLines
@@ -35,7 +38,10 @@ interface Handshake {
   succeed(secured: Secured): void
 }
 
-/** The handshakes of one listener with one certificate. Sessions are not resumed across a change of the stores. */
+/**
+ * Performs the TLS handshakes of one listener with one certificate. TLS sessions are not resumed
+ * after the stores change.
+ */
 export class TlsHandshakes {
   readonly #options: TlsHandshakesOptions
   readonly #server: Server
@@ -74,11 +80,8 @@ export class TlsHandshakes {
       this.#open.delete(socket)
       socket.destroy()
     }
-    // Node's `handshakeTimeout` begins anew with each byte.
-    const deadline = setTimeout(
-      () => refuse('TLS handshake not finished in time', { deadlineMs }),
-      deadlineMs,
-    )
+    // Node's `handshakeTimeout` restarts with each byte received.
+    const deadline = setTimeout(() => refuse('TLS handshake timed out', { deadlineMs }), deadlineMs)
     const end = (secured: Secured | null): void => {
       if (pair !== null) this.#byAddressPair.delete(pair)
       clearTimeout(deadline)
@@ -91,8 +94,8 @@ export class TlsHandshakes {
       if (beginning === null) return
       socket.off('readable', look)
       if (beginning[0] !== handshakeRecord) {
-        const hint = 'give the client security.protocol=SSL or SASL_SSL'
-        refuse('a plaintext client on a TLS listener', { hint })
+        const hint = "set the client's security.protocol to SSL or SASL_SSL"
+        refuse('rejected a plaintext client on a TLS listener', { hint })
         return
       }
       socket.unshift(beginning)
@@ -105,7 +108,8 @@ export class TlsHandshakes {
       .on('error', () => {})
       .on('close', closed)
       .on('readable', look)
-    // The port of nodes has seen the first bytes already, and no event tells of them again.
+    // The inter-node port may have peeked at the first bytes already, and `readable` does not fire
+    // for them again.
     look()
   }
 
@@ -122,12 +126,17 @@ export class TlsHandshakes {
         if (rules !== null) principal = principalOfCertificate(certificate.raw, rules)
       } catch (error) {
         if (!(error instanceof RangeError)) throw error
-        return handshake.refuse('client certificate refused', { reason: 'its name is not in DER' })
+        return handshake.refuse('client certificate rejected', {
+          reason: 'its subject is not valid DER',
+        })
       }
       if (principal === null) {
         const subject = subjectOf(certificate.raw).slice(0, subjectCharsMax)
         const hint = 'add a rule, or DEFAULT, to ssl.principal.mapping.rules'
-        return handshake.refuse('no mapping rule for a client certificate', { subject, hint })
+        return handshake.refuse('no principal mapping rule matches the client certificate', {
+          subject,
+          hint,
+        })
       }
     }
     socket.allowHalfOpen = true
@@ -146,8 +155,8 @@ export class TlsHandshakes {
   }
 
   /**
-   * Node has no public way from a TLS socket to the socket under it. The fallback cannot match a
-   * socket that is already destroyed, so some failed handshakes are not logged.
+   * Node has no public API to get the underlying socket of a TLS socket. The fallback cannot match
+   * a socket that is already destroyed, so some failed handshakes are not logged.
    */
   #handshakeOf(socket: TLSSocket): Handshake | undefined {
     const under = this.#usesParent
@@ -159,8 +168,8 @@ export class TlsHandshakes {
 
 function refuseCertificate(handshake: Handshake, socket: TLSSocket): void {
   const hint =
-    "it must be valid now, for clients, and from an issuer in this listener's trust store"
-  handshake.refuse('client certificate refused', {
+    "the certificate must be currently valid, allow client authentication, and have an issuer in this listener's trust store"
+  handshake.refuse('client certificate rejected', {
     reason: String(socket.authorizationError),
     hint,
   })
@@ -168,10 +177,10 @@ function refuseCertificate(handshake: Handshake, socket: TLSSocket): void {
 
 function hintOf(code: string): string {
   if (code.includes('DID_NOT_RETURN_A_CERT'))
-    return 'ssl.client.auth is required: give the client a key store'
+    return 'ssl.client.auth is required: configure a key store on the client'
   if (/PROTOCOL|VERSION/.test(code))
     return 'the client needs one of the versions in ssl.enabled.protocols'
   if (code.includes('NO_SHARED'))
-    return "the client needs one of ssl.cipher.suites that fits this listener's key"
-  return "the client's trust store needs this listener's issuer, and the certificate the host that it dials"
+    return "the client needs one of ssl.cipher.suites that matches this listener's key type"
+  return "the client must trust this listener's issuer, and connect to a host name that is in the certificate"
 }

@@ -24,7 +24,10 @@ import { RareLines } from './rare-lines.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
 
 const defaultHandshakeMaxMs = 10_000
-/** Contents are compared, since a watcher misses the link that Kubernetes swaps. */
+/**
+ * The files are polled and compared by content, because a file watcher misses the symlink swap that
+ * Kubernetes uses.
+ */
 const defaultLookIntervalMs = 10_000
 const expiryLineIntervalMs = 24 * 60 * 60 * 1000
 
@@ -42,15 +45,15 @@ export interface TlsListenersOptions {
 
 interface Served {
   readonly handshakes: TlsHandshakes
-  /** The dynamic settings of its stores with which it was loaded, as a text to compare. */
+  /** The dynamic store configs that it was loaded with, serialized for comparison. */
   readonly stores: string
-  /** Why the last change was not taken. */
+  /** Why the last reload failed. */
   problem: string | null
 }
 
 /**
- * The certificates of a node's listeners. New connections get the newest that passed the checks, and old connections
- * live on.
+ * The certificates of a node's listeners. New connections use the latest stores that passed
+ * validation; existing connections are unaffected.
  */
 export class TlsListeners {
   readonly #options: TlsListenersOptions
@@ -58,7 +61,7 @@ export class TlsListeners {
   readonly #served = new Map<string, Served>()
   readonly #timers: NodeJS.Timeout[] = []
   #dynamic: Properties = new Map()
-  /** Loads run one after the other, so that an older one never replaces a newer one. */
+  /** Loads run sequentially, so that an older one never replaces a newer one. */
   #last: Promise<unknown> = Promise.resolve()
   #isRefreshDue = false
 
@@ -93,21 +96,20 @@ export class TlsListeners {
     served.handshakes.accept(socket, done)
   }
 
-  /** Takes this broker's dynamic settings from the metadata. */
+  /** Applies this broker's dynamic config. */
   follow(dynamic: Properties): void {
     this.#dynamic = dynamic
     this.#refreshSoon()
   }
 
-  /** See CheckStores. As in Kafka, naming the same file again reads it again. */
+  /** See CheckStores. As in Kafka, setting the same file name again reloads the file. */
   check(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
     return this.#inTurn(async () => {
       try {
         for (const name of listenerNames) {
           const served = this.#served.get(name)
           if (served !== undefined) await this.#load(name, dynamic, served.handshakes.material)
-          else if (storesOf(name, dynamic) !== '')
-            return `listener ${name} is not a listener with TLS`
+          else if (storesOf(name, dynamic) !== '') return `listener ${name} does not use TLS`
         }
       } catch (error) {
         return textOf(error)
@@ -153,14 +155,18 @@ export class TlsListeners {
       const old = served.handshakes.material
       try {
         if (stores === served.stores && !(await haveFilesChanged(old))) continue
-        // New settings have passed `check`. After a restart they replace those of the file, whatever their names.
+        // Changed configs have already passed `check`. After a restart they replace the static
+        // ones, even if the certificate names differ.
         const material = await this.#load(listener, dynamic, stores === served.stores ? old : null)
         this.#serve(listener, material, stores)
         logEvent('info', 'TLS stores reloaded', { listener, ...fieldsOf(material.certificate) })
       } catch (error) {
         const problem = textOf(error)
         if (problem !== served.problem)
-          logEvent('error', 'new TLS stores not taken, the old ones stay', { listener, problem })
+          logEvent('error', 'TLS store reload failed; keeping the previous stores', {
+            listener,
+            problem,
+          })
         served.problem = problem
       }
     }
@@ -203,7 +209,7 @@ export class TlsListeners {
       handshakeMaxMs: deadlineMs = defaultHandshakeMaxMs,
     } = this.#options
     for (const warning of material.warnings)
-      logEvent('warn', 'TLS settings', { listener: listenerName, warning })
+      logEvent('warn', 'TLS configuration warning', { listener: listenerName, warning })
     const rules = this.#isSasl(listenerName)
       ? null
       : mappingRulesOf(settingsOf(properties, listenerName))
@@ -221,7 +227,8 @@ export class TlsListeners {
     for (const [listener, { handshakes }] of this.#served) {
       const { certificate } = handshakes.material
       const warning = certificate && expiryWarningOf(certificate, Date.now())
-      if (warning !== null) this.#options.logEvent('warn', 'TLS settings', { listener, warning })
+      if (warning !== null)
+        this.#options.logEvent('warn', 'TLS configuration warning', { listener, warning })
     }
   }
 }

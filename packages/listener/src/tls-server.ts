@@ -2,18 +2,20 @@ import type { Socket } from 'node:net'
 import { createSecureContext, createServer, type Server, type TlsOptions } from 'node:tls'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 
-/** Identifies a connection. A TLS socket has the same addresses as the socket under it. */
+/** Identifies a connection. A TLS socket has the same addresses as its underlying socket. */
 export const addressPairOf = (socket: Socket): string =>
   `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress} ${socket.localPort}`
 
 /**
- * Returns a server that does not listen; it gets sockets by `emit('connection', socket)`. Unlike a bare TLSSocket it
- * gives the verdict on a client's certificate.
+ * Returns a server that does not listen; pass it sockets with `emit('connection', socket)`. Unlike
+ * a bare TLSSocket, it reports the result of client certificate verification.
  */
 export function tlsServerOf(options: TlsOptions): Server {
-  // The fallback trusts less: only chains that end in a root certificate of the trust store.
+  // The fallback is stricter: it trusts only chains that end in a root certificate of the trust
+  // store.
   if (!canUsePrivateApi('tls-context')) return createServer(options)
-  // Node's server does not pass `allowPartialTrustChain` on to its context, and has no public way to take another one.
+  // Node's server does not pass `allowPartialTrustChain` to its context, and has no public API for
+  // supplying a context.
   const context = createSecureContext({
     ...options,
     honorCipherOrder: true,

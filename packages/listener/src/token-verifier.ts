@@ -1,4 +1,4 @@
-/** Checks the JWTs of OAUTHBEARER. Only a node with that mechanism loads this file, and with it the library. */
+/** Verifies OAUTHBEARER JWTs. This file and jose are loaded only if that mechanism is enabled. */
 import { CloseConnection, type TokenVerifier } from '@trimaran/broker'
 import type { Clock, LogEvent } from '@trimaran/common'
 import {
@@ -12,10 +12,10 @@ import {
 import type { BearerConfig, SignedTokens, UnsignedTokens } from '@trimaran/config/sasl-oauth'
 import { Jwks } from './jwks.ts'
 
-/** Not `none`, and not HS256, for which anybody could sign with the public key. */
+/** Excludes `none`, and HS256, with which anyone could sign using the public key. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap(family => [256, 384, 512].map(bits => family + bits))
 
-/** Its message is for the log, and quotes nothing of the token. */
+/** The message is logged, so it must not quote the token. */
 class BadToken extends Error {}
 
 /** Bounds the signature checks that one unauthenticated client can cause. */
@@ -57,7 +57,7 @@ const verifierOf =
     }
   }
 
-/** The library's messages may quote the header of the token, which a stranger has written. */
+/** jose's messages may quote the token header, which is untrusted input. */
 function reasonOf(error: unknown): string {
   if (error instanceof BadToken) return error.message
   if (error instanceof errors.JWTExpired) return 'the token has expired'
@@ -85,13 +85,16 @@ async function signedClaims(
     ...(audiences.length > 0 && { audience: [...audiences] }),
     ...(issuer !== null && { issuer }),
   })
-  // As in Kafka. Otherwise every token of the provider would do, for whichever application it was made.
+  // As in Kafka. Otherwise any token from the provider would be accepted, even one issued for
+  // another application.
   if (audiences.length === 0 && payload.aud !== undefined)
-    throw new BadToken('the token has an audience; name it in sasl.oauthbearer.expected.audience')
+    throw new BadToken('the token has an audience; add it to sasl.oauthbearer.expected.audience')
   return payload
 }
 
-/** Several keys match if the provider lists one twice, reuses a `kid`, or the token has no `kid`. */
+/**
+ * Several keys match if the provider lists one twice, reuses a `kid`, or the token has no `kid`.
+ */
 async function verifyWithKeySet(
   token: string,
   jwks: Jwks,
@@ -131,7 +134,7 @@ const keyFrom =
   }
 
 function unsignedClaims(token: string, config: UnsignedTokens, clock: Clock): JWTPayload {
-  // Kafka also takes a token without the dot before the empty signature.
+  // Kafka also accepts a token without the dot before the empty signature.
   const whole = token.split('.', 3).length === 2 ? `${token}.` : token
   const { payload } = UnsecuredJWT.decode(whole, {
     ...timeOf(config, clock),
@@ -139,6 +142,6 @@ function unsignedClaims(token: string, config: UnsignedTokens, clock: Clock): JW
   })
   const scopes = [payload[config.scopeClaim]].flat()
   if (!config.requiredScopes.every(scope => scopes.includes(scope)))
-    throw new BadToken('the token lacks a scope of unsecuredValidatorRequiredScope')
+    throw new BadToken('the token is missing a scope listed in unsecuredValidatorRequiredScope')
   return payload
 }

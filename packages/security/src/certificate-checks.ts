@@ -9,39 +9,48 @@ const expiryNoticeMs = 30 * dayMs
 export interface Identity {
   readonly key: KeyObject
   readonly certificate: X509Certificate
-  /** The certificate and then its issuers, as far as the store has them. */
+  /** The certificate, followed by those of its issuers that are in the store. */
   readonly chain: readonly X509Certificate[]
 }
 
 const nameOf = (certificate: X509Certificate): string => `'${subjectOf(certificate.raw)}'`
 const dateOf = (text: string): string => new Date(text).toISOString()
 
-/** Returns what a key store shows to the other side. Throws BAD_CONFIG if no peer could take it. */
+/**
+ * Returns the key and certificate chain to present to peers. Throws BAD_CONFIG if no peer could
+ * accept them.
+ */
 export function identityOf({ source, name, keys, certificates }: Store): Identity {
   const [key] = keys
   if (key === undefined) {
-    throw badSetting(source, `${name} holds no private key; it needs the key and its certificate`)
+    throw badSetting(
+      source,
+      `${name} contains no private key; it needs the key and its certificate`,
+    )
   }
   if (keys.length > 1) {
     throw badSetting(
       source,
-      `${name} holds ${keys.length} private keys; keep the one that is to be shown`,
+      `${name} contains ${keys.length} private keys; keep only the one to use`,
     )
   }
   if (key.asymmetricKeyType === 'dsa') {
     throw badSetting(
       source,
-      `${name} holds a DSA key, which TLS no longer uses; make one of type EC or RSA`,
+      `${name} contains a DSA key, which TLS no longer supports; generate an EC or RSA key`,
     )
   }
   if (certificates.length === 0) {
-    throw badSetting(source, `${name} holds no certificate; add that of the key, and its issuers`)
+    throw badSetting(
+      source,
+      `${name} contains no certificate; add the key's certificate and its issuers`,
+    )
   }
   const [certificate] = latestFirst(certificates.filter(each => each.checkPrivateKey(key)))
   if (certificate === undefined) {
     throw badSetting(
       source,
-      `the private key in ${name} fits none of the certificates; use the pair that was made together`,
+      `the private key in ${name} matches none of the certificates; use the certificate that was issued for this key`,
     )
   }
   return { key, certificate, chain: chainOf(certificate, latestFirst(certificates)) }
@@ -55,7 +64,7 @@ export function validityProblemOf(certificate: X509Certificate, nowMs: number): 
   return `the certificate ${nameOf(certificate)} is not valid before ${start}; check the clock`
 }
 
-/** A store may still hold the certificate that was renewed. */
+/** After a renewal, a store may still contain the previous certificate. */
 const latestFirst = (certificates: readonly X509Certificate[]): readonly X509Certificate[] =>
   certificates.toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo))
 
@@ -75,7 +84,7 @@ function chainOf(
   return chain
 }
 
-/** Returns a text if the certificate ends within 30 days. */
+/** Returns a warning if the certificate has expired or expires within 30 days. */
 export function expiryWarningOf(certificate: X509Certificate, nowMs: number): string | null {
   const leftMs = Date.parse(certificate.validTo) - nowMs
   if (leftMs > expiryNoticeMs) return null
@@ -83,7 +92,7 @@ export function expiryWarningOf(certificate: X509Certificate, nowMs: number): st
   return `the certificate ${nameOf(certificate)} ${verb} at ${dateOf(certificate.validTo)}; renew it`
 }
 
-/** Warns of what only some clients refuse. Kafka starts with all of it. */
+/** Warns about problems that only some clients reject. Kafka starts despite all of them. */
 export function warnOfServerIdentity(
   { warn }: StoreReader,
   { source }: Store,
@@ -91,7 +100,7 @@ export function warnOfServerIdentity(
   trusted: readonly X509Certificate[] | undefined,
 ): void {
   if (certificate.subjectAltName === undefined) {
-    const effect = 'clients that verify host names may refuse it; add the advertised hosts'
+    const effect = 'clients that verify host names may reject it; add the advertised hosts'
     warn(
       source,
       `the certificate ${nameOf(certificate)} has no subject alternative name, so ${effect}`,
@@ -99,11 +108,14 @@ export function warnOfServerIdentity(
   }
   const last = chain.at(-1) ?? certificate
   if (trusted === undefined || [last, ...trusted].some(each => isIssuer(each, last))) return
-  const effect = 'clients that do not know that issuer refuse it; add the issuer to the chain'
+  const effect = 'clients that do not have that issuer will reject it; add the issuer to the chain'
   warn(source, `neither store has the issuer of ${nameOf(last)}, so ${effect}`)
 }
 
-/** Throws BAD_CONFIG if clients that took the old certificate might refuse the new one, unless the settings allow it. */
+/**
+ * Throws BAD_CONFIG if clients that accepted the old certificate might reject the new one, unless
+ * the settings allow the change.
+ */
 export function requireSameNames(
   old: X509Certificate,
   next: X509Certificate,
@@ -113,13 +125,13 @@ export function requireSameNames(
     if (settings(key)?.value.trim().toLowerCase() === 'true') return
     throw badSetting(
       { key },
-      `the new certificate ${change}; set this key to true if that is meant`,
+      `the new certificate ${change}; set this key to true if that is intended`,
     )
   }
   if (nameOf(old) !== nameOf(next)) {
     requireAllowance(
       'ssl.allow.dn.changes',
-      `has the name ${nameOf(next)} instead of ${nameOf(old)}`,
+      `has the subject ${nameOf(next)} instead of ${nameOf(old)}`,
     )
   }
   // Node escapes a comma within a name.

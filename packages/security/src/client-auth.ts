@@ -10,10 +10,13 @@ export function clientAuthOf(settings: Settings): ClientAuth {
   if (setting === undefined) return 'none'
   const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())
   if (mode !== undefined) return mode
-  throw badSetting(setting, `'${setting.value}' is none of ${clientAuthModes.join(', ')}`)
+  throw badSetting(setting, `'${setting.value}' is not one of ${clientAuthModes.join(', ')}`)
 }
 
-/** As in Kafka, a SASL_SSL listener asks for certificates only by a key with its own prefix. */
+/**
+ * As in Kafka, a SASL_SSL listener requests client certificates only if `ssl.client.auth` has its
+ * listener prefix.
+ */
 export function listenerTlsSettings(
   properties: ReadonlyMap<string, string>,
   listenerName: string,

@@ -35,7 +35,10 @@ export function hasPlaceholder(text: string): boolean {
 }
 
 export interface ResolveOptions {
-  /** A reference to an undeclared provider is an error. Otherwise it stays, as in Kafka. */
+  /**
+   * If true, a reference to an undeclared provider is an error. Otherwise it is left unresolved, as
+   * in Kafka.
+   */
   readonly isStrict: boolean
   /** The value names principals or resources, so it cannot be a generated password. */
   readonly hasNames?: boolean

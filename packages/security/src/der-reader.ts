@@ -26,7 +26,7 @@ export function readElements(bytes: Buffer): readonly DerElement[] {
     const lengthBytes = short < 0x80 ? 0 : short - 0x80
     const start = at + 2 + lengthBytes
     const end = start + (short < 0x80 ? short : bytes.readUIntBE(at + 2, lengthBytes))
-    if (end > bytes.length) throw new RangeError('the certificate is cut short')
+    if (end > bytes.length) throw new RangeError('the certificate is truncated')
     const [content, encoded] = [bytes.subarray(start, end), bytes.subarray(at, end)]
     elements.push({ tag: bytes.readUInt8(at), content, encoded })
     at = end

@@ -1,6 +1,7 @@
 /**
- * The subject of a certificate as Java's `X500Principal.getName()` writes it (RFC 2253), since ACLs and mapping rules
- * are written for that text. Node's `subject` has another order and other escapes.
+ * Formats a certificate's subject like Java's `X500Principal.getName()` (RFC 2253), because ACLs
+ * and mapping rules are written for that format. Node's `subject` uses a different order and
+ * different escapes.
  */
 import { elementAt, readElements, readSubject, type DerElement } from './der-reader.ts'
 
@@ -21,7 +22,7 @@ const bmpTag = 30
 /** PrintableString, T61String, IA5String and GeneralString. */
 const latin1Tags: ReadonlySet<number> = new Set([19, 20, 22, 27])
 
-/** Takes a certificate in DER. Throws a RangeError if it is none. */
+/** Takes a DER certificate. Throws a RangeError if it is malformed. */
 export function subjectOf(certificate: Uint8Array): string {
   return readElements(readSubject(certificate).content)
     .map(({ content }) => readElements(content).map(attributeText).join('+'))

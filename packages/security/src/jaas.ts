@@ -1,6 +1,7 @@
 /**
- * Reads JAAS text as Java's StreamTokenizer does for Kafka. A text holds passwords, and a misplaced quote turns one into
- * any other token. So a message gives the place of a mistake, and never the text.
+ * Parses JAAS configurations as Kafka does with Java's StreamTokenizer. They contain passwords, and
+ * a misplaced quote can turn a password into any other token, so error messages give the position
+ * of the error and never the text.
  */
 import { ClusterError } from '@trimaran/common'
 
@@ -17,13 +18,13 @@ export type JaasFile = ReadonlyMap<string, readonly JaasModule[]>
 export function parseJaasConfig(key: string, text: string): JaasModule {
   const tokens = new Tokens(key, text)
   const module = readModule(tokens, value => value)
-  tokens.expect('end', 'the end of the text, since this key takes one login module')
+  tokens.expect('end', 'the end of the value, because this key takes exactly one login module')
   return module
 }
 
 /**
- * Reads the file that `java.security.auth.login.config` names. As in Java, `${name}` in a value stands for one of the
- * `systemProperties`. Throws BAD_CONFIG.
+ * Reads the file that `java.security.auth.login.config` names. As in Java, `${name}` in a value
+ * stands for one of the `systemProperties`. Throws BAD_CONFIG.
  */
 export function parseJaasFile(
   path: string,
@@ -36,11 +37,11 @@ export function parseJaasFile(
       /\$\{([^{}]*)\}/g,
       (_, name: string) =>
         systemProperties.get(name) ??
-        tokens.fail('a value whose ${…} names a system property that -D sets in KAFKA_OPTS'),
+        tokens.fail('each ${…} to name a system property that is set with -D in KAFKA_OPTS'),
     )
   const sections = new Map<string, JaasModule[]>()
   while (!tokens.isAt('end')) {
-    if (sections.has(tokens.text)) tokens.fail('a section name that the file does not have yet')
+    if (sections.has(tokens.text)) tokens.fail('a unique section name')
     const name = tokens.expect('text', 'the name of a section, such as KafkaServer')
     const modules: JaasModule[] = []
     tokens.expect('{', '"{" after the name of the section')
@@ -52,7 +53,10 @@ export function parseJaasFile(
   return sections
 }
 
-/** Returns what `-Dname=value` sets among the options that Kafka's scripts and images give to Java. */
+/**
+ * Returns the `-Dname=value` system properties from the variables that Kafka's scripts and images
+ * pass to Java.
+ */
 export function systemPropertiesOf(
   environment: Readonly<Record<string, string | undefined>>,
 ): ReadonlyMap<string, string> {
@@ -63,7 +67,7 @@ export function systemPropertiesOf(
   return new Map(pairs.map(([, name = '', value = '']) => [name, value]))
 }
 
-/** Writes a module as `sasl.jaas.config` takes it. */
+/** Formats a login module as a `sasl.jaas.config` value. */
 export function formatJaasConfig({ className, options }: JaasModule): string {
   const quoted = (text: string): string =>
     `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`
@@ -91,7 +95,10 @@ function readModule(tokens: Tokens, expand: (value: string) => string): JaasModu
   return { className, options }
 }
 
-/** `text` is a word or a quoted string. Any other character, also one that begins a number, is a kind of its own. */
+/**
+ * `text` is a word or a quoted string. Any other character, including the first digit of a number,
+ * is its own kind.
+ */
 type TokenKind = 'text' | 'end' | '{' | '}' | '=' | ';'
 
 const word = /[A-Za-z_$*\u00a0-\uffff][\w$*.\u00a0-\uffff-]*/y
@@ -107,7 +114,7 @@ const escapes: Readonly<Record<string, string>> = {
 }
 
 class Tokens {
-  /** The value of the present token if it is a word or a string, else empty. */
+  /** The value of the current token if it is a word or a string; otherwise empty. */
   text = ''
   readonly #origin: string
   readonly #source: string
@@ -125,7 +132,7 @@ class Tokens {
     return this.#kind === kind
   }
 
-  /** Returns the present token's text, and goes on to the next. */
+  /** Returns the current token's text, and advances to the next token. */
   expect(kind: TokenKind, expected: string): string {
     if (!this.isAt(kind)) this.fail(expected)
     const { text } = this
@@ -136,11 +143,11 @@ class Tokens {
   fail(expected: string): never {
     const lines = this.#source.slice(0, this.#start).split('\n')
     const place = this.isAt('end')
-      ? 'at its end'
-      : `in line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}`
+      ? 'at the end'
+      : `at line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}`
     throw new ClusterError(
       'BAD_CONFIG',
-      `${this.#origin}: the JAAS text is wrong ${place}: expected ${expected}`,
+      `${this.#origin}: JAAS syntax error ${place}: expected ${expected}`,
     )
   }
 
@@ -155,7 +162,7 @@ class Tokens {
     if (text === null && first !== undefined) this.#end++
   }
 
-  /** A single slash begins a comment too. */
+  /** A single slash also starts a comment. */
   #skipBlanksAndComments(): void {
     const source = this.#source
     while (this.#end < source.length) {
@@ -167,7 +174,7 @@ class Tokens {
     }
   }
 
-  /** The end of the line ends a string, as the closing quote does. */
+  /** A string ends at the closing quote or at the end of the line. */
   #quoted(quote: string): string {
     let text = ''
     this.#end++

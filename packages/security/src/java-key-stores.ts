@@ -10,18 +10,18 @@ export interface JavaStoreOrder {
   readonly format: 'JKS' | 'PKCS12'
   readonly bytes: Uint8Array
   readonly storePassword: string
-  /** This is null for a trust store. */
+  /** Null for a trust store. */
   readonly keyPassword: string | null
 }
 
-type Problem = 'store password' | 'key password' | 'algorithm' | 'damage'
+type Problem = 'store password' | 'key password' | 'algorithm' | 'corrupt'
 
 export type JavaStoreResult =
   /** Both are DER, the keys in PKCS8 format. */
   | { readonly keys: readonly Uint8Array[]; readonly certificates: readonly Uint8Array[] }
   | { readonly problem: Problem }
 
-/** The listeners and the links of a node mostly name the same two files. */
+/** Cached because a node's listeners and links usually share the same two files. */
 const opened = new Map<string, JavaStoreResult>()
 const openedMax = 8
 
@@ -50,7 +50,7 @@ export async function openJavaStore(
     )
     return { ...place, keys, certificates }
   } catch {
-    throw errorOf('damage', place, passwords)
+    throw errorOf('corrupt', place, passwords)
   }
 }
 
@@ -60,13 +60,13 @@ function formatOf(
 ): JavaStoreOrder['format'] {
   const beginning = bytes.toString('hex', 0, 12)
   if (beginning.startsWith('feedfeed')) return 'JKS'
-  // PKCS12 is a sequence that begins with its version, 3.
+  // PKCS12 is an ASN.1 sequence that starts with its version, 3.
   if (/^30(?:..){1,5}020103/.test(beginning)) return 'PKCS12'
   if (beginning.startsWith('cececece'))
     throw badSetting(source, `${name} is a JCEKS file; ${conversion}`)
   if (bytes.length === 0) throw badSetting(source, `${name} is empty; copy it again`)
-  const way = "'openssl x509 -inform DER' turns a lone certificate into PEM"
-  throw badSetting(source, `${name} is none of PEM, PKCS12 and JKS; ${way}`)
+  const way = "to convert a DER certificate to PEM, use 'openssl x509 -inform DER'"
+  throw badSetting(source, `${name} is not a PEM, PKCS12 or JKS file; ${way}`)
 }
 
 async function inThread(order: JavaStoreOrder): Promise<JavaStoreResult> {
@@ -89,8 +89,8 @@ function errorOf(
   { source, name }: Pick<Store, 'source' | 'name'>,
   { storeKey, store, key }: StorePasswords,
 ): Error {
-  if (problem === 'damage')
-    return badSetting(source, `${name} is cut short or damaged; copy it again`)
+  if (problem === 'corrupt')
+    return badSetting(source, `${name} is truncated or corrupt; copy it again`)
   if (problem === 'algorithm') {
     return badSetting(
       source,
@@ -99,16 +99,13 @@ function errorOf(
   }
   if (problem === 'key password') {
     return key
-      ? badSetting(key, `it does not open the private key in ${name}; correct it`)
+      ? badSetting(key, `the password is incorrect for the private key in ${name}`)
       : badSetting(
           source,
-          `the private key in ${name} has a password of its own; set ssl.key.password`,
+          `the private key in ${name} has a separate password; set ssl.key.password`,
         )
   }
   return store === undefined
     ? badSetting(source, `${name} needs a password; set ${storeKey}`)
-    : badSetting(
-        store,
-        `it does not open ${name}; correct it, or copy the file again if it is damaged`,
-      )
+    : badSetting(store, `the password is incorrect for ${name}, or the file is corrupt`)
 }

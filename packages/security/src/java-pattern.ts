@@ -1,8 +1,11 @@
-/** Java's regular expressions for JavaScript's engine. What the two would read differently is rewritten or refused. */
+/**
+ * Translates Java regular expressions to JavaScript. Syntax that the two interpret differently is
+ * rewritten or rejected.
+ */
 
 const lineEnds = String.raw`\n\r\u0085\u2028\u2029`
 const blanks = String.raw`\t-\r `
-/** JavaScript's `\s`, `.` and `$` know other blanks and line ends than Java's. */
+/** `\s`, `.` and `$` use different whitespace and line terminators in JavaScript and Java. */
 const outsideClass: ReadonlyMap<string, string> = new Map([
   ['\\s', `[${blanks}]`],
   ['\\S', `[^${blanks}]`],
@@ -18,7 +21,10 @@ const insideClass: ReadonlyMap<string, string> = new Map([
 const tokenPattern = /\\[pP]\{\w*\}|\\.|\(\?(?:[:=!]|<[=!]?)?|(?:[*+?]|\{\d+(?:,\d*)?\})\+?|&&|./gsu
 const commonEscape = /^\\(?:[dDwWbBtnrfxuk1-9]|[pP]\{[A-Z][a-z]?\})$/
 
-/** Returns the source for a RegExp with the flag `u`. Throws a SyntaxError that names what cannot be kept. */
+/**
+ * Returns the source for a RegExp with the `u` flag. Throws a SyntaxError that names any
+ * unsupported construct.
+ */
 export function sourceOfJavaPattern(pattern: string): string {
   let isInClass = false
   return pattern.replaceAll(tokenPattern, token => {

@@ -1,6 +1,7 @@
 /**
- * Opens one JKS or PKCS12 file. The libraries derive keys in JavaScript, for a tenth of a second and more, so they get
- * a thread of their own, and leave no memory behind.
+ * Worker thread that opens one JKS or PKCS12 file. The libraries derive keys in JavaScript, which
+ * takes 100 ms or more. A worker keeps that off the event loop, and frees all their memory when it
+ * exits.
  */
 import { createHash } from 'node:crypto'
 import { parentPort, workerData } from 'node:worker_threads'
@@ -39,7 +40,7 @@ function openJks({ bytes, storePassword, keyPassword }: JavaStoreOrder): JavaSto
   const [keys, certificates]: [Buffer[], Buffer[]] = [[], []]
   for (const entry of jks.parseJks(Buffer.from(bytes), storePassword)) {
     if ('cert' in entry) certificates.push(entry.cert.value)
-    // Java trusts the own certificate of a key, and not its issuers.
+    // Java trusts a key's own certificate, but not its issuers.
     else if (keyPassword === null)
       certificates.push(...entry.chain.slice(0, 1).map(({ value }) => value))
     else {
@@ -57,7 +58,7 @@ function open(order: JavaStoreOrder): JavaStoreResult {
     return order.format === 'JKS' ? openJks(order) : openPkcs12(order)
   } catch (error) {
     if (/password/i.test(String(error))) return { problem: 'store password' }
-    return { problem: /unsupported/i.test(String(error)) ? 'algorithm' : 'damage' }
+    return { problem: /unsupported/i.test(String(error)) ? 'algorithm' : 'corrupt' }
   }
 }
 

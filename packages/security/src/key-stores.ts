@@ -5,19 +5,19 @@ import { pemBlocksOf } from './pem.ts'
 import { badSetting, filled, type Setting, type Settings } from './settings.ts'
 
 export interface Store {
-  /** The setting that names the file or holds the text. */
+  /** The setting that contains the file path or the inline PEM text. */
   readonly source: Setting
-  /** The file's path, or words that stand for a text. */
+  /** For messages: the file path, or a description of the inline value. */
   readonly name: string
   readonly keys: readonly KeyObject[]
   readonly certificates: readonly X509Certificate[]
 }
 
 export interface StorePasswords {
-  /** The key of the store's password, whether it is set or not. */
+  /** The config key of the store password, whether or not it is set. */
   readonly storeKey: string
   readonly store: Setting | undefined
-  /** This is null for a trust store, whose private keys are not opened. */
+  /** Null for a trust store, whose private keys are not decrypted. */
   readonly key: Setting | undefined | null
 }
 
@@ -48,8 +48,7 @@ export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
     throw badSetting(key, 'its certificate is missing; set ssl.keystore.certificate.chain')
   }
   const { certificates } = storeOfText(chain, { ...passwords, key: null })
-  if (certificates.length === 0)
-    throw badSetting(chain, 'the text holds no certificate in PEM form')
+  if (certificates.length === 0) throw badSetting(chain, 'the value contains no PEM certificate')
   return { ...storeOfText(key, passwords), certificates }
 }
 
@@ -65,7 +64,7 @@ export async function loadTrustStore(reader: StoreReader): Promise<Store | null>
   return text === undefined ? null : storeOfText(text, passwords)
 }
 
-/** Other types, such as PKCS11, stand for a provider in Java. */
+/** Other types, such as PKCS11, require a Java security provider. */
 function checkType(setting: Setting | undefined): void {
   if (setting === undefined || /^(?:|JKS|JCEKS|PKCS12|PEM)$/i.test(setting.value.trim())) return
   throw badSetting(
@@ -82,7 +81,10 @@ function passwordsOf(
   return { storeKey, store: filled(settings(storeKey)), key }
 }
 
-/** The setting with a listener's prefix wins, whether it is the file or the text. */
+/**
+ * Chooses between the file and the inline PEM text. The setting with a listener prefix takes
+ * precedence.
+ */
 function isFileChosen(location: Setting, text: Setting | undefined): boolean {
   if (text === undefined) return true
   const isOwn = ({ key }: Setting): boolean => key.startsWith('listener.name.')
@@ -91,9 +93,12 @@ function isFileChosen(location: Setting, text: Setting | undefined): boolean {
 }
 
 const storeOfText = (source: Setting, passwords: StorePasswords): Store =>
-  storeOfPem({ source, name: 'the text' }, source.value, passwords)
+  storeOfPem({ source, name: 'the value' }, source.value, passwords)
 
-/** The content decides, not `ssl.keystore.type`: keytool has long written PKCS12 into files that are called .jks. */
+/**
+ * Detects the format from the content, not from `ssl.keystore.type`: keytool has long written
+ * PKCS12 to files named .jks.
+ */
 async function loadFile(
   reader: StoreReader,
   source: Setting,
@@ -120,7 +125,7 @@ function storeOfPem(
 ): Store {
   const { source, name } = place
   const damaged = (what: string): Error =>
-    badSetting(source, `${name} has ${what} that is cut short or damaged; copy it again`)
+    badSetting(source, `${name} has ${what} that is truncated or corrupt; copy it again`)
   const blocks = pemBlocksOf(text)
   if (blocks === null) throw damaged('a PEM block')
   const password = passwords.key ?? passwords.store
@@ -139,8 +144,12 @@ function storeOfPem(
       if (password === undefined) {
         throw badSetting(source, `the private key in ${name} is encrypted; set ssl.key.password`)
       }
-      const way = "correct it, or write a key with an old cipher anew with 'openssl pkcs8 -topk8'"
-      throw badSetting(password, `it does not open the private key of ${source.key}; ${way}`)
+      const way =
+        "correct it, or, if the key uses a legacy cipher, re-encrypt it with 'openssl pkcs8 -topk8'"
+      throw badSetting(
+        password,
+        `the password is incorrect for the private key of ${source.key}; ${way}`,
+      )
     }
   }
   return { ...place, keys, certificates }

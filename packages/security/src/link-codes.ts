@@ -1,6 +1,7 @@
 /**
- * The code in a link to the console. Whoever can read the key makes one without asking the node. It has its time, a
- * random part and a signature, so a link in a terminal's history or a container's log does not give the key away.
+ * Login codes for console links. Anyone who can read the console key can create one without
+ * contacting the node. A code consists of a timestamp, a nonce and a signature, so a link in shell
+ * history or a container log does not reveal the key.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 
@@ -14,11 +15,11 @@ export function newCode(key: string, nowMs = Date.now()): string {
   return `${signed}.${signatureOf(key, signed)}`
 }
 
-/** A browser does not send the fragment, so the code is in no proxy's log. */
+/** Browsers do not send the URL fragment, so the code never appears in proxy logs. */
 export const linkOf = (url: string, key: string | null): string =>
   key === null ? `${url}/` : `${url}/#code=${newCode(key)}`
 
-/** Returns when the code was made; null if it was not made with this key. */
+/** Returns the code's creation time; null if it was not signed with this key. */
 export function madeMsOf(code: string, key: string): number | null {
   const [, signed = '', time = '', signature] = /^((\w+)\.[\w-]+)\.([\w-]{22})$/.exec(code) ?? []
   if (signature === undefined) return null

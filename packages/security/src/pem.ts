@@ -6,8 +6,9 @@ export interface PemBlock {
 }
 
 /**
- * Returns the blocks of a text, or null if one is cut short. Kafka also takes a block on one line, with spaces in
- * place of the line breaks, and the images' scripts turn `\n` and a backslash at a line's end into such blanks.
+ * Returns the PEM blocks in a text, or null if one is truncated. Kafka also accepts a block on one
+ * line, with spaces instead of line breaks, and the images' scripts convert `\n` and a trailing
+ * backslash to such spaces.
  */
 export function pemBlocksOf(text: string): readonly PemBlock[] | null {
   const blocks: PemBlock[] = []
@@ -17,7 +18,7 @@ export function pemBlocksOf(text: string): readonly PemBlock[] | null {
     const end = piece.indexOf(`-----END ${label}-----`)
     if (label === undefined || end < 0) return null
     const inner = piece.slice(label.length + '-----'.length, end)
-    // Keys that OpenSSL has encrypted in its old form have two headers.
+    // Keys in OpenSSL's legacy encrypted format have two headers.
     const [old = '', cipher] = /^\s*Proc-Type: 4,ENCRYPTED\s+DEK-Info: (\S+)/.exec(inner) ?? []
     const headers = cipher === undefined ? '' : `Proc-Type: 4,ENCRYPTED\nDEK-Info: ${cipher}\n\n`
     const lines = inner

@@ -21,17 +21,20 @@ export function mappingRulesOf(settings: Settings): MappingRules {
     const parts = rulePattern.exec(setting.value)?.groups
     if (parts === undefined) {
       const form =
-        'write DEFAULT or RULE:pattern/replacement/ with an optional L or U, and commas between'
+        'write DEFAULT or RULE:pattern/replacement/ with an optional L or U, and separate rules with commas'
       throw badSetting(setting, `'${setting.value.slice(at).trim()}' is not a rule; ${form}`)
     }
     if (parts['isDefault'] !== undefined) rules.push(keepName)
     else if (parts['pattern'] !== undefined) rules.push(ruleOf(setting, parts))
   }
   if (rules.length > 0) return rules
-  throw badSetting(setting, 'there is no rule, so no certificate would be taken; write DEFAULT')
+  throw badSetting(
+    setting,
+    'there are no rules, so every certificate would be rejected; use DEFAULT',
+  )
 }
 
-/** Takes a certificate in DER. Returns null if no rule matches its subject. */
+/** Takes a DER certificate. Returns null if no rule matches its subject. */
 export function principalOfCertificate(der: Uint8Array, rules: MappingRules): Principal | null {
   const subject = subjectOf(der)
   for (const rule of rules) {
@@ -53,7 +56,8 @@ function ruleOf(
     const template = templateOf(replacement, new RegExp(`${source}|`, 'u').exec(''))
     return subject => {
       if (!whole.test(subject)) return null
-      // Kafka, too, searches anew for the replacement, so a lazy pattern may replace less than the whole name.
+      // Like Kafka, search again for the replacement, so a lazy pattern may replace only part of
+      // the name.
       const name = subject.replace(everywhere, template)
       if (letterCase === '') return name
       return letterCase === 'L' ? name.toLowerCase() : name.toUpperCase()
@@ -65,15 +69,22 @@ function ruleOf(
   }
 }
 
-/** Turns Java's replacement into JavaScript's. `empty` is a match of the pattern, and tells its groups. */
+/**
+ * Translates a Java replacement string to JavaScript. `empty` is a match of the pattern, used to
+ * list its groups.
+ */
 function templateOf(replacement: string, empty: RegExpExecArray | null): string {
   const groupCount = (empty?.length ?? 1) - 1
   return replacement.replaceAll(/\\.|\$(?:\d+|\{\w+\})?/gsu, token => {
     if (token.startsWith('\\')) return token === '\\$' ? '$$' : token.slice(1)
     const name = token.slice(2, -1)
     if (token[1] === '{' && name in (empty?.groups ?? {})) return `$<${name}>`
-    if (!/^\$\d/.test(token)) throw new SyntaxError(`${token} names no group; a dollar sign is \\$`)
-    // As in Java, digits belong to the number as long as there is such a group. Kafka keeps `$9` as text if there is none.
+    if (!/^\$\d/.test(token))
+      throw new SyntaxError(
+        `${token} does not refer to a group; write a literal dollar sign as \\$`,
+      )
+    // As in Java, the group number is the longest run of digits that refers to an existing group.
+    // Kafka keeps `$9` as text if there is no such group.
     let end = token.length
     while (end > 2 && Number(token.slice(1, end)) > groupCount) end--
     const group = Number(token.slice(1, end))

@@ -1,7 +1,7 @@
 /**
- * Parses the Java .properties syntax: `#` and `!` comments, `=`, `:` or blanks between key and value, `\` continues a
- * line and escapes, `\uXXXX`. Values are trimmed, as Kafka's ConfigDef does. A key that is given twice has its last
- * value.
+ * Parses the Java .properties syntax: `#` and `!` comments, `=`, `:` or blanks between key and
+ * value, `\` continues a line and escapes, `\uXXXX`. Values are trimmed, as Kafka's ConfigDef does.
+ * A key that is given twice has its last value.
  */
 export const parseProperties = (text: string): Map<string, string> =>
   new Map(propertyEntries(text).map(([key, value]) => [key, value.trim()]))
@@ -24,7 +24,8 @@ function logicalLines(text: string): readonly string[] {
     )
       continue
     const line: string = (continued ?? '') + stripped
-    // An odd number of backslashes at the end: the last one continues the line, the pairs before it are escapes.
+    // An odd number of backslashes at the end: the last one continues the line, the pairs before it
+    // are escapes.
     const backslashes = /\\*$/.exec(line)?.[0].length ?? 0
     if (backslashes % 2 === 1) continued = line.slice(0, -1)
     else {

@@ -6,10 +6,13 @@ export interface Setting {
   readonly value: string
 }
 
-/** Looks a key up, such as `ssl.keystore.location`. An empty value is a value. */
+/** Looks up a key, such as `ssl.keystore.location`. An empty value counts as set. */
 export type Settings = (key: string) => Setting | undefined
 
-/** The first of the listeners that has a key wins, and after them the key without a prefix. A client has no listener. */
+/**
+ * Looks keys up with each listener's prefix in order, and then without a prefix. Clients pass no
+ * listener.
+ */
 export function settingsOf(
   properties: ReadonlyMap<string, string>,
   ...listenerNames: readonly string[]
@@ -24,7 +27,7 @@ export function settingsOf(
   }
 }
 
-/** Returns undefined for a setting whose value is empty, as compose files write `${NAME:-}`. */
+/** Treats an empty value as unset, because compose files often contain `${NAME:-}`. */
 export const filled = (setting: Setting | undefined): Setting | undefined =>
   setting?.value.trim() === '' ? undefined : setting
 

@@ -1,15 +1,18 @@
-/** Which host names and which pages an HTTP server answers: its defences against DNS rebinding and forged requests. */
+/**
+ * Host and origin checks that protect an HTTP server against DNS rebinding and cross-site request
+ * forgery.
+ */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 
 export interface Sites {
   /** The names of this server, in lower case. */
   readonly ownHosts: readonly string[]
-  /** The value of `http.allowed.hosts`, in lower case. A name that begins with a dot stands for a domain. */
+  /** The value of `http.allowed.hosts`, in lower case. A leading dot matches all subdomains. */
   readonly allowedHosts: readonly string[]
 }
 
-/** Public name servers answer for none of these, so no foreign site can have such a name. */
+/** Public DNS does not resolve these domains, so a third-party site cannot have such a name. */
 const privateDomains = ['.localhost', '.local', '.internal', '.svc']
 
 export const isLoopback = (address: string | undefined): boolean =>
@@ -24,8 +27,9 @@ const isLocalhost = (name: string): boolean =>
     : isLoopback(name) || name === '0.0.0.0' || name === '::'
 
 /**
- * Returns whether the client says that it has addressed its own machine, without an HTTP proxy.
- * That includes a published container port and a tunnel. Only a browser cannot forge it.
+ * Returns whether the headers indicate that the client addressed localhost without an HTTP proxy.
+ * That includes a published container port and a tunnel. Any client other than a browser can forge
+ * these headers.
  */
 export const isAddressedToLocalhost = ({ headers, httpVersion }: IncomingMessage): boolean =>
   isLocalhost(hostnameOf(`http://${headers.host ?? ''}`) ?? '') &&
@@ -61,7 +65,10 @@ const hostnameOf = (url: string): string | null =>
 const isAmong = (name: string, names: readonly string[]): boolean =>
   names.some(each => (each.startsWith('.') ? name.endsWith(each) : name === each))
 
-/** A foreign page that has pointed its own name at this address (DNS rebinding) still sends that name. */
+/**
+ * A malicious page that points its own name at this address (DNS rebinding) still sends that name
+ * in Host.
+ */
 export function isOwnHost(header: string | undefined, { ownHosts, allowedHosts }: Sites): boolean {
   // Browsers always send the header.
   if (header === undefined || header === '') return true
@@ -71,7 +78,10 @@ export function isOwnHost(header: string | undefined, { ownHosts, allowedHosts }
   return isAmong(name, [...privateDomains, ...ownHosts, ...allowedHosts])
 }
 
-/** With `mayBeLinked`, a link on a foreign page may lead here. The page with the link cannot read the answer. */
+/**
+ * Returns whether a request is cross-site. `mayBeLinked` allows navigation by a link from another
+ * site, which cannot read the response.
+ */
 export function isFromForeignSite(
   {
     headers,

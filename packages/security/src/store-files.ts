@@ -5,12 +5,12 @@ import { printable } from '@trimaran/common/printable'
 import { textOfFile } from '@trimaran/common/text-file'
 import { badSetting, type Setting } from './settings.ts'
 
-/** A bundle of all public authorities has a quarter of a megabyte. */
+/** For comparison, a bundle of all public CAs is about 250 kB. */
 const storeBytesMax = 8 * 1024 * 1024
 
 const advice: Readonly<Record<string, string>> = {
-  ENOENT: 'does not exist; check the path, and in a container the mount',
-  EACCES: 'may not be read by the user of this process; change its owner or its mode',
+  ENOENT: 'does not exist; check the path and, in a container, the mount',
+  EACCES: 'is not readable by the user of this process; change its owner or permissions',
 }
 
 /** A drive letter without a separator, or a control character such as the `\n` of `\node.pem`. */
@@ -24,7 +24,7 @@ function problemOf(path: string, code: string): string {
 
 const kept = new Map<string, Buffer>()
 
-/** Lets these bytes stand for a file that the process has lost the right to read. */
+/** Caches the contents of a file that the process will no longer have permission to read. */
 export const keepStoreFile = (path: string, bytes: Buffer): void => void kept.set(path, bytes)
 
 /** Reads the file that the setting names. Throws BAD_CONFIG. */
@@ -39,23 +39,29 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
   const pair = status.isDirectory() ? await readPair(location) : null
   if (pair !== null) return pair
   if (!status.isFile()) {
-    const hint = status.isDirectory() ? '; Docker mounts a directory where a file is missing' : ''
+    const hint = status.isDirectory()
+      ? '; Docker creates a directory if the mounted file does not exist'
+      : ''
     throw badSetting(location, `${path} is not a file${hint}`)
   }
   if (status.size > storeBytesMax) {
     throw badSetting(
       location,
-      `${path} has ${status.size} bytes, too many for keys or certificates`,
+      `${path} is too large for a key or trust store (${status.size} bytes)`,
     )
   }
   return readFile(path).catch(fail)
 }
 
-/** Reads `tls.key` and `tls.crt`, as Kubernetes mounts a TLS secret. Returns null if the directory has no such key. */
+/**
+ * Reads `tls.key` and `tls.crt`, as Kubernetes mounts a TLS secret. Returns null if the directory
+ * has no such key.
+ */
 async function readPair(location: Setting): Promise<Buffer | null> {
   const key = await realpath(join(location.value, 'tls.key')).catch(() => null)
   if (key === null) return null
-  // Kubernetes renews both by turning a link, so the certificate beside the key's real file is of the same moment.
+  // Kubernetes updates both files by swapping a symlink, so the certificate next to the key's real
+  // path is from the same version.
   const beside = join(dirname(key), 'tls.crt')
   const certificate = await realpath(beside).catch(() => join(location.value, 'tls.crt'))
   const read = (value: string): Promise<string> =>
@@ -66,6 +72,6 @@ async function readPair(location: Setting): Promise<Buffer | null> {
 export const digestOf = (bytes: Uint8Array): string =>
   createHash('sha256').update(bytes).digest('hex')
 
-/** Returns the digest of what the file holds now, or the empty text if it cannot be read. */
+/** Returns the digest of the file's current contents, or the empty string if it cannot be read. */
 export const presentDigestOf = (path: string): Promise<string> =>
   readStoreFile({ key: '', value: path }).then(digestOf, () => '')

@@ -1,5 +1,6 @@
-// Certificates for clusters that live for a test or on a laptop (RFC 5280, ECDSA P-256). Node makes the keys and the signatures, but cannot
-// write a certificate. @peculiar/x509 can, and takes longer to load than a cluster takes to start: hence the few lines of DER below.
+// Generates certificates for test and development clusters (RFC 5280, ECDSA P-256). Node creates
+// keys and signatures, but cannot encode a certificate. @peculiar/x509 can, but takes longer to
+// load than a cluster takes to start, so this file has a small DER encoder.
 import {
   createHash,
   createPrivateKey,
@@ -20,25 +21,28 @@ export interface CertifiedKey {
   readonly certificate: string
 }
 
-/** An attribute of a name: `CN`, `OU`, `O`, `L`, `ST`, `C`, `DC`, `UID`, `emailAddress` or an OID, and its text, which is not parsed. */
+/**
+ * An attribute of a distinguished name: its type (`CN`, `OU`, `O`, `L`, `ST`, `C`, `DC`, `UID`,
+ * `emailAddress` or an OID) and its literal value.
+ */
 export type NameAttribute = readonly [type: string, value: string]
 
 export interface AuthorityOptions {
   /** A common name, or the attributes in the order of RFC 2253: the most specific first. */
   readonly subject?: string | readonly NameAttribute[]
-  /** By default an hour ago, for the clock of a container or a virtual machine that lags. */
+  /** Defaults to an hour ago, in case the clock of a container or virtual machine is behind. */
   readonly notBefore?: Date
-  /** By default in 825 days, the longest time that macOS takes for a server. */
+  /** Defaults to 825 days, the longest validity that macOS accepts for a server certificate. */
   readonly notAfter?: Date
-  /** Makes an intermediate authority. Without it, the authority signs its own certificate. */
+  /** Creates an intermediate CA. If omitted, the CA certificate is self-signed. */
   readonly issuer?: CertifiedKey
 }
 
 export interface CertificateOptions extends Omit<AuthorityOptions, 'issuer'> {
   readonly subject: string | readonly NameAttribute[]
-  /** The subject's alternative names: host names and IP addresses. */
+  /** The subject alternative names: host names and IP addresses. */
   readonly hosts?: readonly string[]
-  /** The extended key usages, by default both. An empty list leaves the extension out. */
+  /** The extended key usages; both by default. An empty list omits the extension. */
   readonly usages?: readonly ('server' | 'client')[]
 }
 
@@ -46,7 +50,7 @@ const HOUR_MS = 3_600_000
 const VALIDITY_MS = 825 * 24 * HOUR_MS
 
 export function createAuthority(options: AuthorityOptions = {}): CertifiedKey {
-  // Two authorities of one name in a trust store would make a verifier try the wrong key.
+  // If two CAs in a trust store had the same name, a verifier might try the wrong key.
   const subject = options.subject ?? `Trimaran throw-away CA ${randomBytes(4).toString('hex')}`
   return certify(options.issuer, { ...options, subject }, [
     extension(oids.basicConstraints, sequence(TRUE), 'critical'),
@@ -54,7 +58,7 @@ export function createAuthority(options: AuthorityOptions = {}): CertifiedKey {
   ])
 }
 
-/** Makes a key and its certificate. Without an authority the certificate is self-signed. */
+/** Creates a key and its certificate. Without an authority, the certificate is self-signed. */
 export function issueCertificate(
   authority: CertifiedKey | undefined,
   options: CertificateOptions,
@@ -82,7 +86,7 @@ function certify(
   const notBefore = options.notBefore ?? new Date(Date.now() - HOUR_MS)
   const notAfter = options.notAfter ?? new Date(Date.now() - HOUR_MS + VALIDITY_MS)
   const algorithm = sequence(oid(oids.ecdsaWithSha256))
-  // The strict verification of OpenSSL, which Python 3.13 turns on, wants both identifiers.
+  // OpenSSL's strict verification, which Python 3.13 enables, requires both identifiers.
   const identifiers = [
     extension(oids.subjectKeyId, der(OCTET_STRING, keyId(publicKey))),
     extension(oids.authorityKeyId, sequence(der(0x80, keyId(createPublicKey(issuerKey))))),
@@ -124,7 +128,7 @@ const UTF8_STRING = 0x0c
 const PRINTABLE_STRING = 0x13
 const IA5_STRING = 0x16
 const TRUE = der(0x01, Buffer.of(0xff))
-// The first byte of a bit string counts the unused bits of its last.
+// The first byte of a bit string is the number of unused bits in its last byte.
 const SIGNS_DATA = der(BIT_STRING, Buffer.of(7, 0x80))
 const SIGNS_CERTIFICATES_AND_CRLS = der(BIT_STRING, Buffer.of(1, 0x06))
 
@@ -154,12 +158,13 @@ function generalName(host: string): Buffer {
   if (isIPv4(host)) return der(0x87, Buffer.from(host.split('.').map(Number)))
   if (isIPv6(host)) return der(0x87, ipv6Bytes(host))
   const ascii = domainToASCII(host)
-  if (ascii === '') throw new RangeError(`${JSON.stringify(host)} is no host name or IP address`)
+  if (ascii === '') throw new RangeError(`${JSON.stringify(host)} is not a host name or IP address`)
   return der(0x82, Buffer.from(ascii))
 }
 
 function ipv6Bytes(address: string): Buffer {
-  // The URL parser turns an IPv4 tail into groups; a zone is no part of the address.
+  // The URL parser converts a trailing IPv4 address to hex groups. The zone id is not part of the
+  // address.
   const canonical = new URL(`http://[${address.replace(/%.*/, '')}]`).hostname.slice(1, -1)
   const [head = '', tail = ''] = canonical
     .split('::')
@@ -176,7 +181,7 @@ function extension(id: string, value: Buffer, critical?: 'critical'): Buffer {
   return sequence(oid(id), ...(critical ? [TRUE] : []), der(OCTET_STRING, value))
 }
 
-/** RFC 5280 wants two digits of the year from 1950 to 2049, and four otherwise. */
+/** RFC 5280 requires a two-digit year from 1950 to 2049, and a four-digit year otherwise. */
 function time(date: Date): Buffer {
   const text = date.toISOString().replaceAll(/[-:T]|\.\d+/g, '')
   const year = date.getUTCFullYear()
@@ -187,7 +192,7 @@ function time(date: Date): Buffer {
 
 function oid(text: string): Buffer {
   if (!/^[0-2](\.\d+)+$/.test(text))
-    throw new RangeError(`${JSON.stringify(text)} is no attribute of a name and no OID`)
+    throw new RangeError(`${JSON.stringify(text)} is not a known name attribute or an OID`)
   const [first = 0n, second = 0n, ...rest] = text.split('.').map(BigInt)
   const bytes = [first * 40n + second, ...rest].flatMap(arc => {
     const digits = [Number(arc & 0x7fn)]
@@ -209,7 +214,10 @@ function der(tag: number, ...parts: readonly Buffer[]): Buffer {
   return Buffer.concat([Buffer.of(tag, ...length), content])
 }
 
-/** Verifiers compare an issuer's name byte by byte, so it is copied out of the certificate, which OpenSSL has parsed before. */
+/**
+ * Verifiers compare issuer names byte by byte, so the name is copied from the certificate after
+ * OpenSSL has validated it.
+ */
 function subjectOf(certificate: string): Buffer {
   return readSubject(new X509Certificate(certificate).raw).encoded
 }

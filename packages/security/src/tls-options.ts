@@ -13,24 +13,27 @@ import { digestOf, presentDigestOf, readStoreFile } from './store-files.ts'
 import { versionsAndSuitesOf } from './tls-versions.ts'
 
 export interface TlsMaterial {
-  /** For `tls.createSecureContext`. `key`, `cert` and `ca` are PEM texts; without `ca` the public authorities count. */
+  /**
+   * For `tls.createSecureContext`. `key`, `cert` and `ca` are PEM. Without `ca`, the public CAs are
+   * trusted.
+   */
   readonly options: SecureContextOptions & {
     readonly key?: string
     readonly cert?: string
     readonly ca?: string[]
   }
   readonly clientAuth: ClientAuth
-  /** The side that dials compares the host's name with the certificate. */
+  /** Whether the connecting side verifies the host name against the certificate. */
   readonly verifiesHostNames: boolean
-  /** The own certificate; null for a client without one. */
+  /** This side's certificate; null for a client without one. */
   readonly certificate: X509Certificate | null
-  /** The paths of the files that were read, each with the digest of what it held. */
+  /** The digest of each file that was read, by path. */
   readonly files: ReadonlyMap<string, string>
-  /** What the user should hear. Each text begins with its key. */
+  /** Warnings for the user. Each starts with its config key. */
   readonly warnings: readonly string[]
 }
 
-/** What Kafka and Java use anyway. */
+/** The Kafka and Java defaults, which are the only values accepted for these keys. */
 const ownClasses: Readonly<Record<string, string | null>> = {
   'ssl.engine.factory.class': 'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory',
   'ssl.provider': 'SunJSSE',
@@ -42,7 +45,10 @@ interface LoadOptions {
   readonly allowsInvalidDates?: (certificate: X509Certificate) => boolean
 }
 
-/** Reads and checks Kafka's `ssl.*` keys. A server needs a key store. Throws BAD_CONFIG with the key that is wrong. */
+/**
+ * Loads and validates Kafka's `ssl.*` settings. A server needs a key store. Throws BAD_CONFIG,
+ * naming the invalid key.
+ */
 export async function loadTls(
   settings: Settings,
   side: 'server' | 'client',
@@ -66,11 +72,11 @@ export async function loadTls(
   if (trust?.certificates.length === 0) {
     throw badSetting(
       trust.source,
-      `${trust.name} holds no certificate; add those of the authorities to trust`,
+      `${trust.name} contains no certificate; add the certificates of the CAs to trust`,
     )
   }
   if (trust === null && side === 'server' && clientAuth !== 'none') {
-    const effect = 'so a certificate of any public authority is taken; name a trust store'
+    const effect = 'so client certificates from any public CA are accepted; configure a trust store'
     warnings.push(`ssl.truststore.location: it is not set, ${effect}`)
   }
   const options = {
@@ -83,7 +89,7 @@ export async function loadTls(
   const store = await loadKeyStore(reader)
   if (store === null) {
     if (side === 'client') return { ...common, options, certificate: null }
-    const way = 'name a PEM, PKCS12 or JKS file with the private key and the certificate'
+    const way = 'set it to a PEM, PKCS12 or JKS file with the private key and the certificate'
     throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${way}`)
   }
   const identity = identityOf(store)
@@ -100,12 +106,12 @@ export async function loadTls(
   } catch (error) {
     const { reason = 'no reason given' } = error as { reason?: string }
     const way = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
-    throw badSetting(store.source, `OpenSSL does not take ${store.name} (${reason}); ${way}`)
+    throw badSetting(store.source, `OpenSSL rejected ${store.name} (${reason}); ${way}`)
   }
   return { ...common, options: whole, certificate: identity.certificate }
 }
 
-/** Returns whether one of the files holds something else than when it was read. */
+/** Returns whether any file's contents have changed since it was read. */
 export async function haveFilesChanged({ files }: Pick<TlsMaterial, 'files'>): Promise<boolean> {
   for (const [path, digest] of files) if ((await presentDigestOf(path)) !== digest) return true
   return false
@@ -115,7 +121,10 @@ function refuseJavaClasses(settings: Settings): void {
   for (const [key, own] of Object.entries(ownClasses)) {
     const setting = filled(settings(key))
     if (setting === undefined || setting.value === own) continue
-    throw badSetting(setting, `${setting.value} is Java code and cannot run here; remove the key`)
+    throw badSetting(
+      setting,
+      `${setting.value} is a Java class and cannot be loaded; remove the key`,
+    )
   }
 }
 
@@ -124,10 +133,10 @@ function verifiesHostNamesOf(settings: Settings): boolean {
   if (setting === undefined) return true
   const algorithm = setting.value.trim().toLowerCase()
   if (algorithm === 'https') return true
-  // `none` is librdkafka's word.
+  // `none` is librdkafka's spelling.
   if (algorithm === '' || algorithm === 'none') return false
   throw badSetting(
     setting,
-    `'${setting.value}' is not known; use https, or the empty value for no check`,
+    `'${setting.value}' is not valid; use https, or an empty value to disable host name verification`,
   )
 }

@@ -5,7 +5,9 @@ import { badSetting, filled, type Setting } from './settings.ts'
 const versions = ['TLSv1.2', 'TLSv1.3'] as const
 type Version = (typeof versions)[number]
 type VersionsAndSuites = Pick<SecureContextOptions, 'minVersion' | 'maxVersion' | 'ciphers'>
-/** Many files still list these. Java takes the names, and does not speak them either. */
+/**
+ * Many config files still list these. Java also accepts the names without enabling the protocols.
+ */
 const retiredVersions: readonly string[] = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
 
 /** These names are the same in Java and in OpenSSL. */
@@ -30,7 +32,7 @@ const ciphers = {
   AES_256_CBC_SHA384: 'AES256-SHA384',
 }
 const absentPairs = /^TLS_(?:ECDHE.*256_CBC_SHA256|RSA.*CBC_SHA384|RSA.*CHACHA20.*)$/
-/** OpenSSL's names of the suites of TLS 1.2, by Java's. */
+/** Maps the Java names of TLS 1.2 cipher suites to the OpenSSL names. */
 export const suitesOf12: ReadonlyMap<string, string> = new Map(
   Object.entries(exchanges)
     .flatMap(([exchange, prefix]) =>
@@ -60,14 +62,14 @@ export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
       `${unknown} is not a cipher suite; use Java's names, such as ${examples}`,
     )
   }
-  // OpenSSL would offer all suites of a version of which none is named.
+  // Disable a TLS version with no listed suite, because OpenSSL would offer all of its suites.
   const usable = enabled.filter(version =>
     names.some(name => suitesOf12.has(name) === (version === 'TLSv1.2')),
   )
   if (usable.length === 0) {
     throw badSetting(
       setting,
-      `none of these is a suite of ${enabled.join(' or ')}; add one, or remove the key`,
+      `none of these cipher suites works with ${enabled.join(' or ')}; add one, or remove the key`,
     )
   }
   const list = names.map(name => suitesOf12.get(name) ?? name).join(':')
@@ -88,7 +90,7 @@ function enabledVersionsOf(reader: StoreReader): readonly Version[] {
     return versions.filter(each => names.includes(each))
   throw badSetting(
     setting,
-    `'${unknown ?? setting.value}' is not spoken; use ${versions.join(', ')} or both`,
+    `'${unknown ?? setting.value}' is not supported; use ${versions.join(', ')} or both`,
   )
 }
 
@@ -98,6 +100,6 @@ function withoutRetired(
   isRetired: (name: string) => boolean,
 ): readonly string[] {
   const retired = itemsOf(setting).filter(isRetired)
-  if (retired.length > 0) warn(setting, `left out as obsolete: ${retired.join(', ')}`)
+  if (retired.length > 0) warn(setting, `ignoring obsolete values: ${retired.join(', ')}`)
   return itemsOf(setting).filter(name => !isRetired(name))
 }

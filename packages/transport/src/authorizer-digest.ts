@@ -1,8 +1,14 @@
-/** Each node reads its authorizer's settings for itself, so one node with other settings is a hole in the cluster. */
+/**
+ * Each node reads its own authorizer settings, so one node with different settings is a security
+ * hole for the whole cluster.
+ */
 import { createHash } from 'node:crypto'
 import { authorizerSettingsOf } from '@trimaran/broker'
 
-/** Nodes compare this in their hellos. It is empty without an authorizer, as in the hello of an earlier release. */
+/**
+ * Nodes compare this digest in their Hello messages. It is empty without an authorizer, and in the
+ * Hello of an earlier release.
+ */
 export function authorizerDigest(properties: ReadonlyMap<string, string>): string {
   const settings = authorizerSettingsOf(properties)
   if (settings === null) return ''
@@ -10,9 +16,9 @@ export function authorizerDigest(properties: ReadonlyMap<string, string>): strin
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
-/** Says how two nodes with different digests differ. */
+/** Describes the difference between two nodes whose digests differ. */
 export function authorizerDifference(own: string, ofPeer: string): string {
   if (own === '') return 'this node has no authorizer.class.name, and allows everything'
   if (ofPeer === '') return 'the peer has no authorizer.class.name, and allows everything'
-  return 'super.users or allow.everyone.if.no.acl.found differ; give all nodes the same'
+  return 'super.users or allow.everyone.if.no.acl.found differ; use the same values on all nodes'
 }

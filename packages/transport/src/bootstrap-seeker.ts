@@ -16,8 +16,9 @@ interface SeekerPorts {
 }
 
 /**
- * Dials the bootstrap servers while no node is linked. It also does so while a peer is unreachable:
- * that peer may be a bootstrap server itself, at a new address that only its name leads to.
+ * Dials the bootstrap servers while no node is connected. It also dials them while a peer is
+ * unreachable, because that peer may be a bootstrap server whose name now resolves to a new
+ * address.
  */
 export class BootstrapSeeker {
   readonly #ports: SeekerPorts
@@ -34,7 +35,7 @@ export class BootstrapSeeker {
     return this.#sought.map(({ server }) => server)
   }
 
-  /** Stops all dials to the former servers. */
+  /** Cancels all dials to the previous servers. */
   setServers(servers: readonly HostPort[]): void {
     this.#cancelRound?.()
     this.#cancelRound = null
@@ -64,7 +65,7 @@ export class BootstrapSeeker {
       if (!linked.some(address => isSameAddress(address, server))) dialer.dial(server)
   }
 
-  /** The name has its first addresses, or other ones than before. */
+  /** Called when a host name resolves for the first time, or to different addresses. */
   resolved(host: string): void {
     if (this.#cancelRound === null || this.#ports.linkedAddresses().length > 0) return
     for (const { server, dialer } of this.#sought) {
@@ -79,12 +80,13 @@ export class BootstrapSeeker {
     const server = authority(host, port)
     if (linkedAddresses().length === 0) troubles.dialFailed(null, server, reason)
     if (refusal === null || refusal === redundantLink || refusal === this.#loggedRefusal) return
-    // A load balancer leads to other nodes in turn, whose refusals would fill the log.
+    // Behind a load balancer each dial may reach a different node, and their rejections would flood
+    // the log.
     if (this.#wasLinked && this.#loggedRefusal !== null) return
     this.#loggedRefusal = refusal
     logEvent('warn', 'link refused', { server, reason: refusal })
   }
 }
 
-/** The objection to a bootstrap server that leads to a node that is linked already. */
-export const redundantLink = 'the node is linked already'
+/** The reason for dropping a bootstrap link to a node that is already connected. */
+export const redundantLink = 'the node is already connected'

@@ -3,9 +3,15 @@ import type { HostNames } from '@trimaran/runtime/host-names'
 import type { LinkStream } from './link-stream.ts'
 import { refusalPrefix } from './rpc/objections.ts'
 
-/** A dial without an answer has failed after this, so that the next one finds at once a peer that has come back. */
+/**
+ * A dial times out after this long, so that the next attempt quickly finds a peer that has
+ * restarted.
+ */
 const dialTimeoutMs = 1_000
-/** One such dial stays open for this long beside the later ones: a far or crowded link needs more for three round trips. */
+/**
+ * One timed-out dial stays open this long alongside later attempts, because a slow or congested
+ * network needs more time for three round trips.
+ */
 const slowDialTimeoutMs = 10_000
 
 export interface DialerPorts {
@@ -17,11 +23,11 @@ export interface DialerPorts {
 
 export interface DialEvents {
   /**
-   * Greets the peer on a new stream, and calls `answered` when the peer has greeted back. `adopt` takes the stream over
-   * and returns null, or returns an objection to the peer.
+   * Sends the Hello on a new stream, and calls `answered` when the peer's Hello arrives. `adopt`
+   * takes ownership of the stream and returns null, or returns the reason for rejecting the peer.
    */
   opened(stream: LinkStream, answered: (adopt: () => string | null) => void): void
-  /** `refusal` is set if a node has answered, and one side has refused the other by name. */
+  /** `refusal` is set if a node responded, and either side explicitly rejected the other. */
   failed(reason: string, refusal: string | null): void
 }
 
@@ -30,13 +36,16 @@ interface Attempt {
   cancelTimeout: () => void
 }
 
-/** Dials one peer at the addresses that its name is known to have, one after the other. */
+/** Dials one peer, trying each resolved address of its host name in order. */
 export class Dialer {
   readonly #ports: DialerPorts
   readonly #events: DialEvents
   #current: Attempt | null = null
   #slow: Attempt | null = null
-  /** Selects the address. It moves on when one fails, so the next dial begins with the one that has worked. */
+  /**
+   * Selects the address. It advances on failure, so the next dial starts with the address that last
+   * worked.
+   */
   #turn = 0
 
   constructor(ports: DialerPorts, events: DialEvents) {
@@ -48,7 +57,9 @@ export class Dialer {
     return this.#current !== null
   }
 
-  /** Does nothing while a dial is under way. Fails within the call if no address is known. */
+  /**
+   * Does nothing while a dial is in progress. Fails synchronously if the host has no known address.
+   */
   dial(target: HostPort): void {
     if (this.isDialing) return
     const { names } = this.#ports
@@ -58,7 +69,7 @@ export class Dialer {
     else this.#events.failed(names.troubleOf(target.host) ?? `${target.host} has no address`, null)
   }
 
-  /** Gives up what is under way, and reports nothing of it. */
+  /** Cancels the dials in progress without reporting a failure. */
   stop(): void {
     for (const attempt of [this.#current, this.#slow]) {
       if (attempt === null) continue
@@ -83,7 +94,7 @@ export class Dialer {
       stream,
       cancelTimeout: clock.wakeAt(clock.monotonicMs() + dialTimeoutMs, () => {
         this.#keepAsSlow(attempt)
-        fail(`no answer within ${dialTimeoutMs} ms`, null, false)
+        fail(`no response within ${dialTimeoutMs} ms`, null, false)
       }),
     }
     this.#current = attempt
@@ -130,9 +141,9 @@ const errorTexts: Readonly<Record<string, string>> = {
   ENETUNREACH: 'no route to the network',
 }
 
-/** gRPC wraps the system's error in several sentences, and adds the time. */
+/** Extracts the system error, which gRPC wraps in several sentences and a timestamp. */
 function plainReason(reason: string | null): string {
   const code = /\bE[A-Z]{4,}\b/.exec(reason ?? '')?.[0]
   if (code !== undefined) return `${errorTexts[code] ?? 'connection failed'} (${code})`
-  return 'the connection was closed before a node answered'
+  return 'the connection was closed before the peer responded'
 }

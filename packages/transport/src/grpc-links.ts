@@ -34,26 +34,36 @@ import type {
   UnreachablePeer,
 } from './rpc/peer-links.ts'
 
-/** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/internals/decisions.md, 15). */
+/**
+ * A peer is reported as gone if its link broke and a redial gets no response within this time
+ * (docs/internals/decisions.md, 15).
+ */
 const goneAfterMs = 200
 const redialBackoffMinMs = 20
 const redialBackoffMaxMs = 200
 /**
- * A pause before the next dial to a peer that has refused the link by name: it is of another cluster, is another node,
- * or is still linked to a former process of this node.
+ * The redial backoff after a peer explicitly rejected the link: it belongs to another cluster, has
+ * another node id, or is still connected to a previous process of this node.
  */
 const refusedBackoffMs = 500
-/** A peer to which nothing was sent for this long is dialled again only if it is a member, and less often. */
+/**
+ * If nothing was sent to a peer for this long, it is redialed only if it is a cluster member, and
+ * less often.
+ */
 const interestMs = 10_000
 const memberBackoffMs = 1_000
-/** Interval at which the receiver hears of look-ups that are under way. A sole voter waits 500 ms before it founds. */
+/**
+ * How often pending DNS lookups are reported to the receiver. A sole voter waits 500 ms before it
+ * bootstraps a quorum.
+ */
 const lookingUpIntervalMs = 100
-/** A stream that sends no hello for this long is closed. */
+/** A stream that sends no Hello for this long is closed. */
 const helloTimeoutMs = 2_000
 
 /**
- * Links to peers over gRPC: one long-lived link per pair, of raw envelope frames. Either side may dial; both sides
- * write to the link that came first. The first frame in each direction is a hello; no other frame is looked at before.
+ * Inter-node links over gRPC: one long-lived link per pair of nodes, carrying raw envelope frames.
+ * Either side may dial, and both write to the link that was established first. The first frame in
+ * each direction must be a Hello; nothing else is processed before it.
  */
 export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions
@@ -136,7 +146,10 @@ export class GrpcLinks implements PeerLinks {
     return this.#options.guard ?? null
   }
 
-  /** Dials the known peers, which are the voters, so that the quorum's first message need not wait for a connection. */
+  /**
+   * Dials the known peers (the voters), so that the first quorum message does not have to wait for
+   * a connection.
+   */
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
     const wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
@@ -158,12 +171,12 @@ export class GrpcLinks implements PeerLinks {
     if (known !== null && isSameAddress(known, address)) return
     peer.address = address
     peer.backoffMs = redialBackoffMinMs
-    // The address must be known before a link breaks: the dial that follows has 200 ms.
+    // Resolve the name now, because the redial after a link breaks has only 200 ms.
     this.#names.refresh(address.host)
     if (peer.cancelRedial !== null) this.#dial(peer)
   }
 
-  /** Dials the peers without a link at these addresses, which may be newer than those in the metadata. */
+  /** Dials unconnected peers at these addresses, which may be newer than those in the metadata. */
   suggest(peers: readonly PeerAddress[]): void {
     for (const { nodeId, host, port } of peers) {
       if (nodeId === this.#options.nodeId) continue
@@ -175,7 +188,7 @@ export class GrpcLinks implements PeerLinks {
     }
   }
 
-  /** Returns true if there is a link to the node. Otherwise the node is dialled. */
+  /** Returns true if there is a link to the node. Otherwise dials it and returns false. */
   reach(nodeId: NodeId): boolean {
     const peer = this.#peer(nodeId)
     peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
@@ -183,7 +196,7 @@ export class GrpcLinks implements PeerLinks {
     return peer.links.length > 0
   }
 
-  /** Takes the connection of a node that has come to a listener for clients. */
+  /** Accepts an inter-node connection that arrived on a shared client listener. */
   inject(socket: Socket): void {
     this.#transport.inject(socket)
   }
@@ -208,7 +221,7 @@ export class GrpcLinks implements PeerLinks {
     if (!this.#authorizer.authorize(to, link, frame, 'outgoing')) return false
     const refusal =
       link.stream.queuedBytes > waitingBytesMax
-        ? 'the peer does not read what is sent to it'
+        ? 'the peer is not reading from the link'
         : link.framing.send(frame, lane)
     if (refusal !== null) this.#troubles.dropped(to, totalLength(frame), refusal)
     return refusal === null
@@ -242,7 +255,10 @@ export class GrpcLinks implements PeerLinks {
     ]
   }
 
-  /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */
+  /**
+   * Closes every link immediately and stops listening. To the peers this looks like a killed
+   * process.
+   */
   close(): void {
     if (this.#closed) return
     this.#closed = true
@@ -312,7 +328,8 @@ export class GrpcLinks implements PeerLinks {
         claim: { clusterId, nodeId, toNodeId },
         host,
         mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
-        // The 200 ms are for this answer, and not for the handshake. If the dial fails after all, the peer is judged then.
+        // The 200 ms limit applies to the first response, not the whole handshake. If the dial
+        // fails later, the peer is reported as gone then.
         answered: () => this.#peers.get(toNodeId)?.cancelJudgement(),
       })
     return new Dialer(
@@ -350,7 +367,10 @@ export class GrpcLinks implements PeerLinks {
     peer.dialer.dial(target)
   }
 
-  /** A name has its first addresses, or other ones than before. Dials to the former ones are given up. */
+  /**
+   * Called when a host name resolves for the first time, or to different addresses. Cancels dials
+   * to the previous ones.
+   */
   #resolved(host: string): void {
     if (this.#closed) return
     for (const peer of this.#peers.values()) {
@@ -362,7 +382,10 @@ export class GrpcLinks implements PeerLinks {
     this.#seeker.resolved(host)
   }
 
-  /** Tells the receiver which of the names that it has started with have no answer yet, until all have one. */
+  /**
+   * Periodically reports the startup host names that have not resolved yet to the receiver, until
+   * all have.
+   */
   #tellLookUps(): void {
     const { clock, nodeId, advertised } = this.#options
     const own = [advertised, ...this.#seeker.servers]
@@ -404,7 +427,7 @@ export class GrpcLinks implements PeerLinks {
     )
   }
 
-  /** Reports a peer as gone if its last link broke and the dial after that was refused or not answered in time. */
+  /** Reports a peer as gone if its last link broke and the redial was refused or timed out. */
   #judge(peer: Peer, isRefused = false): void {
     if (this.#closed || !peer.suspect || peer.links.length > 0) return
     peer.suspect = false
@@ -425,7 +448,7 @@ export class GrpcLinks implements PeerLinks {
     const greeted = (stream: LinkStream, hello: Hello): string | null => {
       const objection = this.#objection(hello, null)
       if (objection !== null) return objection
-      // A second link is kept: the peer may have dialled at the same time, and may use this one.
+      // Keep a second link: the peer may have dialed at the same time, and may be using this one.
       if (this.#peer(hello.nodeId).links.length > 1) return redundantLink
       this.#learnFromHello(stream, hello)
       this.#established(this.#peer(hello.nodeId), stream, hello)
@@ -475,14 +498,14 @@ export class GrpcLinks implements PeerLinks {
     stream.onMessage(message => {
       const hello = helloIn(message)
       if (hello !== null) return greeted(hello)
-      this.#options.logEvent('warn', 'link without a hello closed')
+      this.#options.logEvent('warn', 'closed a link that did not start with a Hello')
       stream.destroy()
     })
   }
 
   /**
-   * Returns why the sender of this hello is refused, or null. `expected` is the node that this side has dialled, if it
-   * knows.
+   * Returns the reason to reject the sender of this Hello, or null. `expected` is the node that
+   * this side dialed, if known.
    */
   #objection(hello: Hello, expected: NodeId | null): string | null {
     const objection = objectionTo(hello, this.#options, expected)
@@ -490,8 +513,9 @@ export class GrpcLinks implements PeerLinks {
     const copy = this.#copyGuard?.objectionTo(hello) ?? null
     const linked = this.#peers.get(hello.nodeId)?.links[0]
     if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
-      // The links of a dead process break within milliseconds, those of a vanished machine within the keepalive time.
-      const inUse = `node id ${hello.nodeId} is in use by another process that is linked already`
+      // The links of a dead process break within milliseconds, and those of a failed machine within
+      // the keepalive timeout.
+      const inUse = `node id ${hello.nodeId} is in use by another process that is already connected`
       return copy === null ? inUse : `${inUse}; ${copy}`
     }
     return copy
@@ -529,7 +553,10 @@ export class GrpcLinks implements PeerLinks {
     logEvent('debug', 'link is up', { peer: peer.nodeId })
     if (hello.authorizerDigest !== authorizerDigest) {
       const reason = authorizerDifference(authorizerDigest, hello.authorizerDigest)
-      logEvent('warn', 'nodes differ in their authorizers', { peer: peer.nodeId, reason })
+      logEvent('warn', 'authorizer configuration differs between nodes', {
+        peer: peer.nodeId,
+        reason,
+      })
     }
     this.#receiver?.reachable(peer.nodeId)
   }
@@ -573,7 +600,7 @@ export class GrpcLinks implements PeerLinks {
       this.#dial(peer)
       this.#seeker.seek()
     } else if (at === 0) {
-      // Frames under way on the broken stream are lost. The other stream takes over.
+      // Frames in flight on the broken link are lost. The other link takes over.
       this.#receiver?.reachable(peer.nodeId)
     }
   }

@@ -23,19 +23,29 @@ import { NodePort, securedPreface } from '@trimaran/listener/node-port'
 import { helloIn } from './rpc/envelope.ts'
 import type { Claim } from './rpc/objections.ts'
 
-/** Parts and chunks have 1 MiB at most (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
+/**
+ * Parts and chunks are at most 1 MiB (rpc/frame-assembler.ts), so a much larger message is invalid.
+ */
 const messageBytesMax = 2 * 1024 * 1024
-/** A node that is refused for dialling in plaintext is heard only for its hello. */
+/** From a plaintext peer that will be rejected, only the Hello is read. */
 const helloBytesMax = 4_096
-/** A half-open connection (a pulled cable) is found within the sum of these two. Session timeouts are near 9 s. */
+/**
+ * A half-open connection (such as a pulled cable) is detected within the sum of these two, which is
+ * about the 9 s session timeout.
+ */
 const keepaliveTimeMs = 5_000
 const keepaliveTimeoutMs = 4_000
-/** This leaves room for one link per peer and direction, and dials that are about to be refused. */
+/** Enough for one link per peer and direction, plus dials that are about to be rejected. */
 const streamsPerConnectionMax = 16
-/** MB that one HTTP/2 session of a peer may hold: windows, and frames written but not sent. */
+/**
+ * The memory limit of one HTTP/2 session, in MB. It covers flow control windows and unsent frames.
+ */
 const sessionMemoryMbMax = 64
 
-/** The dialling node writes to the first stream, and the accepting node to the second (link-stream.ts says why). */
+/**
+ * The dialing node writes to the first stream, and the accepting node to the second (see
+ * link-stream.ts).
+ */
 const linkPath = `${servicePath}Link`
 const linkBackPath = `${servicePath}LinkBack`
 
@@ -52,12 +62,15 @@ const commonOptions: Grpc.ChannelOptions = {
 export interface Visitors {
   readonly accept: (stream: LinkStream) => void
   readonly clients: (socket: Socket) => void
-  /** Returns why an authenticated node is not the one to link with, or null. */
+  /** Returns the reason to reject an authenticated peer, or null. */
   readonly objectionTo: (claim: Claim) => string | null
   readonly logEvent: LogEvent
 }
 
-/** The part of gRPC that touches the network: a server, and two clients per dial. Loaded when a node opens its links. */
+/**
+ * The network layer of the links: a gRPC server, and two clients per dial. grpc-js is loaded when a
+ * node opens its links.
+ */
 export class GrpcTransport {
   readonly #grpc: typeof Grpc
   readonly #clients = new Set<Grpc.Client>()
@@ -72,7 +85,7 @@ export class GrpcTransport {
   #port = 0
   #closed = false
 
-  /** Without a guard the links are in plaintext. The transport closes the guard. */
+  /** Without a guard, links are plaintext. The transport owns the guard and closes it. */
   static async load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
     return new GrpcTransport(await import('@grpc/grpc-js'), guard)
   }
@@ -86,7 +99,9 @@ export class GrpcTransport {
     return this.#port
   }
 
-  /** Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN. */
+  /**
+   * Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN.
+   */
   async listen(address: BindAddress, visitors: Visitors): Promise<number> {
     const { accept, clients, logEvent } = visitors
     this.#serve =
@@ -96,7 +111,7 @@ export class GrpcTransport {
     return this.#port
   }
 
-  /** Returns the rights of the peer on a link that has delivered a message. */
+  /** Returns the peer's permissions. Valid once the link has delivered a message. */
   grantOf(link: LinkStream): LinkGrant {
     return must(this.#grants.get(link), 'the grant of a link')
   }
@@ -133,7 +148,7 @@ export class GrpcTransport {
     }
   }
 
-  /** `serve` gives the server a connection. */
+  /** `serve` passes a connection to the server. */
   #server(
     accept: (link: LinkStream, remoteAddress: string) => void,
     grant: LinkGrant,
@@ -148,13 +163,15 @@ export class GrpcTransport {
     })
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
       const [linkId] = call.metadata.get(linkIdKey)
-      // A client writes to its stream directly from these headers on. One of 0.1.0 keeps what it has sent until they come.
+      // Send the headers immediately. Once they arrive, a client writes directly to its HTTP/2
+      // stream, and a 0.1.0 client stops retaining sent messages.
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call, receivedBytesMax)
       const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
       if (http2Stream !== null && this.#takesOverStreams) stream.takeOver(http2Stream)
       stream.begun()
-      // A stream with fewer rights must not become half of a link with more.
+      // The grant is part of the key, so that a less privileged stream cannot be paired with a more
+      // privileged one.
       const pairKey = `${grantKey(grant)} ${String(linkId)}`
       // The first build of 0.1.0 sends no id, and uses one stream for both directions.
       const link = typeof linkId === 'string' ? this.#pairs.add(pairKey, stream, direction) : stream
@@ -171,15 +188,15 @@ export class GrpcTransport {
     return { server, serve: socket => injector.injectConnection(socket) }
   }
 
-  /** Serves a connection that has begun with the first bytes of a link, on whichever port. */
+  /** Serves a connection, from any port, whose first bytes identify it as an inter-node link. */
   inject(socket: Socket): void {
     if (this.#closed || this.#serve === null) socket.destroy()
     else this.#serve(socket)
   }
 
   /**
-   * Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. `host` is an IP address. A
-   * transport with a guard needs `dial`.
+   * Makes one attempt on dedicated connections, so that gRPC's backoff cannot delay it. `host` is
+   * an IP address. `dial` is required if the transport has a guard.
    */
   dial(host: string, port: number, dial?: Dial): LinkStream {
     const linkId = randomUUID()
@@ -193,7 +210,7 @@ export class GrpcTransport {
         this.#grants.set(link, first)
         if (grantKey(first) === grantKey(connected.grant)) return connected
         connected.socket.destroy()
-        throw new Error('the two connections of the link have different rights')
+        throw new Error('the two connections of the link were granted different scopes')
       })
     const link = joinStreams(
       this.#call(address, linkPath, linkId, secure),
@@ -211,7 +228,7 @@ export class GrpcTransport {
       'grpc.keepalive_permit_without_calls': 1,
       'grpc.enable_http_proxy': 0,
       'grpc.enable_retries': 0,
-      // With room to keep a message for another attempt, grpc-js calls its write done before it is.
+      // With a retry buffer, grpc-js reports a write as complete before it has been sent.
       'grpc.per_rpc_retry_buffer_size': 0,
       'grpc.use_local_subchannel_pool': 1,
       'grpc.service_config_disable_resolution': 1,
@@ -232,7 +249,7 @@ export class GrpcTransport {
       ...(securing && { mayReceive: securing.checkHandshake }),
     })
     call.on('metadata', () => stream.begun())
-    // A status follows every error and says the same.
+    // Every error is followed by a status with the same information.
     call.on('error', () => {})
     call.on('status', ({ code, details }) => {
       stopWaiting()
@@ -240,14 +257,14 @@ export class GrpcTransport {
       securing?.abort()
       this.#clients.delete(client)
       const { OK, UNIMPLEMENTED } = this.#grpc.status
-      // The first build of 0.1.0 does not know the second stream, and answers on the first.
+      // The first build of 0.1.0 does not implement the second stream, and responds on the first.
       if (path !== linkBackPath || code !== UNIMPLEMENTED)
         stream.finish(code === OK ? null : (securing?.refusal ?? details))
     })
     return stream
   }
 
-  /** Ends every connection at once. To the peers it looks like a killed process. */
+  /** Closes every connection immediately. To the peers this looks like a killed process. */
   close(): void {
     if (this.#closed) return
     this.#closed = true
@@ -294,5 +311,8 @@ function serverStream(call: ServerCall, receivedBytesMax: number): CallStream {
   return stream
 }
 
-/** gRPC's status of a refusal by name: it holds as long as the peer belongs to another cluster or is another node. */
+/**
+ * The gRPC status of an explicit rejection, which persists as long as the peer has the wrong
+ * cluster id or node id.
+ */
 const failedPrecondition = 9

@@ -1,24 +1,36 @@
 /**
- * A link between two nodes has one connection for each direction, and the dialling node opens both.
+ * A link between two nodes has one connection for each direction, and the dialing node opens both.
  *
- * One connection would not do. Node's HTTP/2 session stops reading while its socket does not take a write. If two nodes
- * send each other more than the kernel buffers, each then waits for the other to read, until the keepalive ends the link.
+ * A single connection could deadlock. Node's HTTP/2 session stops reading while a write to its
+ * socket is blocked, so two nodes that send each other more than the kernel buffers would each wait
+ * for the other until the keepalive closed the link.
  */
 
 export interface LinkStream {
-  /** Sends a message. Its pieces must not change from then on; those that `markOwned` has marked are freed. */
+  /**
+   * Sends a message. Its pieces must not be modified afterwards; those marked with `markOwned` are
+   * freed.
+   */
   write(message: readonly Uint8Array[]): void
-  /** Bytes written and not yet taken by the connection. */
+  /** Bytes written but not yet flushed to the connection. */
   readonly queuedBytes: number
-  /** Ends the stream at once. `onClose` is called at both ends, and gets `reason` at the peer. */
+  /**
+   * Closes the stream immediately. `onClose` is called at both ends, and receives `reason` at the
+   * peer.
+   */
   destroy(reason?: string): void
   /** Replaces the receiver. Nothing is read before the first one is set. */
   onMessage(receive: (message: Buffer) => void): void
-  /** Replaces the listener, which is called once when the stream ends. The reason is null for a plain end. */
+  /**
+   * Replaces the listener, which is called once when the stream ends. The reason is null for a
+   * normal close.
+   */
   onClose(closed: (reason: string | null) => void): void
 }
 
-/** Joins two streams into one that writes to the first, reads from both, and ends when either does. */
+/**
+ * Joins two streams into one that writes to the first, reads from both, and ends when either does.
+ */
 export function joinStreams(outgoing: LinkStream, incoming: LinkStream): LinkStream {
   const both = [outgoing, incoming]
   let closed: (reason: string | null) => void = () => {}
@@ -56,14 +68,14 @@ export function joinStreams(outgoing: LinkStream, incoming: LinkStream): LinkStr
   }
 }
 
-/** The dialling node opens both streams at once, and gives up after a second. */
+/** The dialing node opens both streams together, and times out after a second. */
 const pairWaitMaxMs = 2_000
 
 /** Pairs the accepted streams that carry the same link id. */
 export class StreamPairs {
   readonly #waiting = new Map<string, { stream: LinkStream; forget: () => void }>()
 
-  /** Returns the link if its other stream is there already. */
+  /** Returns the link if its other stream has already arrived; otherwise null. */
   add(linkId: string, stream: LinkStream, direction: 'incoming' | 'outgoing'): LinkStream | null {
     const other = this.#waiting.get(linkId)
     if (other !== undefined) {

@@ -2,11 +2,14 @@ import type { Clock, LogEvent, NodeId } from '@trimaran/common'
 import { refusalPrefix, restoredCopyText } from './rpc/objections.ts'
 import type { UnreachablePeer } from './rpc/peer-links.ts'
 
-/** A restart, or nodes that start one after the other, take less than this and are worth no warning. */
+/** Shorter outages, such as a restart or a staggered startup, do not produce a warning. */
 const patienceMs = 5_000
-/** Frames that are dropped for the same reason are logged once in this time, with their number. */
+/** Frames dropped for the same reason are logged once per interval, with a count. */
 const dropsIntervalMs = 10_000
-/** A rejected copy dials again every second, so after this it has been stopped or reconfigured. */
+/**
+ * A rejected copy redials every second, so after this long without a dial it has been stopped or
+ * reconfigured.
+ */
 const copyWarningMs = 5_000
 
 interface Outage {
@@ -17,7 +20,10 @@ interface Outage {
   isLogged: boolean
 }
 
-/** Keeps what operators must hear of the links: which peers stay out of reach and why, and which frames are dropped. */
+/**
+ * Tracks link problems for operators: which peers are unreachable and why, and which frames were
+ * dropped.
+ */
 export class LinkTroubles {
   readonly #clock: Clock
   readonly #logEvent: LogEvent
@@ -50,7 +56,7 @@ export class LinkTroubles {
     return [`A restored copy is rejected: ${copy.reason.replace(refusalPrefix, '')}.`]
   }
 
-  /** Either side has refused a link for this reason. */
+  /** Records that either side rejected a link. */
   refused(reason: string): void {
     if (reason.includes(restoredCopyText))
       this.#rejectedCopy = { reason, untilMs: this.#clock.monotonicMs() + copyWarningMs }
@@ -77,7 +83,10 @@ export class LinkTroubles {
     else this.#logEvent('warn', 'peer is unreachable', { peer: nodeId, address, reason })
   }
 
-  /** A node is linked, so no bootstrap server is needed any more either. */
+  /**
+   * Records an established link. It also ends all bootstrap server outages, because those servers
+   * are no longer needed.
+   */
   linked(nodeId: NodeId): void {
     const outage = this.#outages.get(nodeId)
     const droppedFrames = this.#unsentCounts.get(nodeId) ?? 0
@@ -91,12 +100,12 @@ export class LinkTroubles {
       this.#logEvent('info', 'peer is linked', { peer: nodeId, droppedFrames })
   }
 
-  /** The node is neither needed nor a member any more. */
+  /** Stops tracking a node that is no longer needed and is not a cluster member. */
   forget(nodeId: NodeId): void {
     this.#outages.delete(nodeId)
   }
 
-  /** These frames are logged as a number when the link is up. Their senders repeat them then. */
+  /** The count is logged when the link comes up. The senders retry at that point. */
   droppedWithoutLink(nodeId: NodeId): void {
     this.#unsentCounts.set(nodeId, (this.#unsentCounts.get(nodeId) ?? 0) + 1)
   }

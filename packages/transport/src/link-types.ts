@@ -1,4 +1,4 @@
-/** The options of the gRPC links, and what they keep for each peer. */
+/** The options of the gRPC links, and their per-peer state. */
 import type { Socket } from 'node:net'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
 import type { BindAddress } from '@trimaran/runtime/addresses'
@@ -16,22 +16,24 @@ export interface GrpcLinksOptions {
   readonly clock: Clock
   readonly clusterId: string
   readonly nodeId: NodeId
-  /** This is new with every start of the process. */
+  /** Unique to each start of the process. */
   readonly incarnationId: Uuid
   readonly listen: BindAddress
   /** Receives the connections to this port that are not from nodes. */
   readonly clients: (socket: Socket) => void
-  /** Where peers dial this node; port 0 means the one that was bound. */
+  /** The address at which peers dial this node. Port 0 means the port that was actually bound. */
   readonly advertised: HostPort
-  /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
+  /**
+   * Overrides the advertised addresses of peers, to route links through fault injection proxies.
+   */
   readonly detours?: readonly PeerAddress[]
-  /** Finds the addresses of a name. The default is the system's resolver. */
+  /** Resolves a host name. Defaults to the system resolver. */
   readonly lookUp?: LookUp
   /** Authenticates peers. Without it the links are in plaintext. */
   readonly guard?: LinkGuard | null
-  /** The port opens only when this is known, so that no hello goes unchecked. */
+  /** The port opens only after this resolves, so that every Hello is checked. */
   readonly copyGuard?: Promise<CopyGuard | null>
-  /** A peer with another digest is linked all the same, with a warning. */
+  /** A peer with a different digest is still accepted, with a warning. */
   readonly authorizerDigest?: string
   readonly controllerSettings?: ControllerSettings
   readonly logEvent: LogEvent
@@ -49,19 +51,22 @@ export interface Link {
 export interface Peer {
   readonly nodeId: NodeId
   address: PeerAddress | null
-  /** The first link is in use; another may exist when both sides dialled at the same time. */
+  /** The first link is in use. A second exists if both sides dialed at the same time. */
   links: Link[]
   readonly dialer: Dialer
-  /** This is true from the break of the last link until a dial has shown whether the peer is gone. */
+  /** True from the loss of the last link until a redial shows whether the peer is gone. */
   suspect: boolean
   cancelJudgement: () => void
   /** Failed dials since the last link. */
   failedDialCount: number
   backoffMs: number
   wantedUntilMs: number
-  /** The next dial is one of the rare ones to a member. A frame does not wait for it. */
+  /**
+   * The scheduled redial is a low-frequency one to an idle member. Sending a frame dials
+   * immediately instead.
+   */
   isIdle: boolean
   cancelRedial: (() => void) | null
-  /** Last refusal that was logged, so that each is logged once. */
+  /** The last rejection that was logged, to avoid repeating it. */
   refusal: string | null
 }

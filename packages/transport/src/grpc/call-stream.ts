@@ -4,9 +4,9 @@ import { noteDeadBuffers } from '@trimaran/runtime/heap-memory'
 import type { LinkStream } from '../link-stream.ts'
 import { frameMessages, Gathered, MessageReader } from './message-framing.ts'
 
-/** What grpc-js's calls of servers and clients have in common. */
+/** The interface that grpc-js server and client calls share. */
 export interface Call {
-  /** `done` is called when the connection has taken the message. */
+  /** `done` is called when the message has been written to the connection. */
   write(message: Buffer, done: () => void): unknown
   on(event: 'data', receive: (message: Buffer) => void): unknown
 }
@@ -20,13 +20,17 @@ export interface CallStreamOptions {
   readonly mayReceive?: () => boolean
 }
 
-/** One buffer takes messages until it has this size. Larger ones gain nothing from company, and their pieces are freed sooner. */
+/**
+ * Messages are coalesced into one buffer up to this size. Larger ones gain nothing from batching,
+ * and writing them sooner frees their pieces sooner.
+ */
 const joinedBytesMax = 64 * 1024
 
 /**
- * The messages of one gRPC call. grpc-js makes the connection, keeps it alive, and begins and ends the call. But it passes
- * each message through two streams and several promises, and writes each by itself. So messages are read from and
- * written to the call's HTTP/2 stream directly, where Node shows that stream; the bytes on the wire are the same.
+ * The message stream of one gRPC call. grpc-js opens the connection, keeps it alive, and starts and
+ * ends the call. But it passes each message through two streams and several promises, and writes
+ * each separately. For speed, messages are read from and written to the call's HTTP/2 stream
+ * directly where Node exposes it. The wire format is the same.
  */
 export class CallStream implements LinkStream {
   readonly #options: CallStreamOptions
@@ -56,7 +60,10 @@ export class CallStream implements LinkStream {
     if (this.#receive !== null) this.#read(stream)
   }
 
-  /** The headers of the response have been sent or received, so grpc-js tries no other stream. */
+  /**
+   * Call when the response headers have been sent or received. After that, grpc-js does not retry
+   * on another stream.
+   */
   begun(): void {
     this.#hasBegun = true
   }
@@ -67,7 +74,7 @@ export class CallStream implements LinkStream {
     this.#queuedBytes += message.length
     if (this.#stream === null || !this.#hasBegun || this.#heldByCallCount > 0)
       return this.#writeThroughCall(message)
-    // The messages that one event causes share a system call, and wake the peer once.
+    // Messages produced by the same event share one system call, and wake the peer once.
     if (this.#waiting.push(message) === 1) process.nextTick(this.#flush)
     this.#waitingBytes += message.length
     if (this.#waitingBytes >= joinedBytesMax) this.#flush()
@@ -144,7 +151,7 @@ export class CallStream implements LinkStream {
     this.#closed = closed
   }
 
-  /** The call has ended. */
+  /** Marks the call as ended. */
   finish(reason: string | null): void {
     if (this.#isFinished) return
     this.#isFinished = true

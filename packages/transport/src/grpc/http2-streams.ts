@@ -1,11 +1,14 @@
 /**
- * Finds the HTTP/2 streams of gRPC calls, which grpc-js does not show. Node announces each new stream on a diagnostics
- * channel. Node 22.15 does not, and its links are slower.
+ * Finds the HTTP/2 streams of gRPC calls, which grpc-js does not expose. Node publishes each new
+ * stream on a diagnostics channel. Node 22.15 does not, so its links are slower.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Http2Session, Http2Stream } from 'node:http2'
 
-/** The HTTP/2 window of each stream and connection. With Node's 64 KiB, a message of that size is 3 times slower. */
+/**
+ * The HTTP/2 flow control window of each stream and connection. With Node's default of 64 KiB, a
+ * message of that size is 3 times slower.
+ */
 export const windowBytes = 4 * 1024 * 1024
 export const servicePath = '/trimaran.Peer/'
 /** Both calls of a link carry the same value under this key of their metadata. */
@@ -18,13 +21,19 @@ interface Created {
 
 const keyOf = (path: unknown, linkId: unknown): string => `${String(path)} ${String(linkId)}`
 
-/** Streams that a server has not asked for yet; null where two have the same key, and nothing tells which is whose. */
+/**
+ * Streams that no server has claimed yet. Null if two streams have the same key and cannot be told
+ * apart.
+ */
 const accepted = new Map<string, Http2Stream | null>()
 const dialled = new Map<string, (stream: Http2Stream) => void>()
 const raised = new WeakSet<Http2Session>()
 let userCount = 0
 
-/** The channels are those of the process, so all its nodes share one subscription. Returns the function that leaves it. */
+/**
+ * Diagnostics channels are process-wide, so all nodes in a process share one subscription. Returns
+ * a function that unsubscribes.
+ */
 export function watchStreams(): () => void {
   if (userCount++ === 0) for (const [name, listener] of channels) subscribe(name, listener)
   return () => {
@@ -37,8 +46,8 @@ export function acceptedStream(path: string, linkId: string): Http2Stream | null
 }
 
 /**
- * `created` gets each stream on which grpc-js tries the call, before any byte of it has been read. Returns the function
- * that ends the wait.
+ * `created` receives each stream on which grpc-js attempts the call, before anything is read from
+ * it. Returns a function that cancels the wait.
  */
 export function onDialledStream(
   path: string,
@@ -55,7 +64,7 @@ function onServerStream(message: unknown): void {
   if (!String(headers[':path']).startsWith(servicePath)) return
   const key = keyOf(headers[':path'], headers[linkIdKey])
   accepted.set(key, accepted.has(key) ? null : stream)
-  // grpc-js calls the handler within this turn of the event loop.
+  // grpc-js calls the handler within this event loop iteration.
   setImmediate(() => accepted.delete(key))
   raiseWindows(stream.session)
 }
@@ -63,7 +72,7 @@ function onServerStream(message: unknown): void {
 function onClientStream(message: unknown): void {
   const { stream, headers } = message as Created
   const created = dialled.get(keyOf(headers[':path'], headers[linkIdKey]))
-  // grpc-js adds its listeners when the stream has been made.
+  // Wait until grpc-js has added its listeners, which it does after creating the stream.
   if (created !== undefined) queueMicrotask(() => created(stream))
 }
 

@@ -1,10 +1,15 @@
-/** gRPC's messages on an HTTP/2 stream: a byte that says whether the message is compressed, four of its length, and its bytes. */
+/**
+ * gRPC message framing on an HTTP/2 stream: a one-byte compression flag, a four-byte length, and
+ * the payload.
+ */
 import { assert, free, markOwned, totalLength } from '@trimaran/common'
 import { invalid } from '../rpc/frame-assembler.ts'
 
 const prefixBytes = 5
 
-/** A message in pieces. Those that `markOwned` has marked are freed when they have been copied. */
+/**
+ * A message made of several buffers. Those marked with `markOwned` are freed after they are copied.
+ */
 export class Gathered {
   readonly length: number
   readonly #pieces: readonly Uint8Array[]
@@ -26,7 +31,7 @@ export class Gathered {
   }
 }
 
-/** Returns the messages one after the other, each behind its prefix. The caller owns the buffer. */
+/** Concatenates the messages, each with its prefix. The caller owns the buffer. */
 export function frameMessages(messages: readonly Gathered[]): Buffer {
   let sizeBytes = 0
   for (const message of messages) sizeBytes += prefixBytes + message.length
@@ -41,12 +46,12 @@ export function frameMessages(messages: readonly Gathered[]): Buffer {
 }
 
 /**
- * Cuts the bytes of a stream into messages. A message is allocated when all of it has come, and is a copy, so that
- * keeping it retains nothing else that was read.
+ * Splits a byte stream into messages. A message is allocated only when it is complete, and is a
+ * copy, so keeping it does not retain the rest of the input.
  */
 export class MessageReader {
   readonly #bytesMax: number
-  /** How many bytes of the present message's prefix have come, and the length that they give so far. */
+  /** The number of prefix bytes received for the current message, and the length decoded so far. */
   #prefixAt = 0
   #lengthBytes = 0
   #pieces: Uint8Array[] = []
@@ -76,9 +81,12 @@ export class MessageReader {
   }
 
   #addToPrefix(byte: number): void {
-    if (this.#prefixAt === 0 && byte !== 0) throw invalid('a message is compressed, or not of gRPC')
+    if (this.#prefixAt === 0 && byte !== 0)
+      throw invalid('a message is compressed or is not a gRPC message')
     this.#lengthBytes = this.#lengthBytes * 256 + byte
     if (++this.#prefixAt === prefixBytes && this.#lengthBytes > this.#bytesMax)
-      throw invalid(`a message has ${this.#lengthBytes} bytes, and may have ${this.#bytesMax}`)
+      throw invalid(
+        `a message has ${this.#lengthBytes} bytes, which exceeds the limit of ${this.#bytesMax}`,
+      )
   }
 }

@@ -18,7 +18,7 @@ export type LinkConfig = Pick<
 export interface LinkAuthMethod extends Passwords {
   /** As in `inter-broker TLS+password`. Nodes negotiate by this string, so it must not change. */
   readonly name: string
-  /** The most that a peer can be granted by this method. */
+  /** The maximum scopes that this method can grant to a peer. */
   readonly scopes: readonly LinkScope[]
   readonly tls: LinkTls | null
   /** Whether the initiator verifies the certificate before it proves a guessable password. */
@@ -29,13 +29,13 @@ export interface LinkAuthMethod extends Passwords {
   verifiesHost(host: string): boolean
   /** Null if certificates are not a credential in this method. */
   readonly certificates: NodeRule<CertificateIdentity> | null
-  /** The lines of `node.link.secret` from which the keys come. */
+  /** The lines of `node.link.secret` from which the keys are derived. */
   readonly secrets: readonly string[]
 }
 
 /**
- * Returns the node's methods, the strongest first. The list is empty only for a dedicated
- * controller without credentials. Throws BAD_CONFIG.
+ * Returns the node's authentication methods, strongest first. The list is empty only for a
+ * dedicated controller without credentials. Throws BAD_CONFIG.
  */
 export async function loadAuthMethods(config: LinkConfig): Promise<readonly LinkAuthMethod[]> {
   const secrets = await readSecrets(config.properties, 'node.link.secret')
@@ -45,8 +45,8 @@ export async function loadAuthMethods(config: LinkConfig): Promise<readonly Link
 }
 
 /**
- * The inter-broker method has the protection of both listeners. The controller method exists for
- * dedicated controllers, which may know nothing of the inter-broker listener.
+ * The inter-broker method combines the security of both listeners. The controller method exists for
+ * dedicated controllers, which may have no configuration for the inter-broker listener.
  */
 async function methodPairOf(
   config: LinkConfig,
@@ -64,7 +64,8 @@ async function methodPairOf(
       'inter-broker': await methodOf('inter-broker', config, secrets, controller),
     }
   } catch (error) {
-    // Kafka's controllers read no key of the inter-broker listener, so theirs may be incomplete.
+    // Kafka's controllers ignore the inter-broker listener's settings, so on a controller they may
+    // be incomplete.
     const isOptional = !roles.broker && (plan.mode === 'auto' || controller !== null)
     if (isOptional && error instanceof ClusterError) return { controller }
     throw error
@@ -96,7 +97,8 @@ async function methodOf(
   const scopes = isInterBroker ? allScopes : scopesOfControllerMethod(config, hasSecret)
   const ofTls = listeners.find(({ protocol }) => usesTls(protocol))
   const ofSasl = listeners.filter(({ protocol }) => usesSasl(protocol))
-  // With a secret, or where no listener says anything, a key store is used if there is one.
+  // With a secret, or if neither listener uses SASL, TLS is used whenever a key store is
+  // configured.
   const mayUseAny = isInterBroker && (hasSecret || ofSasl.length === 0)
   const tls = ofTls !== undefined || mayUseAny ? await tlsOf(ofTls, config) : null
   const passwords = hasSecret
@@ -106,7 +108,8 @@ async function methodOf(
   if (tls === null && !hasKeys) throw missingCredentials(ofSasl[0], plan)
   const isCertified =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
-  // A certificate replaces a password only by its name, and public authorities certify anybody.
+  // A certificate can replace a password only if its name is checked, and public CAs issue
+  // certificates to anyone.
   const mayBeOpen =
     ofTls === undefined ? tls?.hasOwnTrustStore === true : hasKeys || ofSasl.length === 0
   const certificates =
@@ -117,6 +120,7 @@ async function methodOf(
     ofControllers.material.options.cert === tls?.material.options.cert
   const verifiesAll =
     ofTls !== undefined && meeting?.ensemble != null && meeting.sharedListener?.name === ofTls.name
+  // These words form the negotiated method name, so they must not change.
   const parts = [
     tls && 'TLS',
     certificates && 'certificate',
@@ -124,7 +128,7 @@ async function methodOf(
   ]
   const openTo = hasKeys
     ? passwords.openTo
-    : 'every certificate for servers that the trust store accepts'
+    : 'every server certificate that the trust store accepts'
   return {
     ...passwords,
     name: `${listener} ${parts.filter(Boolean).join('+')}`,
@@ -150,8 +154,8 @@ const hasKeyStore = (settings: Settings): boolean =>
   ['ssl.keystore.location', 'ssl.keystore.key'].some(key => filled(settings(key)) !== undefined)
 
 /**
- * A broker that only dials the controller listener may have no key store for it. Then that of
- * another listener serves.
+ * A broker that only connects to the controller listener may have no key store for it. In that
+ * case, another listener's key store is used.
  */
 async function tlsOf(
   asking: NodeListener | undefined,
@@ -171,15 +175,16 @@ async function tlsOf(
     return (await import('./link-tls.ts')).LinkTls.load(settings, config.jvmTrustStore)
   if (asking === undefined) return null
   throw badConfig(
-    `listener ${asking.name} asks for TLS between nodes, and each node needs a certificate for that; set ssl.keystore.location`,
+    `listener ${asking.name} requires TLS between nodes, so each node needs a certificate; set ssl.keystore.location`,
   )
 }
 
 function missingCredentials(ofSasl: NodeListener | undefined, { mode }: LinkPlan): ClusterError {
-  const secret = "give all nodes the same node.link.secret ('openssl rand -base64 32' makes one)"
+  const secret =
+    "set the same node.link.secret on all nodes (generate one with 'openssl rand -base64 32')"
   return badConfig(
     ofSasl === undefined
-      ? `node.link.security=${mode} needs something by which nodes know each other; ${secret}, or set ssl.keystore.location`
-      : `listener ${ofSasl.name} asks for SASL between nodes, and its JAAS text for ${ofSasl.mechanismKey} has no username and password; add them, or ${secret}`,
+      ? `node.link.security=${mode} requires credentials for inter-node authentication; ${secret}, or set ssl.keystore.location`
+      : `listener ${ofSasl.name} requires SASL between nodes, but its JAAS config for ${ofSasl.mechanismKey} has no username and password; add them, or ${secret}`,
   )
 }

@@ -7,33 +7,32 @@ export type Secure = (socket: Socket, signal: AbortSignal) => Promise<Connected>
 
 export interface Securing {
   readonly credentials: Grpc.ChannelCredentials
-  /** gRPC would wrap this reason in sentences of its own. */
+  /** The rejection reason, kept here because gRPC would wrap it in its own text. */
   refusal: string | null
   /**
    * Returns false, and sets `refusal`, unless the handshake has run. A grpc-js that ignored the
    * private `_createSecureConnector` would connect in plaintext.
    */
   readonly checkHandshake: () => boolean
-  /** Ends a handshake that is under way. gRPC would leave its connection open. */
+  /** Aborts a handshake in progress. gRPC would leave its connection open. */
   abort(): void
 }
 
 /**
- * Lets one client of gRPC secure its connection with our handshake, where it would make that of
- * TLS.
+ * Returns credentials that make one gRPC client run the link handshake in place of a TLS handshake.
  */
 export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing {
   const underWay = new Set<AbortController>()
   let isAborted = false
   let hasRun = false
   const connect = async (socket: Socket): Promise<Grpc.experimental.SecureConnectResult> => {
-    if (isAborted) throw new Error('the dial was given up')
+    if (isAborted) throw new Error('the dial was canceled')
     const handshake = new AbortController()
     underWay.add(handshake)
     try {
       const connected = await secure(socket, handshake.signal)
       hasRun = true
-      // The server behind the handshake takes HTTP/2 as if it came in plaintext.
+      // After the handshake, the server treats the connection as plaintext HTTP/2.
       return { socket: connected.socket, secure: false }
     } catch (error) {
       const { message } = error as Error

@@ -1,11 +1,11 @@
 /**
- * A link carries the traffic of Kafka's two inter-node listeners, and a scope is the right to one
- * of them. The names are sent in the handshake, so they must not change.
+ * A link carries the traffic of both of Kafka's inter-node listeners. A scope is permission for one
+ * of the two. The names are sent in the handshake, so they must not change.
  */
 export const allScopes = ['inter-broker', 'controller'] as const
 export type LinkScope = (typeof allScopes)[number]
 
-/** What this node allows the peer on one connection. */
+/** The permissions that this node grants the peer on one connection. */
 export interface LinkGrant {
   readonly isAuthenticated: boolean
   /** In the order of `allScopes`. */

@@ -1,5 +1,6 @@
 /**
- * Authenticates a connection before gRPC gets it. docs/security/inter-node-authentication.md specifies it.
+ * Authenticates a connection before gRPC gets it. docs/security/inter-node-authentication.md
+ * specifies it.
  *
  *   initiator ── preface, offer ─▶  ◀─ choice ──  ◀═ TLS ═▶  ── proofs ─▶  ◀─ result ── acceptor
  */
@@ -31,7 +32,7 @@ export class UnsecuredPeerError extends LinkAuthError {}
 /** The peer is authenticated, but has another cluster id or node id than expected. */
 export class WrongPeerError extends Error {}
 
-/** An unauthenticated peer has written this text, and it will reach terminals. */
+/** Sanitizes text from an unauthenticated peer, because it will be shown in terminals. */
 const printable = (text: string, lengthMax = 500): string =>
   text.slice(0, lengthMax).replaceAll(/\p{C}/gu, '?')
 
@@ -50,9 +51,12 @@ interface LocalCredentials {
 
 export interface Initiator {
   readonly claim: Claim
-  /** The name under which the peer is dialled. */
+  /** The host name that was dialed. */
   readonly host: string
-  /** A process has responded, although its proof may yet take a while. */
+  /**
+   * Called on the peer's first response, which shows that it is alive. Authentication may take
+   * longer.
+   */
   answered(): void
 }
 
@@ -64,7 +68,7 @@ export async function initiateHandshake(
 ): Promise<Authenticated> {
   const { claim, host } = initiator
   const rejection = (why: string): LinkAuthError =>
-    new LinkAuthError(`node ${claim.nodeId} refuses this peer: ${why}`)
+    new LinkAuthError(`node ${claim.nodeId} rejected this peer: ${why}`)
   const offer = frameOf(messages.offer, {
     ...claim,
     nonce: randomBytes(nonceBytes),
@@ -77,14 +81,14 @@ export async function initiateHandshake(
   const method = methods.find(({ name }) => name === choice.method)
   if (method === undefined) {
     throw new UnsecuredPeerError(
-      `the peer's links are not secured, and those of node ${claim.nodeId} need ${namesOf(methods)}; give the peer the same ssl.* keys, JAAS text or node.link.secret, and node.link.security=require`,
+      `the peer's links are not secured, but node ${claim.nodeId} requires ${namesOf(methods)}; give the peer the same ssl.* keys, JAAS config or node.link.secret, and node.link.security=require`,
     )
   }
   const secured =
     (await method.tls?.connect(socket).catch((error: Error & { code?: string }) => {
       if (error.code?.startsWith('ERR_SSL') !== true) throw error
       throw rejection(
-        `the TLS handshake has failed (${error.code}); compare ssl.enabled.protocols and ssl.cipher.suites`,
+        `the TLS handshake failed (${error.code}); compare ssl.enabled.protocols and ssl.cipher.suites`,
       )
     })) ?? null
   const problem = method.needsTrust ? certificateProblem(method, secured, host) : null
@@ -99,14 +103,17 @@ export async function initiateHandshake(
 }
 
 export interface Acceptor {
-  /** Why this node has no method. */
+  /** Why this node has no authentication method. */
   readonly unavailableReason: string
-  /** Returns why an authenticated peer is still not the one to link with, or null. */
+  /** Returns the reason to reject a peer even though it has authenticated, or null. */
   objectionTo(claim: Claim): string | null
   refused(claim: Claim, reason: string): void
 }
 
-/** Starts after the preface. Resolves with null if the peer is denied, and rejects if it leaves. */
+/**
+ * Starts after the preface. Resolves with null if the peer is denied, and rejects if it
+ * disconnects.
+ */
 export async function acceptHandshake(
   socket: Socket,
   { methods, image }: LocalCredentials,
@@ -115,7 +122,7 @@ export async function acceptHandshake(
   const { message: offer, frame } = await readMessage(socket, messages.offer)
   const refusalOf = (why: string): string => {
     acceptor.refused(offer, why)
-    return `the peer refuses node ${offer.nodeId}: ${why}`
+    return `the peer rejected node ${offer.nodeId}: ${why}`
   }
   const method = methods.find(({ name }) => offer.methods.includes(name))
   if (method === undefined) {
@@ -123,7 +130,7 @@ export async function acceptHandshake(
     const why =
       methods.length === 0
         ? acceptor.unavailableReason
-        : `it offers '${offered}', and ${namesOf(methods)} is needed; give all nodes the same protocols between nodes, and set node.link.secret.fallback=true while only some have node.link.secret`
+        : `it offers '${offered}', but ${namesOf(methods)} is required; use the same inter-node security protocols on all nodes, and set node.link.secret.fallback=true while only some have node.link.secret`
     socket.resume().end(choiceOfNone(refusalOf(why)))
     return null
   }
@@ -151,11 +158,13 @@ export async function acceptHandshake(
   return null
 }
 
-/** The text is the same for a user that is unknown, is no node, or has another password. */
+/**
+ * The message is the same whether the user is unknown, is not a node, or has the wrong password.
+ */
 function wrongKeyText({ secrets }: LinkAuthMethod, { proofs: [proof] }: Proofs): string {
-  if (secrets.length > 0) return 'it has another node.link.secret'
+  if (secrets.length > 0) return 'it has a different node.link.secret'
   const user = printable(proof?.user ?? '', 80)
-  return `user ${user} is not known as a node with that password; a node authenticates as the same user as its peer, or as a SCRAM user or a user_… of the peer's JAAS text that is in super.users or node.link.principals; or give all nodes the same node.link.secret`
+  return `user ${user} is not a node user, or its password is wrong; a node must authenticate as the same user as its peer, or as a SCRAM user or a user_… of the peer's JAAS config that is in super.users or node.link.principals; or set the same node.link.secret on all nodes`
 }
 
 function initiatorCertificateProblem(
@@ -180,11 +189,11 @@ function certificateProblem(
   if (host !== null && verifiesHost(host)) {
     // As in Kafka, the name of a configured host identifies the node that responds there.
     if (tls.isForHost(certificate, host)) return null
-    return `its certificate is not for the host ${host}; add the name to it, or set ssl.endpoint.identification.algorithm to the empty value`
+    return `its certificate is not valid for the host ${host}; add the name to it, or set ssl.endpoint.identification.algorithm to an empty value`
   }
   const identity = tls.identityOf(certificate)
   if (certificates?.isNode(identity) ?? true) return null
   if (identity.principal === null)
-    return `its certificate has an empty subject, and its alternative names (${printable(identity.alternativeNames.join(', '), 200)}) do not count as a node; give it a subject, or add DNS:NAME to node.link.principals`
-  return `its certificate is that of ${printable(identity.principal, 200)}, which does not count as a node; add it to super.users or, if that is set, to node.link.principals`
+    return `its certificate has an empty subject, and its alternative names (${printable(identity.alternativeNames.join(', '), 200)}) do not identify a node; give it a subject, or add DNS:NAME to node.link.principals`
+  return `its certificate belongs to ${printable(identity.principal, 200)}, which is not a node principal; add it to super.users or, if that is set, to node.link.principals`
 }

@@ -47,7 +47,8 @@ function requirementOf(envelope: Envelope, direction: Direction): Requirement | 
       return requirementOfCall(envelope, direction)
     case 'quorum':
       return 'controller'
-    // The links take no address from the hello of a peer without the controller scope.
+    // Safe because `GrpcLinks` ignores the addresses in the Hello of a peer without the controller
+    // scope.
     case 'hello':
     case 'failure':
       return 'any'
@@ -79,7 +80,10 @@ export class LinkAuthorizer {
     this.#ports = ports
   }
 
-  /** Returns false if the frame must be dropped. A denied request of the peer gets a failure. */
+  /**
+   * Returns false if the frame must be dropped. If it is a request from the peer, sends a failure
+   * response.
+   */
   authorize(peer: NodeId, link: Link, frame: readonly Uint8Array[], direction: Direction): boolean {
     const { grant } = link
     const missing = allScopes.find(scope => !grant.scopes.includes(scope))

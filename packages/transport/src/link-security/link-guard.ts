@@ -19,13 +19,17 @@ import {
   WrongPeerError,
 } from './handshake.ts'
 
-/** A handshake takes milliseconds, and on a slow link as long as a dial may. */
+/** A handshake normally takes milliseconds. This matches the timeout of a slow dial. */
 const handshakeMaxMs = 10_000
 /**
- * Each holds a message of 4 KiB or a TLS handshake. A further one takes the place of the oldest.
+ * Each unauthenticated connection can hold a 4 KiB message or a TLS handshake. Over the limit, the
+ * oldest is closed.
  */
 const unauthenticatedMax = 256
-/** Refused nodes dial twice a second, and other peers as often as they like. */
+/**
+ * Rejections are rate limited in the log: rejected nodes redial twice a second, and other peers at
+ * any rate.
+ */
 const refusalLinesMax = 10
 const refusalLinesIntervalMs = 60_000
 const filesIntervalMs = 10_000
@@ -42,32 +46,26 @@ export interface Connected {
   readonly grant: LinkGrant
 }
 
-/**
- * Stands between the sockets of a node's links and gRPC, which gets a connection only when the peer
- * is authenticated.
- */
+/** Authenticates inter-node connections before they are passed to gRPC. */
 export class LinkGuard {
   readonly #config: LinkConfig
   readonly #logEvent: LogEvent
   #methods: readonly LinkAuthMethod[]
-  /** Why a node without methods takes no links. */
+  /** Why a node without authentication methods rejects all links. */
   readonly #unavailableReason: string
   /**
-   * The settings of stores that were changed for this broker while it ran, and those that
-   * `#methods` were loaded with.
+   * This broker's current dynamic TLS store configs, and the ones that `#methods` were loaded with.
    */
   #dynamic: Entries = []
   #loadedDynamic: Entries = []
-  /** Loads run one after the other, so that an older one never replaces a newer one. */
+  /** Loads run sequentially, so that an older one never replaces a newer one. */
   #lastLoad: Promise<void> = Promise.resolve()
   #reloadFailure: string | null = null
-  /**
-   * The connections that have proved nothing yet, the oldest first. The function ends their watch.
-   */
+  /** Connections that have not authenticated yet, oldest first. The function stops tracking one. */
   readonly #unauthenticated = new Map<Socket, () => void>()
   readonly #logged = new Set<string>()
   #loggedSinceMs = -Infinity
-  /** Why the last dial to a peer went on in plaintext. */
+  /** Why the last dial to each peer fell back to plaintext. */
   readonly #fallbacks = new Map<NodeId, string>()
   readonly #timer: NodeJS.Timeout
   #image: () => Image = () => emptyImage
@@ -97,8 +95,8 @@ export class LinkGuard {
   }
 
   /**
-   * Secures a connection that begins with the preface. Resolves with null if the peer is refused or
-   * has left.
+   * Authenticates an incoming connection that starts with the preface. Resolves with null if the
+   * peer is rejected or disconnects.
    */
   async accept(
     socket: Socket,
@@ -117,13 +115,15 @@ export class LinkGuard {
       this.#unauthenticated.get(socket)?.()
       return this.#granted(secured, 'acceptor')
     } catch {
-      // Whatever an unauthenticated peer sends concerns only its own connection.
+      // Nothing that an unauthenticated peer sends may affect more than its own connection.
       socket.destroy()
       return null
     }
   }
 
-  /** Closes the connection after a while, or when too many others have come. */
+  /**
+   * Closes the connection if it does not authenticate in time, or if too many newer ones arrive.
+   */
   watchUnauthenticated(socket: Socket): void {
     const timer = setTimeout(() => socket.destroy(), handshakeMaxMs).unref()
     const forget = (): void => {
@@ -137,18 +137,18 @@ export class LinkGuard {
     oldest[0].destroy()
   }
 
-  /** Returns what a node that has dialled in plaintext is told. */
+  /** Returns the rejection message for a node that connected in plaintext. */
   refusePlaintext(nodeId: NodeId, remoteAddress: string): string {
     const why =
       this.#methods.length === 0
         ? this.#unavailableReason
-        : `it dials in plaintext, and ${namesOf(this.#methods)} is needed; give it the same ssl.* keys, JAAS text or node.link.secret as the other nodes, or set node.link.security=accept on these`
+        : `it connected in plaintext, but ${namesOf(this.#methods)} is required; give it the same ssl.* keys, JAAS config or node.link.secret as the other nodes, or set node.link.security=accept on them`
     this.#logRefusal(nodeId, remoteAddress, why)
-    return `${unauthenticatedPrefix}the peer refuses node ${nodeId}: ${why}`
+    return `${unauthenticatedPrefix}the peer rejected node ${nodeId}: ${why}`
   }
 
   /**
-   * Secures a connection that this node has opened. The message of a refusal begins with
+   * Authenticates an outgoing connection. If authentication fails, the error message starts with
    * `unauthenticatedPrefix`.
    */
   async connect(socket: Socket, dial: Dial, signal: AbortSignal): Promise<Connected> {
@@ -170,7 +170,8 @@ export class LinkGuard {
       socket.destroy()
       if (error instanceof WrongPeerError)
         throw new Error(`${refusalPrefix}${error.message}`, { cause: error })
-      // Releases without secured links close the connection, as they do for any request of that size.
+      // Releases without secured links read the preface as an oversized Kafka request, and close
+      // the connection.
       const isUnsecured = error instanceof UnsecuredPeerError || !hasAnswered
       const mayFallBack =
         this.acceptsPlaintext ||
@@ -192,15 +193,15 @@ export class LinkGuard {
     })
   }
 
-  /** Returns what an operator must hear. `plainPeers` are the nodes whose links are not secured. */
+  /** Returns health warnings. `plainPeers` are the nodes whose links are not secured. */
   warnings(plainPeers: readonly NodeId[]): readonly string[] {
     const lines = plainPeers.map(
       nodeId =>
-        `The link to node ${nodeId} is in plaintext: ${this.#fallbacks.get(nodeId) ?? 'that node has dialled so'}.`,
+        `The link to node ${nodeId} is in plaintext: ${this.#fallbacks.get(nodeId) ?? 'that node connected without authentication'}.`,
     )
     if (this.acceptsPlaintext)
       lines.push(
-        'node.link.security=accept lets anybody act as a node. Set it to require when no link is in plaintext.',
+        'node.link.security=accept lets anyone act as a node. Set it to require when no link is in plaintext.',
       )
     const verified = this.#methods.filter(({ needsTrust }) => needsTrust)
     for (const problem of new Set(verified.flatMap(({ tls }) => tls?.validityProblem() ?? [])))
@@ -210,7 +211,7 @@ export class LinkGuard {
         "node.link.secret.fallback=true still accepts the listeners' credentials. Remove it when every node has node.link.secret.",
       )
     if (this.#reloadFailure !== null)
-      lines.push(`New links get the former keys: ${this.#reloadFailure}`)
+      lines.push(`New links still use the previous credentials: ${this.#reloadFailure}`)
     return lines
   }
 
@@ -219,13 +220,15 @@ export class LinkGuard {
     this.#image = image
   }
 
-  /** Takes this broker's dynamic settings from the metadata. */
+  /** Applies this broker's dynamic config. */
   follow(dynamic: ReadonlyMap<string, string>): void {
     this.#dynamic = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
     void this.reload()
   }
 
-  /** Reads the keys again if their files or settings have changed. Links that exist go on. */
+  /**
+   * Reloads the credentials if their files or settings have changed. Existing links are unaffected.
+   */
   reload(): Promise<void> {
     this.#lastLoad = this.#lastLoad.then(() => this.#reload())
     return this.#lastLoad
@@ -266,7 +269,7 @@ export class LinkGuard {
     )
   }
 
-  /** If the new files are of no use, new links get the former keys. */
+  /** If the new files are invalid, new links keep using the previous credentials. */
   async #reload(): Promise<void> {
     try {
       if (!(await this.#hasChanged())) return
@@ -277,11 +280,11 @@ export class LinkGuard {
       this.#methods = methods
       this.#loadedDynamic = dynamic
       this.#reloadFailure = null
-      this.#logEvent('info', 'keys of the links reloaded')
+      this.#logEvent('info', 'inter-node credentials reloaded')
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (this.#reloadFailure !== error.message)
-        this.#logEvent('error', 'keys of the links not reloaded, the former ones stay', {
+        this.#logEvent('error', 'inter-node credentials not reloaded; keeping the previous ones', {
           reason: error.message,
         })
       this.#reloadFailure = error.message
@@ -289,8 +292,8 @@ export class LinkGuard {
   }
 
   /**
-   * Kafka's files often give separate controllers `CONTROLLER:PLAINTEXT` and no key at all. That is
-   * what they ask for.
+   * Kafka configurations often give dedicated controllers `CONTROLLER:PLAINTEXT` and no
+   * credentials. Brokers then connect to them in plaintext, as configured.
    */
   #dialsPlainControllers(): boolean {
     const { links, roles, properties } = this.#config

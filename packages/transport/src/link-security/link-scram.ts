@@ -32,7 +32,7 @@ export interface ScramContext {
 
 export interface ScramResult {
   readonly scopes: readonly LinkScope[]
-  /** Whether the metadata now have a credential that the peer's proof was not checked against. */
+  /** Whether the metadata now has a credential that the peer's proof was not checked against. */
   isOutdated(): boolean
 }
 

@@ -18,12 +18,12 @@ import { type CertificateIdentity, emptyPrincipal } from './node-identity.ts'
 import { trustedCertificateOf } from './peer-certificate.ts'
 
 /**
- * Both sides judge the certificate after the handshake, so that they can say why they refuse it.
- * Node's HTTP/2 needs `h2`.
+ * Both sides verify the certificate after the handshake, so that they can report why they reject
+ * it. Node's HTTP/2 requires `h2`.
  */
 const common = { rejectUnauthorized: false, ALPNProtocols: ['h2'] }
 
-/** TLS on the connections of links, with one key store and one trust store. */
+/** TLS for inter-node connections, with one key store and one trust store. */
 export class LinkTls {
   readonly material: TlsMaterial
   readonly ownIdentity: CertificateIdentity
@@ -58,7 +58,7 @@ export class LinkTls {
     this.#server.on('tlsClientError', (_error, socket) => socket.destroy())
   }
 
-  /** Returns why peers reject this node's certificate by now, or null. */
+  /** Returns why peers would reject this node's certificate at the current time, or null. */
   validityProblem(): string | null {
     return validityProblemOf(this.material.certificate as X509Certificate, Date.now())
   }
@@ -71,7 +71,7 @@ export class LinkTls {
     const pair = addressPairOf(socket)
     return new Promise<TLSSocket>((resolve, reject) => {
       this.#accepting.set(pair, resolve)
-      socket.once('close', () => reject(new Error('the TLS handshake has failed')))
+      socket.once('close', () => reject(new Error('the TLS handshake failed')))
       this.#server.emit('connection', socket)
     }).finally(() => this.#accepting.delete(pair))
   }
@@ -91,7 +91,7 @@ export class LinkTls {
     })
   }
 
-  /** Returns the peer's certificate, or why it is not taken. */
+  /** Returns the peer's certificate, or the reason for rejecting it. */
   certificateOf(socket: TLSSocket): X509Certificate | string {
     return trustedCertificateOf(socket, this.material.options.ca)
   }
@@ -101,8 +101,8 @@ export class LinkTls {
   }
 
   /**
-   * Mapping rules may be written for clients alone. A certificate that none of them matches keeps
-   * its subject.
+   * Mapping rules may cover only clients, so a certificate that matches no rule uses its subject as
+   * the principal.
    */
   identityOf({ raw, subjectAltName, fingerprint256 }: X509Certificate): CertificateIdentity {
     const subject = subjectOf(raw)

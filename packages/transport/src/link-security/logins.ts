@@ -7,9 +7,9 @@ export interface Login {
 }
 
 export interface Logins {
-  /** What Kafka's broker would log in with at the listener. */
+  /** The credentials with which a Kafka broker would authenticate on this listener. */
   readonly own: Login | null
-  /** The users whose passwords the JAAS text has. */
+  /** The `user_…` entries of the JAAS config. */
   readonly users: readonly Login[]
 }
 

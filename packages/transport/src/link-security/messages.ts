@@ -25,7 +25,7 @@ const offer = {
   nodeId: int<NodeId>(4),
   toNodeId: int<NodeId>(5),
 }
-/** The acceptor names a method or a refusal, or neither if its links are not secured. */
+/** The acceptor's reply: a method, a rejection, or neither if its links are not secured. */
 const choice = { nonce: nonceField, method: text(2), refusal: text(3), version: int(4) }
 const scramChallenge = { listener: text(1), salt: bytes(2), iterations: int(3) }
 const scramProof = { listener: text(1), user: text(2), proof: bytes(3), signature: bytes(4) }
@@ -38,7 +38,10 @@ const proofs = {
 const result = {
   mac: bytes(1),
   refusal: text(2),
-  /** The proofs were valid, but the initiator is of another cluster or wants another node. */
+  /**
+   * Set if the proofs were valid, but the initiator belongs to another cluster or dialed another
+   * node.
+   */
   objection: text(3),
   otherMacs: list(4, { mac: bytes(1) }),
   /** A result with challenges is not final: the initiator responds with a second `proofs`. */
@@ -64,7 +67,7 @@ export const messages = {
 const sizeFieldBytes = 2
 const messageBytesMax = 4_096
 
-/** Returns the message behind its size. */
+/** Returns the encoded message with its size prefix. */
 export function frameOf<T>(codec: MessageCodec<T>, message: T): Buffer {
   const body = concatBytes(encodePieces(writer => codec.encode(writer, message)))
   const frame = Buffer.concat([Buffer.alloc(sizeFieldBytes), body])
@@ -73,25 +76,23 @@ export function frameOf<T>(codec: MessageCodec<T>, message: T): Buffer {
 }
 
 /**
- * Resolves when the socket has taken the frame. Node ends the process if HTTP/2 gets a socket with
- * a write under way.
+ * Resolves when the write completes. Node aborts the process if HTTP/2 is given a socket with a
+ * pending write.
  */
 export const send = (socket: Socket, frame: Buffer): Promise<void> =>
   new Promise(
     (resolve, reject) => void socket.write(frame, error => (error ? reject(error) : resolve())),
   )
 
-/**
- * Reads one message, and nothing of what follows it. Rejects if it is invalid or the connection
- * ends first.
- */
+/** Reads exactly one message. Rejects if it is invalid or the connection closes first. */
 export async function readMessage<T>(
   socket: Socket,
   codec: MessageCodec<T>,
 ): Promise<{ readonly message: T; readonly frame: Buffer }> {
   const size = await readBytes(socket, sizeFieldBytes)
   const sizeBytes = size.readUInt16BE()
-  if (sizeBytes > messageBytesMax) throw new RangeError(`a message of ${sizeBytes} bytes`)
+  if (sizeBytes > messageBytesMax)
+    throw new RangeError(`a handshake message of ${sizeBytes} bytes is too large`)
   const body = sizeBytes === 0 ? Buffer.alloc(0) : await readBytes(socket, sizeBytes)
   const message = decodeFrame(body, reader => codec.decode(reader, reader.len))
   return { message, frame: Buffer.concat([size, body]) }
@@ -123,7 +124,7 @@ export const choiceOfNone = (refusal: string): Buffer =>
     version: handshakeVersion,
   })
 
-/** Answers the offer of a secured node where the links are not secured. */
+/** Responds to a secured node's offer when this node's links are not secured. */
 export function declineOffer(socket: Socket): void {
   socket.setTimeout(declinedMs, () => socket.destroy())
   socket.resume().end(choiceOfNone(''))

@@ -26,7 +26,8 @@ export function principalRule(
 ): NodeRule<Principal> {
   const superUsers = authorizer?.superUsers ?? []
   const isListed = own.some(principal => superUsers.includes(principal))
-  // Kafka lets anybody act as a broker then, and its files name the brokers nowhere.
+  // With these settings Kafka lets any principal act as a broker, so its configurations do not list
+  // the brokers.
   const isOpenInKafka =
     authorizer === null ||
     (!isListed && (authorizer.allowsEveryone || superUsers.includes(anonymous)))

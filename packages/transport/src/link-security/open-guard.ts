@@ -19,14 +19,14 @@ export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity
     const methods = isAsked ? await (await import('./auth-methods.ts')).loadAuthMethods(config) : []
     if (methods.length > 0) return { kind: 'secured', methods }
   } catch (error) {
-    // Kafka starts a single node from a file with which no second node could authenticate.
+    // Kafka starts a single node even if no second node could authenticate with its configuration.
     const isOptional =
       mode === 'auto' && peers !== 'some' && !hasSecret(config.properties, 'node.link.secret')
     if (isOptional && config.roles.broker && error instanceof ClusterError)
       return { kind: 'closed', reason: error.message }
     throw error
   }
-  const reason = `this node is secured and has no keys for links; ${secureLinksHint}`
+  const reason = `this node is secured but has no inter-node credentials; ${secureLinksHint}`
   const isClosed = isAnythingSecured && mode === 'auto' && peers === 'none'
   return isClosed ? { kind: 'closed', reason } : { kind: 'open' }
 }

@@ -10,7 +10,7 @@ import { type Login, type Logins, loginsOf } from './logins.ts'
 import { principalRule } from './node-identity.ts'
 
 export interface SharedKey {
-  /** This is empty for `node.link.secret`. */
+  /** Empty for `node.link.secret`. */
   readonly user: string
   readonly bytes: Buffer
   /** What a proof of this key grants. */
@@ -24,11 +24,14 @@ export interface Passwords {
   /** The keys that it accepts. */
   readonly keys: readonly SharedKey[]
   readonly scram: readonly LinkScram[]
-  /** The peers that count as nodes although they may be clients; null if there are none. */
+  /**
+   * Describes the principals that are accepted as nodes although they may be clients; null if there
+   * are none.
+   */
   readonly openTo: string | null
 }
 
-/** SCRAM's default, so that an eavesdropper guesses a password no faster than with Kafka. */
+/** SCRAM's default, so that an offline dictionary attack is no cheaper than against Kafka. */
 const iterations = 4_096
 
 const keyOf = async (
@@ -36,6 +39,7 @@ const keyOf = async (
   scopes: readonly LinkScope[],
 ): Promise<SharedKey> => ({
   user,
+  // The salt is part of the protocol, and must not change.
   bytes: await promisify(pbkdf2)(password, `trimaran link ${user}`, iterations, 32, 'sha256'),
   scopes,
 })
@@ -48,7 +52,10 @@ export async function secretPasswords(
   return { ownKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
 }
 
-/** A password grants only its listener's scope, unless the node has no login for the other. */
+/**
+ * A password grants only its listener's scope, unless the node has no credentials for the other
+ * listener.
+ */
 export async function jaasPasswords(
   saslListeners: readonly NodeListener[],
   methodScopes: readonly LinkScope[],
@@ -61,7 +68,7 @@ export async function jaasPasswords(
   const ownPrincipals = configured.flatMap(({ own }) => (own ? [userPrincipal(own.user)] : []))
   if (ownPrincipals.length === 0) return { ownKeys: [], keys: [], scram: [], openTo: null }
   const listed = principalRule(plan, ownPrincipals, true)
-  // SCRAM users belong to no listener, so with an authorizer only those that are named are nodes.
+  // SCRAM users are not tied to a listener, so with an authorizer only the listed ones are nodes.
   const stored = principalRule(plan, ownPrincipals, plan.authorizer === null)
   const ownKeys: SharedKey[] = []
   const otherKeys: SharedKey[] = []
@@ -82,14 +89,17 @@ export async function jaasPasswords(
   }
   const hasOtherUsers = otherKeys.some(({ user }) => !ownPrincipals.includes(userPrincipal(user)))
   const openTo = [
-    listed.isOpen && hasOtherUsers && 'every user in the JAAS text of the listeners between nodes',
+    listed.isOpen && hasOtherUsers && 'every user in the JAAS config of the inter-node listeners',
     stored.isOpen && scram.length > 0 && 'every SCRAM user',
   ]
   const keys = [...ownKeys, ...otherKeys]
   return { ownKeys, keys, scram, openTo: openTo.filter(Boolean).join(', and ') || null }
 }
 
-/** Kafka's only controller connects to nobody, so it may list users and have no login itself. */
+/**
+ * A sole Kafka controller makes no outgoing connections, so it may list users without having
+ * credentials of its own.
+ */
 function withOwnLogin({ own, users }: Logins, { links, roles }: LinkConfig): Logins {
   if (own !== null || roles.broker) return { own, users }
   const { isNode } = principalRule(links, [], true)

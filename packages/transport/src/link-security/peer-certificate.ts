@@ -5,8 +5,9 @@ const serverAuth = '1.3.6.1.5.5.7.3.1'
 const chainLengthMax = 10
 
 /**
- * Returns the peer's certificate, or why it is not taken. TLS has shown by then that the peer has
- * its key. Every node is a server, so a certificate that is only for clients is no node's.
+ * Returns the peer's certificate, or the reason for rejecting it. TLS has already proved that the
+ * peer has the private key. Every node is a server, so a client-only certificate cannot belong to a
+ * node.
  */
 export function trustedCertificateOf(
   socket: TLSSocket,
@@ -17,14 +18,15 @@ export function trustedCertificateOf(
     return 'this runtime does not support TLS between nodes; run the node on Node.js'
   const chain = chainOf(socket.getPeerCertificate(true))
   const [certificate] = chain
-  if (certificate === undefined) return 'it has shown no certificate'
+  if (certificate === undefined) return 'it presented no certificate'
   if (!isForServers(certificate)) return 'its certificate is only for clients'
   if (socket.authorized) return certificate
   const code = String(socket.authorizationError)
-  // OpenSSL reports only its last objection, so this one may hide an unknown issuer.
+  // OpenSSL reports only the last verification error, so this one may hide an unknown issuer.
   const isOnlyForServers = code === 'INVALID_PURPOSE'
   if (isOnlyForServers && leadsToTrust(chain, ca ?? rootCertificates)) return certificate
-  if (/EXPIRED|NOT_YET_VALID/.test(code)) return `its certificate is not valid now (${code})`
+  if (/EXPIRED|NOT_YET_VALID/.test(code))
+    return `its certificate is expired or not yet valid (${code})`
   return `its certificate is not from an issuer in the trust store (${code})`
 }
 
@@ -54,9 +56,9 @@ const hasIssued = (issuer: X509Certificate, certificate: X509Certificate): boole
   certificate.verify(issuer.publicKey)
 
 /**
- * Many brokers have a certificate that is only for servers, since Kafka asks for none of a broker
- * that dials. OpenSSL refuses it from the dialling side, and Node has no call that verifies a chain
- * for another purpose.
+ * Many brokers have a server-only certificate, because Kafka does not require one from a connecting
+ * broker. OpenSSL rejects such a certificate from the connecting side, and Node has no API to
+ * verify a chain for another purpose, so this verifies the chain itself.
  */
 function leadsToTrust(chain: readonly X509Certificate[], trustedPems: readonly string[]): boolean {
   const trusted = parsed(trustedPems)

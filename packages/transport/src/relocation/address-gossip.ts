@@ -7,8 +7,9 @@ type RepeatHello = (to: NodeId, linkedPeers: readonly PeerAddress[]) => void
 
 /**
  * A node that has moved cannot rely on the addresses in its metadata, and its bootstrap servers may
- * lead to only one peer. So each new link is told where the other linked peers are. Relocated nodes
- * also pass on later links, and changes of their state. Earlier releases are sent nothing.
+ * lead to only one peer. Each newly connected peer is therefore sent the addresses of the other
+ * connected peers. Relocated nodes also announce later links and changes of their own state.
+ * Nothing is sent to earlier releases.
  */
 export class AddressGossip {
   readonly #guard: CopyGuard

@@ -4,10 +4,13 @@ import { restoredCopyText } from '../rpc/objections.ts'
 import type { PeerAddress } from '../rpc/peer-links.ts'
 import type { Lineage, RelocationInfo, RelocationState } from './messages.ts'
 
-/** As many as may follow the quorum. The peer that was confirmed longest ago is dropped. */
+/**
+ * The maximum number of nodes that may follow the quorum. The least recently confirmed peer is
+ * evicted.
+ */
 const knownPeersMax = 4_096
 
-/** The start of a peer that was linked last. */
+/** Identifies the process start of a peer, as of its most recent link. */
 export interface PeerStart {
   readonly location: string
   readonly origin: string
@@ -24,7 +27,7 @@ export interface LocationRecord {
   readonly location: string
   readonly state: RelocationState
   readonly lineage: Lineage
-  /** Peers whose addresses were confirmed while this node had its present address. */
+  /** Peers whose addresses were confirmed while this node had its current address. */
   readonly peers: readonly KnownPeer[]
 }
 
@@ -32,19 +35,19 @@ export const isSameAddress = (a: HostPort, b: HostPort): boolean =>
   a.host === b.host && a.port === b.port
 
 export const unconfirmedAddressText =
-  'not dialled, because the data of this node have moved and may be a restored copy, and this ' +
+  "not dialed, because this node's data has moved and may be a restored copy, and this " +
   'stored address may belong to the original. Start the other nodes of the copy; if the node ' +
-  'has only moved, name a running node of its cluster in controller.quorum.bootstrap.servers ' +
+  'has only moved, list a running node of its cluster in controller.quorum.bootstrap.servers ' +
   'or controller.quorum.voters'
 
 /**
- * Keeps a restored copy of a cluster apart from its original. Their cluster id, history and
- * directory ids are equal, so two other rules separate them:
+ * Keeps a restored copy of a cluster from connecting to the original. Their cluster id, history and
+ * directory ids are identical, so two other rules separate them:
  *
- * 1. A relocated node dials only addresses that its configuration or a linked node has confirmed.
- *    The original never hears of the copy, so this works whatever release the original runs.
- * 2. A node rejects a peer that appears at another location with data that miss the peer's last
- *    known start. This catches a copy whose configuration still names the original.
+ * 1. A relocated node dials only addresses that its configuration or a connected peer has
+ *    confirmed. The copy never contacts the original, so this works with any release there.
+ * 2. A node rejects a peer that appears at a new location with data that lacks the peer's last
+ *    known start. This catches a copy whose configuration still points to the original.
  */
 export class CopyGuard {
   readonly #record: LocationRecord
@@ -72,7 +75,8 @@ export class CopyGuard {
 
   info(linkedPeers: readonly PeerAddress[]): RelocationInfo {
     const { location, lineage } = this.#record
-    // Peers that remembered a start that is not on disk would later take this node for a copy.
+    // If peers remembered a start that is not on disk, they would later mistake this node for a
+    // copy.
     const recorded = this.#isStartRecorded ? lineage : null
     return { state: this.#state, location, lineage: recorded, linkedPeers }
   }
@@ -81,12 +85,12 @@ export class CopyGuard {
     this.#configured = voters
   }
 
-  /** Returns null if the peer must not be dialled yet. */
+  /** Returns null if the peer must not be dialed yet. */
   addressToDial(peer: PeerAddress, failedDialCount: number): HostPort | null {
     if (this.#configured.some(voter => isSameAddress(voter, peer))) return peer
     const confirmed = this.#peers.get(peer.nodeId) ?? null
     if (this.#state === 'relocated') return confirmed
-    // Either address may be the outdated one, so they take turns.
+    // Either address may be stale, so alternate between them.
     return failedDialCount % 2 === 0 ? (confirmed ?? peer) : peer
   }
 
@@ -99,13 +103,13 @@ export class CopyGuard {
     return (
       `node ${nodeId} at ${location} ${restoredCopyText} of node ${nodeId} at ` +
       `${last.location}, which has started since the copy was made. To run the copy as a ` +
-      'separate cluster, name only its own nodes in controller.quorum.voters or ' +
+      'separate cluster, list only its own nodes in controller.quorum.voters or ' +
       `controller.quorum.bootstrap.servers. To replace node ${nodeId} with it, stop both, move ` +
       'the metadata directory of the copy (quorum) away, and start the copy again'
     )
   }
 
-  /** Takes a hello of a linked peer: the first one, or one that was repeated. */
+  /** Processes a Hello from a connected peer, either the first or a repeated one. */
   heard({ nodeId, host, port, relocation }: Hello): void {
     // A settled peer, or one of a release without this guard, dials stored addresses anyway.
     const theirs = relocation?.state ?? 'settled'
@@ -115,7 +119,7 @@ export class CopyGuard {
     if (isNews || this.#state !== before) this.#changed()
   }
 
-  /** Takes addresses at which nodes of this cluster run now. */
+  /** Records addresses at which nodes of this cluster are currently running. */
   confirm(peers: readonly PeerAddress[]): void {
     const changed = peers.filter(({ nodeId, host, port }) =>
       this.#remember({ nodeId, host, port, lastStart: this.#peers.get(nodeId)?.lastStart ?? null }),

@@ -1,4 +1,4 @@
-/** What nodes exchange in their hellos to keep a restored copy apart from its original. */
+/** The Hello fields that keep a restored copy of a cluster from connecting to the original. */
 import type { NodeId } from '@trimaran/common'
 import {
   int,
@@ -12,17 +12,20 @@ import {
 } from '@trimaran/common/message-fields'
 
 /**
- * - `settled`: the addresses in the metadata are those of this node's own cluster.
- * - `relocated`: the data were written at another address, so they may be a copy, and the addresses
- *   in the metadata may be those of the original.
+ * - `settled`: the addresses in the metadata belong to this node's own cluster.
+ * - `relocated`: the data was written at another address, so it may be a copy, and the addresses in
+ *   the metadata may belong to the original.
  * - `empty`: the node started without metadata, and adopts the state of the nodes that it joins.
  */
 export const relocationStates = ['settled', 'relocated', 'empty'] as const
 export type RelocationState = (typeof relocationStates)[number]
 
-/** The starts of one metadata directory. A copy and its original diverge at their next start. */
+/**
+ * The startup history of one metadata directory. A copy and its original diverge at their next
+ * start.
+ */
 const lineage = {
-  /** Random for a directory that began empty; '' for one that predates lineages. */
+  /** Random for a directory that started empty; '' for one that predates this field. */
   origin: text(1),
   startCount: int(2),
   /** Random ids of the latest starts, newest first. */
@@ -36,7 +39,7 @@ export const relocationInfo = {
   location: text(2),
   /** Null if this start could not be recorded. */
   lineage: nullable(message(3, lineage)),
-  /** Nodes that the sender is linked to. Only hellos that are repeated on a link have any. */
+  /** The sender's connected peers. Only a repeated Hello has any. */
   linkedPeers: list(4, { nodeId: int<NodeId>(1), host: text(2), port: int(3) }),
 }
 export type RelocationInfo = MessageOf<typeof relocationInfo>

@@ -19,11 +19,20 @@ import type { BrokerRequests } from './envelope.ts'
 import type { PeerRpc } from './peer-rpc.ts'
 import { markerResultsFromWire, markerResultsToWire } from './transaction-codec.ts'
 
-/** A response that has not begun to arrive this long after its long poll is lost. One that moves is waited for. */
+/**
+ * A fetch times out if its response has not started to arrive this long after the long poll ends. A
+ * response that is still being transferred does not time out.
+ */
 const fetchMarginMs = 2_000
-/** A coordinator may wait a second for metadata and then has to commit a record. Both calls are repeated afterwards. */
+/**
+ * A coordinator may wait a second for metadata, and then has to commit a record. Both calls are
+ * retried after a timeout.
+ */
 const transactionCallTimeoutMs = 3_000
-/** This leaves time for another attempt, perhaps at another coordinator, within share.coordinator.write.timeout.ms. */
+/**
+ * This leaves time for another attempt, perhaps at another coordinator, within
+ * share.coordinator.write.timeout.ms.
+ */
 const shareCallTimeoutMs = 2_000
 
 export class PeerBrokerChannel implements BrokerChannel {
@@ -64,7 +73,7 @@ export class PeerBrokerChannel implements BrokerChannel {
   }
 }
 
-/** The other end of the channel: how a broker serves each call. */
+/** The server side of the channel: a broker's handler for each call. */
 export const brokerServers: {
   readonly [K in keyof BrokerRequests]: (
     broker: Broker,

@@ -5,8 +5,9 @@ import type { Framing, FramingPorts } from './lane-framing.ts'
 import type { Direction, Lane, Transfer } from './peer-links.ts'
 
 /**
- * The framing for a peer of a release without lanes: one frame after the other, large ones in chunks of 1 MiB, and no
- * receipts. Whatever is awaited from that peer may be behind the chunks that come, so they count for every lane.
+ * The framing for peers of releases without lanes: frames are sent sequentially, large ones in 1
+ * MiB chunks, with no receipts. Any awaited response may be queued behind the incoming chunks, so
+ * they count as progress on every lane.
  */
 export class ChunkFraming implements Framing {
   readonly queuedBytes = 0
@@ -20,7 +21,7 @@ export class ChunkFraming implements Framing {
 
   send(frame: readonly Uint8Array[]): string | null {
     if (totalLength(frame) > frameBytesMax)
-      return `the peer runs a release that takes frames of ${frameBytesMax} bytes at most: upgrade it`
+      return `the peer runs a release that accepts frames of ${frameBytesMax} bytes at most: upgrade it`
     for (const message of cutFrame(frame)) this.#ports.write(message)
     return null
   }

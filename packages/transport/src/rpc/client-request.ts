@@ -1,31 +1,38 @@
 /**
- * The call by which a node's console reaches the other nodes: one request of Kafka's protocol, and whose it is. The
- * receiver takes the sender's word for the principal, as the controller does for a forwarded request.
+ * The call with which a node's console reaches other nodes: one Kafka protocol request and its
+ * principal. The receiver trusts the sender for the principal, as the controller does for a
+ * forwarded request.
  */
 import type { NodeId } from '@trimaran/common'
 import { bool, bytes, type MessageOf, nullable, text, texts } from '@trimaran/common/message-fields'
 import type { PeerLinks } from './peer-links.ts'
 
 const request = {
-  /** The request without its size. */
+  /** The request without its size prefix. */
   frame: bytes(1),
-  /** This is empty for the port of the nodes, where Kafka has its controller listener. */
+  /** Empty for the inter-node port, which is Kafka's controller listener. */
   listenerName: text(2),
   principal: text(3),
   remoteAddress: text(4),
   ceiling: nullable(texts(5)),
-  /** The console asks for itself and not for a user. It may then describe everything, and do nothing else. */
+  /**
+   * The console is acting for itself rather than a user. It may describe everything, but do nothing
+   * else.
+   */
   isObserver: bool(6),
 }
 
 const response = {
-  /** The answer with its size; empty if the request wants none. */
+  /** The response with its size prefix; empty if the request has no response. */
   frame: bytes(1),
   /** Why a listener would have closed the connection instead; empty otherwise. */
   closeReason: text(2),
 }
 
-/** Frames that wait for a link share one limit with those of replication, so no large answer waits behind another. */
+/**
+ * Queued frames share one limit with replication, so a response above this size is rejected while
+ * another is being sent.
+ */
 const largeBytes = 4 << 20
 const responseBytesMax = 64 << 20
 
@@ -38,7 +45,7 @@ export const closedFor = (closeReason: string): ClientResponse => ({
   closeReason,
 })
 
-/** An earlier release would drop the call, and leave its sender waiting. */
+/** An earlier release would drop the call, and the sender would wait for its timeout. */
 export const relayTo = async (
   to: NodeId,
   links: PeerLinks,
@@ -49,9 +56,9 @@ export const relayTo = async (
     : send()
 
 /**
- * A node that secures its links takes a principal only from a peer that has proved to be a node. It also has links in
- * plaintext with `node.link.security=accept`, and to controllers without keys. Where no link is secured, any peer may
- * already vote and change the ACLs.
+ * A node that secures its links accepts a relayed principal only from an authenticated peer. Such a
+ * node can still have plaintext links: with `node.link.security=accept`, and to controllers without
+ * credentials. If no link is secured, any peer can already vote and change the ACLs.
  */
 export async function serveRelayed(
   from: NodeId,
@@ -62,13 +69,20 @@ export async function serveRelayed(
   },
 ): Promise<ClientResponse> {
   if (node.links.qualityOf?.(from)?.isBelowOwnSecurity !== false)
-    return closedFor(`the link to node ${from} is not secured, so its console is not answered`)
-  const answer = (await node.answerClient?.(relayed)) ?? closedFor('this node answers no console')
+    return closedFor(
+      `the link to node ${from} is not secured, so its console requests are rejected`,
+    )
+  const answer =
+    (await node.answerClient?.(relayed)) ?? closedFor('this node does not serve console requests')
   const { length } = answer.frame
+  // The console, including that of earlier releases, parses "the answer has N bytes" to report a
+  // batch that is too large to relay, so that phrase must not change.
   if (length > responseBytesMax)
     return closedFor(
       `the answer has ${length} bytes, and a console gets ${responseBytesMax} from another node`,
     )
   const isBusy = node.links.transfer?.(from, 'clients', 'outgoing')?.isUnfinished === true
-  return isBusy && length > largeBytes ? closedFor('the link is busy with another answer') : answer
+  return isBusy && length > largeBytes
+    ? closedFor('the link is busy with another response')
+    : answer
 }

@@ -4,7 +4,7 @@ import type { ControllerRequests } from '@trimaran/metadata'
 import type { PeerRpc } from './peer-rpc.ts'
 import { responseOfRepeated } from './repeated-request.ts'
 
-/** The pause between two attempts at the same leader. A new leader is asked at once. */
+/** The backoff between retries to the same leader. A new leader is tried immediately. */
 const retryBackoffMs = 20
 const retryBackoffMaxMs = 200
 const defaultTimeoutMs = 30_000
@@ -29,11 +29,14 @@ interface Call {
   readonly kind: Kind
   readonly request: never
   deadlineMs: number
-  /** Number of the newest attempt. Answers to earlier ones, at older leaders, are ignored. */
+  /**
+   * The number of the latest attempt. Responses to earlier attempts, from previous leaders, are
+   * ignored.
+   */
   attempt: number
-  /** How often a leader was asked. Each may have carried out the request, even if no answer came. */
+  /** How many attempts may have been executed by a leader, even if no response arrived. */
   asked: number
-  /** The newest attempt has neither an answer nor a failure yet. */
+  /** The latest attempt is still in flight. */
   isAwaited: boolean
   failures: number
   cancelRetry: () => void
@@ -43,8 +46,9 @@ interface Call {
 }
 
 /**
- * Sends requests to the active controller: directly if it is on this node, else over the link to the quorum's leader.
- * When the leader changes, calls are sent again to the new one, until they have an answer or their time is out.
+ * Sends requests to the active controller: directly if it is on this node, otherwise over the link
+ * to the quorum leader. When the leader changes, pending calls are resent to the new one until they
+ * succeed or time out.
  */
 export class PeerControllerChannel implements ControllerChannel {
   readonly #options: PeerControllerChannelOptions
@@ -74,7 +78,7 @@ export class PeerControllerChannel implements ControllerChannel {
         isAwaited: false,
         failures: 0,
         cancelRetry: () => {},
-        lastError: new ClusterError('RPC_UNAVAILABLE', 'no leader of the quorum is known'),
+        lastError: new ClusterError('RPC_UNAVAILABLE', 'no quorum leader is known'),
         settle: { resolve, reject },
         cancelDeadline: clock.wakeAt(deadlineMs, () => this.#expire(call)),
       }
@@ -83,7 +87,7 @@ export class PeerControllerChannel implements ControllerChannel {
     })
   }
 
-  /** Sends all pending calls to the new leader at once. */
+  /** Resends all pending calls to the new leader immediately. */
   leaderChanged(leaderId: NodeId | null): void {
     if (leaderId === this.#leaderId) return
     this.#leaderId = leaderId
@@ -141,7 +145,7 @@ export class PeerControllerChannel implements ControllerChannel {
       call.settle.reject(error as ClusterError)
       return
     }
-    // The node is not the controller, so it has not carried out the request.
+    // The node is not the controller, so it did not execute the request.
     if (error.code === 'NOT_CONTROLLER') call.asked--
     call.lastError = error
     const { clock } = this.#options
@@ -153,11 +157,11 @@ export class PeerControllerChannel implements ControllerChannel {
     if (!this.#calls.has(call) || this.#waitsForTransfer(call)) return
     this.#finish(call)
     const { code, message } = call.lastError
-    const text = `${call.kind} had no answer in time: ${message}`
+    const text = `${call.kind} timed out: ${message}`
     call.settle.reject(new ClusterError(code === 'STOPPING' ? 'RPC_UNAVAILABLE' : code, text))
   }
 
-  /** Moves the deadline if the call is on its way over a slow link. */
+  /** Extends the deadline if the call is still being transferred over a slow link. */
   #waitsForTransfer(call: Call): boolean {
     const { clock, rpc } = this.#options
     if (!call.isAwaited || this.#leaderId === null) return false

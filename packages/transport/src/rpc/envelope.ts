@@ -50,57 +50,68 @@ export interface BrokerRequests {
   shareState: { request: ShareStateRequest; response: ShareStateResponse }
   endOffsets: { request: EndOffsetsRequest; response: EndOffsetsResponse }
 }
-/** Everything that one node can ask of another's controller or broker. */
+/** All requests that a node can send to another node. */
 export interface PeerRequests extends ControllerRequests, BrokerRequests {
   clientRequest: { request: ClientRequest; response: ClientResponse }
 }
 export type PeerRequestKind = keyof PeerRequests
 
-/** The first message on a stream, in both directions. A node of another cluster, or an unexpected node, is refused. */
+/**
+ * The first message on a stream, in both directions. A peer with the wrong cluster id or node id is
+ * rejected.
+ */
 const hello = {
   clusterId: text(1),
   nodeId: int<NodeId>(2),
-  /** This is new with every start of the process. */
+  /** Unique to each start of the process. */
   incarnationId: text<Uuid>(3),
-  /** Where the sender can be dialled. */
+  /** The sender's advertised address. */
   host: text(4),
   port: int(5),
-  /** The node that the sender wants to talk to; −1 if it knows only an address. */
+  /** The node that the sender dialed; -1 if it knows only an address. */
   toNodeId: int<NodeId>(6),
-  /** The sender reads parts and receipts. Two such nodes use them in place of chunks. */
+  /** The sender supports parts and receipts. If both nodes do, they use them instead of chunks. */
   hasLanes: bool(7),
-  /** A digest of the settings of the sender's authorizer; empty without one. */
+  /** A digest of the sender's authorizer settings; empty without an authorizer. */
   authorizerDigest: text(8),
-  /** The sender answers `clientRequest`. */
+  /** The sender supports `clientRequest`. */
   relaysClients: bool(9),
   /** Null from earlier releases, and from nodes that store nothing on disk. */
   relocation: nullable(nested(10, relocationInfo)),
-  /** What the sender applies while it is the active controller. */
+  /** The settings that the sender applies while it is the active controller. */
   controllerSettings: list(20, { key: text(1), value: text(2) }),
 }
 export type Hello = MessageOf<typeof hello>
 
-/** Carries the code of a ClusterError if the request was not carried out, or its outcome is unknown. */
+/**
+ * Carries the code of a ClusterError if the request was not executed, or its outcome is unknown.
+ */
 const failure = { id: int(1), code: text(2), message: text(3) }
 export type Failure = MessageOf<typeof failure>
 
-/** A piece of an envelope that is too large for one message. Its pieces follow each other on the stream. */
+/**
+ * A piece of an envelope that is too large for one message. The chunks of an envelope are
+ * contiguous on the stream.
+ */
 const chunk = {
   sizeBytes: int(1),
   piece: bytes(2),
 }
 export type Chunk = MessageOf<typeof chunk>
 
-/** A piece of an envelope that other lanes' messages may follow. The receiver answers each with a receipt. */
+/**
+ * A piece of an envelope that may be interleaved with other lanes' messages. The receiver
+ * acknowledges each with a receipt.
+ */
 const part = {
-  /** The place of the lane in `lanes`. */
+  /** The index in `lanes`. */
   lane: int(1),
   sizeBytes: int(2),
   piece: bytes(3),
 }
 export type Part = MessageOf<typeof part>
 
-/** Says when a part arrived, by the monotonic clock of its receiver. */
+/** Acknowledges a part, with its arrival time on the receiver's monotonic clock. */
 const receipt = { arrivedMs: int(1) }
 type Receipt = MessageOf<typeof receipt>
 
@@ -112,13 +123,16 @@ export type Envelope =
       readonly id: number
       readonly call: PeerRequestKind
       readonly body: unknown
-      /** The history of a request's sender. It is absent while the sender has none, and from nodes of format 1. */
+      /**
+       * The name of the sender's quorum history. Absent if the sender has none yet, or uses format
+       * version 1.
+       */
       readonly history?: HistoryName | undefined
     }
   | { readonly kind: 'failure'; readonly failure: Failure }
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
 
-/** The answer comes when the broker has applied the metadata up to the offset. */
+/** The broker responds when it has applied the metadata up to the offset. */
 const awaitMetadata = { number: 21, request: { metadataOffset: int(1) }, response: {} }
 
 const brokerCalls = {
@@ -133,8 +147,9 @@ export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequest
   call in brokerCalls
 
 /**
- * Every call between nodes. Its number is that of its field in the envelope's request and response. A node that does not
- * know a number logs the frame and drops it. The link stays, and the call times out.
+ * All inter-node calls. A call's number is its field number in the envelope's request and response.
+ * A node logs and drops a frame with an unknown number; the link stays open, and the call times
+ * out.
  */
 export const calls = { ...controllerCalls, ...brokerCalls, clientRequest }
 export const envelopeMessages = { hello, failure, chunk }
@@ -172,12 +187,15 @@ const numbers = {
   receipt: 8,
 } as const
 
-/** The first byte of a frame tells its content, so that a link can recognize a chunk without decoding other frames. */
+/**
+ * The first byte identifies a frame's type, so a link can recognize a chunk without decoding other
+ * frames.
+ */
 export const isChunkFrame = (frame: Uint8Array): boolean => frame[0] === delimitedTag(numbers.chunk)
 export const isQuorumFrame = (frame: Uint8Array): boolean =>
   frame[0] === delimitedTag(numbers.quorum)
 
-/** Encodes a frame as pieces to send. Large parts of the envelope, above all records, are not copied. */
+/** Encodes a frame as a list of buffers. Large fields, such as records, are not copied. */
 export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {
   return encodePieces(writer => {
     switch (envelope.kind) {
@@ -223,7 +241,9 @@ export function encodeChunk(
   })
 }
 
-/** Parts and receipts end at the link, so `decodeEnvelope` does not know them. */
+/**
+ * Parts and receipts are handled by the link's framing, so `decodeEnvelope` does not decode them.
+ */
 export const isPart = (message: Uint8Array): boolean => message[0] === delimitedTag(numbers.part)
 export const isReceipt = (message: Uint8Array): boolean =>
   message[0] === delimitedTag(numbers.receipt)
@@ -261,7 +281,7 @@ function decodeContent<T>(message: Uint8Array, codec: MessageCodec<T>): T {
 
 /** The tag of the field `id`: number 1, a varint. */
 const idTag = 8
-/** The tag of the field `history`, whose number lies far above those of the calls. */
+/** The tag of the field `history`, whose number is far above the call numbers. */
 const historyTag = delimitedTag(1000)
 
 /** Throws RPC_INVALID. */
@@ -269,7 +289,7 @@ export function decodeEnvelope(frame: Uint8Array): Envelope {
   return decodeFrame(frame, reader => {
     const number = reader.uint32() >>> 3
     const end = reader.uint32() + reader.pos
-    if (end !== reader.len) throw new RangeError('an envelope holds one content')
+    if (end !== reader.len) throw new RangeError('an envelope must contain exactly one field')
     switch (number) {
       case numbers.hello:
         return { kind: 'hello', hello: helloCodec.decode(reader, end) }
@@ -284,7 +304,7 @@ export function decodeEnvelope(frame: Uint8Array): Envelope {
       case numbers.chunk:
         return { kind: 'chunk', chunk: chunkCodec.decode(reader, end) }
       default:
-        throw new RangeError(`content ${number}`)
+        throw new RangeError(`unknown envelope field ${number}`)
     }
   })
 }
@@ -304,11 +324,11 @@ function decodeCall(reader: Reader, end: number, kind: 'request' | 'response'): 
       body = readMessage(reader, codecs[kind])
     } else reader.skipType(tag & 7)
   }
-  if (call === undefined) throw new RangeError('a call of no known kind')
+  if (call === undefined) throw new RangeError('unknown call type')
   return history === undefined ? { kind, id, call, body } : { kind, id, call, body, history }
 }
 
-/** Returns null if the message is anything else, or invalid. */
+/** Returns null unless the message is a valid Hello. */
 export function helloIn(message: Uint8Array): Hello | null {
   if (message[0] !== delimitedTag(numbers.hello)) return null
   try {

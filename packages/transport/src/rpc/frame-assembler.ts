@@ -1,15 +1,18 @@
 import { ClusterError, free, lend, markOwned, totalLength } from '@trimaran/common'
 import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 
-/** The bytes of a frame in one gRPC message. With a chunk's header they stay well below a peer's limit of 2 MiB. */
+/**
+ * Maximum frame bytes per gRPC message. With the chunk header, this stays well below a peer's 2 MiB
+ * limit.
+ */
 export const pieceBytesMax = 1024 * 1024
 /**
- * Largest frame that a node without lanes takes, and the largest of any lane but that of records: a request of a client
- * with the default of socket.request.max.bytes, 100 MiB, and room for headers.
+ * The maximum frame size for a node without lanes, and for every lane except `records`: a client
+ * request at the default socket.request.max.bytes (100 MiB), plus headers.
  */
 export const frameBytesMax = 112 * 1024 * 1024
 
-/** Cuts a frame into the messages that carry it: the frame itself, or its chunks. Nothing is copied. */
+/** Splits a frame into messages: the frame itself, or its chunks. Nothing is copied. */
 export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
   const sizeBytes = totalLength(frame)
   if (sizeBytes <= pieceBytesMax) return [frame]
@@ -18,7 +21,8 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
   let room = pieceBytesMax
   for (const piece of frame) {
     for (let at = 0; at < piece.length;) {
-      // Each message gives its parts back when it is sent, and the buffer must last until the last one is.
+      // Each message frees its views when it is sent, and the buffer must stay valid until the last
+      // message is.
       const part = lend(piece.subarray(at, at + room))
       chunk.push(part)
       at += part.length
@@ -35,8 +39,9 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
 }
 
 /**
- * Joins the pieces of one frame after another. The frame is allocated when a quarter of it has come, so a length from
- * the wire allocates nothing by itself, and a large frame is never held twice.
+ * Reassembles frames from their pieces, one frame at a time. The frame is allocated only after a
+ * quarter of it has arrived, so an untrusted length alone allocates nothing, and a large frame is
+ * never held twice.
  */
 export class PieceJoiner {
   readonly #bytesMax: number
@@ -57,11 +62,11 @@ export class PieceJoiner {
   add(sizeBytes: number, piece: Uint8Array): Uint8Array | null {
     if (!this.isUnfinished) this.#announcedBytes = sizeBytes
     if (sizeBytes !== this.#announcedBytes || sizeBytes > this.#bytesMax || piece.length === 0) {
-      throw invalid(`a piece of a frame of ${sizeBytes} bytes`)
+      throw invalid(`invalid piece of a frame of ${sizeBytes} bytes`)
     }
     if (piece.length === sizeBytes && !this.isUnfinished) return piece
     this.#sizeBytes += piece.length
-    if (this.#sizeBytes > sizeBytes) throw invalid('more pieces than were announced')
+    if (this.#sizeBytes > sizeBytes) throw invalid('the pieces exceed the announced frame size')
     this.#early.push(piece)
     if (this.#sizeBytes * 4 < sizeBytes) return null
     const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
@@ -79,7 +84,7 @@ export class PieceJoiner {
   }
 }
 
-/** Puts the chunks of one stream together again. */
+/** Reassembles the chunks of one stream. */
 export class FrameAssembler {
   readonly #joiner = new PieceJoiner(frameBytesMax)
 
@@ -90,7 +95,7 @@ export class FrameAssembler {
   /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
   add(message: Uint8Array): Uint8Array | null {
     if (!isChunkFrame(message)) {
-      if (this.isUnfinished) throw invalid('a frame between the chunks of another')
+      if (this.isUnfinished) throw invalid('received a frame between the chunks of another')
       return message
     }
     const envelope = decodeEnvelope(message)

@@ -12,20 +12,20 @@ import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts
 import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
 
 /**
- * A response holds one batch of any size. The size of a batch is an int32, and the settings of today say nothing about
- * the batches that a log has taken earlier, or on another node.
+ * A fetch response may hold one batch of any size up to the int32 limit. The current settings do
+ * not bound batches that were appended earlier, or on another node.
  */
 const recordsFrameBytesMax = 2 ** 31 + frameBytesMax
 /**
- * Bytes that may wait behind the first frames of the lanes. A peer awaits few responses at a time, so only one that asks
- * on and does not read gets near it.
+ * Maximum bytes queued behind the first frame of each lane. A peer has few requests outstanding at
+ * a time, so only one that keeps sending requests without reading gets near this.
  */
 export const waitingBytesMax = 128 * 1024 * 1024
 
 const bytesMaxOf = (lane: Lane): number =>
   lane === 'records' ? recordsFrameBytesMax : frameBytesMax
 
-/** Turns frames into the messages of one link, and back. */
+/** Converts frames to the messages of one link, and back. */
 export interface Framing {
   /** Returns null, or why the frame is dropped. */
   send(frame: readonly Uint8Array[], lane: Lane): string | null
@@ -42,7 +42,10 @@ export interface FramingPorts {
   readonly quorumFrameMoved: (direction: Direction) => void
 }
 
-/** Returns the transfer that has moved last. Two nodes may have two links, and each may write to another. */
+/**
+ * Returns the transfer with the most recent progress. Two nodes may have two links, and each may
+ * write to a different one.
+ */
 export function latestTransfer(
   framings: readonly Framing[],
   lane: Lane,
@@ -76,7 +79,8 @@ class Outgoing {
     for (let room = Math.min(bytesMax, this.leftBytes); room > 0;) {
       const piece = this.pieces[this.#index] as Uint8Array
       const view = piece.subarray(this.#at, this.#at + room)
-      // Each message gives its views back when it is sent, and the buffer must last until the last one is.
+      // Each message frees its views when it is sent, and the buffer must stay valid until the last
+      // message is.
       taken.push(lend(view))
       room -= view.length
       this.leftBytes -= view.length
@@ -95,7 +99,7 @@ class LaneState {
   readonly number: number
   readonly queue: Outgoing[] = []
   queuedBytes = 0
-  /** Parts of frames with several, whose receipts have not come. */
+  /** Unacknowledged parts of multi-part frames. */
   partsUnderWay = 0
   deliveredMs: number | null = null
   readonly joiner: PieceJoiner
@@ -113,18 +117,22 @@ class LaneState {
 }
 
 /**
- * Shares a link between the lanes. Large frames are cut into parts, the lanes take turns, and the window keeps all but a
- * few parts here. So a vote never waits behind a batch, and both ends see that a transfer moves. A frame that fits into
- * the window is written as it is.
+ * Multiplexes the lanes on one link. Large frames are split into parts, the lanes are served
+ * round-robin, and the send window keeps all but a few parts queued here. A vote therefore never
+ * waits behind a record batch, and both ends can see that a transfer is progressing. A frame that
+ * fits in the window is written unsplit.
  */
 export class LaneFraming implements Framing {
   readonly #ports: FramingPorts
   readonly #lanes = lanes.map((name, number) => new LaneState(name, number))
   readonly #smallBytesMax: number
   readonly #window: SendWindow
-  /** For each receipt that is due, the lane whose transfer it moves; null if its part was a whole frame. */
+  /**
+   * For each outstanding receipt, the lane whose transfer it advances; null if the part was a
+   * complete frame.
+   */
   readonly #awaited: (LaneState | null)[] = []
-  /** Lanes with frames to write. The first has the next turn. */
+  /** The round-robin queue of lanes with frames to write. */
   readonly #turns: LaneState[] = []
   readonly #chunks = new FrameAssembler()
 
@@ -146,9 +154,10 @@ export class LaneFraming implements Framing {
       this.#ports.write(frame)
       return null
     }
-    if (sizeBytes > bytesMaxOf(name)) return `a frame may have ${bytesMaxOf(name)} bytes`
+    if (sizeBytes > bytesMaxOf(name))
+      return `the frame exceeds the limit of ${bytesMaxOf(name)} bytes`
     if (this.#waitingBytes() > waitingBytesMax)
-      return `more than ${waitingBytesMax} bytes wait for the link already`
+      return `more than ${waitingBytesMax} bytes are already queued for the link`
     const nowMs = this.#ports.clock.monotonicMs()
     const wasSending = lane.isSending
     if (first === undefined) this.#turns.push(lane)
@@ -163,7 +172,7 @@ export class LaneFraming implements Framing {
     if (isPart(message)) return this.#receivePart(message)
     if (!isReceipt(message)) return this.#chunks.add(message)
     const lane = this.#awaited.shift()
-    if (lane === undefined) throw invalid('a receipt for nothing')
+    if (lane === undefined) throw invalid('received an unexpected receipt')
     const nowMs = this.#ports.clock.monotonicMs()
     this.#window.received(decodeReceipt(message).arrivedMs, nowMs)
     if (lane !== null) {
@@ -220,7 +229,7 @@ export class LaneFraming implements Framing {
   #receivePart(message: Uint8Array): Uint8Array | null {
     const { lane: number, sizeBytes, piece } = decodePart(message)
     const lane = this.#lanes[number]
-    if (lane === undefined) throw invalid(`a part of lane ${number}`)
+    if (lane === undefined) throw invalid(`received a part for unknown lane ${number}`)
     const isWhole = piece.length === sizeBytes
     const frame = lane.joiner.add(sizeBytes, piece)
     const nowMs = this.#ports.clock.monotonicMs()

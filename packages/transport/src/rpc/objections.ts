@@ -1,22 +1,34 @@
 import type { NodeId } from '@trimaran/common'
 import type { Hello } from './envelope.ts'
 
-/** The identity that a sender gives, and the node that it wants. */
+/** The identity that a sender claims, and the node that it dialed. */
 export type Claim = Pick<Hello, 'clusterId' | 'nodeId' | 'toNodeId'>
 
-/** Stands for the peer's node id in a dial that knows only an address. */
+/** The peer's node id in a dial for which only an address is known. */
 export const anyNodeId = -1
 
-/** Begins the gRPC status text of a refusal by name, so that the dialling node can tell it from a dead peer. */
+/**
+ * Starts the gRPC status text of an explicit rejection, so that the dialing node can distinguish it
+ * from a dead peer. Peers of all releases match it, so it must not change.
+ */
 export const refusalPrefix = 'refused: '
-/** Begins a refusal for a certificate, a password or their lack. Such a peer runs, so it is not gone. */
+/**
+ * Starts a rejection for wrong or missing credentials. Such a peer is running, so it is not
+ * reported as gone. Peers match it, so it must not change.
+ */
 export const unauthenticatedPrefix = `${refusalPrefix}not authenticated: `
-/** Begins the reason of a refusal for the cluster id, in every release. */
+/**
+ * Starts the reason for rejecting another cluster's node. Peers of all releases match it, so it
+ * must not change. No other rejection may contain it.
+ */
 export const otherClusterText = 'cluster id '
-/** Occurs in the reason of a refusal of a restored copy. Peers match it, so it must not change. */
+/** Occurs in the reason for rejecting a restored copy. Peers match it, so it must not change. */
 export const restoredCopyText = 'runs on a copy of the data'
 
-/** Returns why the sender is refused, or null. `expected` is the node that this side has dialled, if it knows. */
+/**
+ * Returns the reason to reject the sender, or null. `expected` is the node that this side dialed,
+ * if known.
+ */
 export function objectionTo(
   claim: Claim,
   { clusterId, nodeId }: Omit<Claim, 'toNodeId'>,
@@ -25,9 +37,9 @@ export function objectionTo(
   if (claim.clusterId !== clusterId) {
     return `${otherClusterText}${claim.clusterId} of node ${claim.nodeId} is not ${clusterId} of node ${nodeId}`
   }
-  if (claim.nodeId === nodeId) return `node id ${nodeId} is used by another process, too`
+  if (claim.nodeId === nodeId) return `node id ${nodeId} is also used by another process`
   if (expected !== null && claim.nodeId !== expected) {
-    return `node ${claim.nodeId} answers where node ${expected} should`
+    return `expected node ${expected} at this address, but node ${claim.nodeId} responded`
   }
   if (claim.toNodeId !== nodeId && claim.toNodeId !== anyNodeId)
     return `node ${nodeId} is not node ${claim.toNodeId}`

@@ -1,37 +1,40 @@
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { ControllerSettings } from '../controller-settings.ts'
 
-/** The id and address of another node. */
 export interface PeerAddress extends HostPort {
   readonly nodeId: NodeId
 }
 
 /**
- * Frames of one lane keep their order. The lanes take turns on a link, so a large frame holds up only its own. They are
- * for the quorum's messages, calls to the controller, calls to brokers, the responses with records, and consoles.
- * A node that does not know the last lane is never sent a `clientRequest`, and never sends one.
+ * Frames within a lane are ordered. Lanes share a link round-robin, so a large frame delays only
+ * its own lane. The lanes carry quorum messages, controller calls, broker calls, replica fetch
+ * responses, and console requests. A node that predates the last lane never sends or receives a
+ * `clientRequest`.
  */
 export const lanes = ['quorum', 'controller', 'broker', 'records', 'clients'] as const
 export type Lane = (typeof lanes)[number]
 export type Direction = 'incoming' | 'outgoing'
 
-/** How the frames of a lane get on that travel in parts. */
+/** The progress of a lane's multi-part frames. */
 export interface Transfer {
-  /** When a part last reached the other end, or when the transfer began; on the monotonic clock. */
+  /**
+   * When a part last reached the other end, or else when the transfer started, on the monotonic
+   * clock.
+   */
   readonly movedMs: number
   readonly isUnfinished: boolean
 }
 
 export interface LinkQuality {
-  /** The peer knows the call `clientRequest`. */
+  /** The peer supports `clientRequest`. */
   readonly relaysClients: boolean
-  /** The link is in plaintext, although this node secures links: anybody may be at its other end. */
+  /** The link is plaintext although this node secures its links, so the peer is unauthenticated. */
   readonly isBelowOwnSecurity: boolean
-  /** What the peer applies while it is the active controller. */
+  /** The settings that the peer applies while it is the active controller. */
   readonly controllerSettings?: ControllerSettings
 }
 
-/** A node that has not been reached for some seconds. */
+/** A node that has been unreachable for several seconds. */
 export interface UnreachablePeer {
   /** Null for a bootstrap server. */
   readonly nodeId: NodeId | null
@@ -43,38 +46,56 @@ export interface UnreachablePeer {
 /** The receiver of events from links to other nodes. */
 export interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void
-  /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/internals/decisions.md, 15). */
+  /**
+   * The node's last link broke, and a redial was refused or got no response within 200 ms
+   * (docs/internals/decisions.md, 15).
+   */
   gone(nodeId: NodeId, isRefused?: boolean): void
-  /** A link came up where there was none, or to a new incarnation. Requests that had no answer yet are lost. */
+  /**
+   * A link came up where there was none, or to a new incarnation. Requests that were in flight are
+   * lost.
+   */
   reachable(nodeId: NodeId): void
-  /** The node was dialled, and has another cluster id. */
+  /** The node was dialed and has a different cluster id. */
   ofOtherCluster?(nodeId: NodeId): void
-  /** A part of a large frame of the quorum has come from the node, or has reached it. */
+  /** A part of a large quorum frame was received from the node, or acknowledged by it. */
   quorumFrameMoved?(nodeId: NodeId, direction: Direction): void
-  /** The first look-up of the node's name is still under way. This is repeated, and may name the receiver's own node. */
+  /**
+   * The first DNS lookup of the node's host is still pending. Called repeatedly, possibly for the
+   * receiver's own node.
+   */
   lookingUp?(nodeId: NodeId): void
-  /** Returns true if the node belongs to the cluster. It is then dialled for as long as it is out of reach. */
+  /**
+   * Returns true if the node is a cluster member, in which case it is redialed for as long as it is
+   * unreachable.
+   */
   isMember?(nodeId: NodeId): boolean
   /** Returns true if the node is registered as a broker. */
   isBroker?(nodeId: NodeId): boolean
 }
 
-/** Ordered, at-most-once byte frames between nodes; over gRPC streams in production, simulated in the simulator. */
+/**
+ * Ordered, at-most-once byte frames between nodes; over gRPC streams in production, simulated in
+ * the simulator.
+ */
 export interface PeerLinks {
   /**
-   * Sends a frame, whose pieces must stay unchanged from then on. Returns false if there is no link at the moment: the
-   * frame is dropped, and the peer is dialled. Frames of different lanes may overtake each other.
+   * Sends a frame, whose pieces must not be modified afterwards. If there is no link, drops the
+   * frame, dials the peer and returns false. Frames of different lanes may be reordered.
    */
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean
-  /** Returns null if no frame of the lane has travelled in parts on the present link. */
+  /** Returns null if the lane has had no multi-part frame on the current link. */
   transfer?(peer: NodeId, lane: Lane, direction: Direction): Transfer | null
   /** Returns null if there is no link. */
   qualityOf?(peer: NodeId): LinkQuality | null
   unreachable?(): readonly UnreachablePeer[]
-  /** What an operator must hear of the links' security. */
+  /** Returns health warnings about link security. */
   warnings?(): readonly string[]
   learn(peer: PeerAddress): void
-  /** Addresses of nodes that are not known yet. They are dialled as long as there is no link at all. */
+  /**
+   * Sets the bootstrap servers, whose node ids are unknown. They are dialed while there is no link
+   * at all.
+   */
   seek?(servers: readonly HostPort[]): void
   /** Returns null if the address of the node is unknown. */
   addressOf?(nodeId: NodeId): HostPort | null

@@ -5,16 +5,22 @@ import { encodeEnvelope, isBrokerCall } from './envelope.ts'
 import type { Envelope, Failure, PeerRequestKind, PeerRequests } from './envelope.ts'
 import type { Lane, PeerLinks, Transfer } from './peer-links.ts'
 
-/** When a large frame has arrived, the next of its lane or the answer to it may take this long to begin. */
+/**
+ * After a large frame has arrived, the time allowed for the lane's next frame, or the response, to
+ * start.
+ */
 const afterTransferMs = 2_000
-/** Requests to one peer that have no answer yet: heartbeats, fetches and admin requests are few per peer. */
+/**
+ * Maximum in-flight requests per peer. Heartbeats, fetches and admin requests normally need only a
+ * few.
+ */
 const pendingPerPeerMax = 4096
 
 /**
- * At each start a node numbers its requests from a random number on. A peer may answer a request of the former process
- * late, over the link of the present one, and that answer must not match a present request. There are 2^31 such
- * numbers, 2^20 apart, so with 2^32 requests to come they stay below 2^53, and a late answer matches by chance once in
- * 2^31 times.
+ * Request ids start at a random base in each process, because a peer may send a late response to
+ * the previous process over the new link, and it must not match a current request. There are 2^31
+ * bases, 2^20 apart, so ids stay below 2^53 after 2^32 requests, and a late response matches with
+ * probability 2^-31.
  */
 const idRangeCount = 2 ** 31
 const idsPerRange = 2 ** 20
@@ -24,14 +30,20 @@ export interface PeerRpcOptions {
   readonly random: Random
   readonly send: PeerLinks['send']
   readonly transfer: NonNullable<PeerLinks['transfer']>
-  /** How long a large frame may stand still before the requests that wait for it fail: replica.socket.timeout.ms. */
+  /**
+   * How long a large frame may stall before the requests waiting for it fail:
+   * replica.socket.timeout.ms.
+   */
   readonly socketTimeoutMs: number
   readonly serve: PeerServer
-  /** This node's history. Epochs of brokers and leaders mean something else in another, so its requests are refused. */
+  /**
+   * This node's quorum history. Broker and leader epochs are not comparable between histories, so
+   * requests from another history are rejected.
+   */
   readonly history: () => HistoryName | null
   readonly logEvent: LogEvent
 }
-/** Answers the requests of peers. `from` is the sender according to the link, not according to the request. */
+/** Handles requests from peers. `from` is the sender according to the link, not the request. */
 export type PeerServer = <K extends PeerRequestKind>(
   from: NodeId,
   call: K,
@@ -41,7 +53,7 @@ export type PeerServer = <K extends PeerRequestKind>(
 interface Pending {
   readonly to: NodeId
   readonly call: PeerRequestKind
-  /** The encoded request, kept until a link has taken it. */
+  /** The encoded request, kept until it has been sent on a link. */
   frame: readonly Uint8Array[] | null
   readonly resolve: (response: never) => void
   readonly reject: (error: ClusterError) => void
@@ -55,15 +67,16 @@ const responseLane = (call: PeerRequestKind): Lane =>
   call === 'replicaFetch' ? 'records' : requestLane(call)
 
 /**
- * Requests and answers over the links. Requests fail as soon as the link on which they were sent breaks. A request that
- * is made without a link waits for one until its time is out or the peer is gone. The time is not out while
- * the request, its answer or a frame before them is moving.
+ * Request/response RPC over the links. A request fails as soon as the link on which it was sent
+ * breaks. Without a link, a request waits until one is established, it times out, or the peer is
+ * gone. The timeout is extended while the request, its response, or a frame ahead of them is still
+ * being transferred.
  */
 export class PeerRpc {
   readonly #options: PeerRpcOptions
   readonly #pending = new Map<number, Pending>()
   readonly #countByPeer = new Map<NodeId, number>()
-  /** The highest id that each peer has answered, for each kind of call. */
+  /** The highest request id that each peer has responded to, by call type. */
   readonly #answered = new Map<NodeId, Map<PeerRequestKind, number>>()
   readonly #timers: TimerQueue
   #nextId: number
@@ -85,7 +98,7 @@ export class PeerRpc {
     const count = this.#countByPeer.get(to) ?? 0
     if (count >= pendingPerPeerMax) {
       return Promise.reject(
-        new ClusterError('RPC_UNAVAILABLE', `${count} requests to node ${to} wait already`),
+        new ClusterError('RPC_UNAVAILABLE', `${count} requests to node ${to} are already pending`),
       )
     }
     this.#countByPeer.set(to, count + 1)
@@ -108,7 +121,10 @@ export class PeerRpc {
     })
   }
 
-  /** Returns the time until which calls of this kind wait for a transfer. It is in the past if there is none. */
+  /**
+   * Returns the time until which a transfer extends the timeout of this call type. It is in the
+   * past if there is no transfer.
+   */
   transferDeadlineMs(to: NodeId, call: PeerRequestKind): number {
     const { socketTimeoutMs } = this.#options
     const deadlines = this.#transfers(to, call).map(
@@ -117,7 +133,7 @@ export class PeerRpc {
     return Math.max(-Infinity, ...deadlines)
   }
 
-  /** Returns true if a part of an answer to this kind of call has come, and the rest has not. */
+  /** Returns true if a response of this call type has been partially received. */
   isAnswerArriving(from: NodeId, call: PeerRequestKind): boolean {
     return this.#options.transfer(from, responseLane(call), 'incoming')?.isUnfinished === true
   }
@@ -130,7 +146,7 @@ export class PeerRpc {
         return
       case 'response': {
         const pending = this.#pending.get(envelope.id)
-        // Answers that come after the timeout, or from a node that was not asked, are dropped.
+        // Drop responses that arrive after the timeout, or from the wrong node.
         if (pending === undefined || pending.to !== from || pending.call !== envelope.call) {
           this.#options.logEvent('info', 'late response dropped', {
             peer: from,
@@ -157,7 +173,10 @@ export class PeerRpc {
     }
   }
 
-  /** A link is new. Requests that were sent on an older one get no answer and fail; those that waited are sent. */
+  /**
+   * Called for a new link. Requests that were sent on the previous link fail, and queued ones are
+   * sent.
+   */
   reachable(nodeId: NodeId): void {
     for (const [id, pending] of this.#of(nodeId)) {
       if (pending.frame === null) this.#fail(id, nodeId)
@@ -178,7 +197,7 @@ export class PeerRpc {
     }
   }
 
-  /** Stops as a killed process does: no caller is told anything any more. */
+  /** Stops like a killed process: pending requests never settle. */
   halt(): void {
     this.#stopped = true
     this.#timers.stop()
@@ -205,17 +224,17 @@ export class PeerRpc {
     const { to, call, timeoutMs } = pending
     const { clock, logEvent, socketTimeoutMs } = this.#options
     const nowMs = clock.monotonicMs()
-    // A later call has got through, so this one is lost. A lane that is always busy must not hide that.
+    // If a later call has completed, this one is lost. A continuously busy lane must not hide that.
     const isOvertaken = id < (this.#answered.get(to)?.get(call) ?? -1)
     const deadlineMs = isOvertaken ? nowMs : this.transferDeadlineMs(to, call)
     if (deadlineMs > nowMs) {
       this.#timers.arm(pending.timer, Math.min(deadlineMs - nowMs, afterTransferMs))
       return
     }
-    let text = `node ${to} has not answered ${call} within ${timeoutMs} ms`
+    let text = `node ${to} did not respond to ${call} within ${timeoutMs} ms`
     if (!isOvertaken && this.#transfers(to, call).some(({ isUnfinished }) => isUnfinished)) {
-      text = `${call} to node ${to} has not moved for ${socketTimeoutMs} ms (replica.socket.timeout.ms)`
-      logEvent('warn', 'transfer stands still', { peer: to, reason: text })
+      text = `${call} to node ${to} made no progress for ${socketTimeoutMs} ms (replica.socket.timeout.ms)`
+      logEvent('warn', 'transfer stalled', { peer: to, reason: text })
     }
     this.#take(id)?.reject(new ClusterError('RPC_TIMEOUT', text))
   }
@@ -226,7 +245,10 @@ export class PeerRpc {
 
   #fail(id: number, nodeId: NodeId): void {
     this.#take(id)?.reject(
-      new ClusterError('RPC_UNAVAILABLE', `the link to node ${nodeId} broke before the answer`),
+      new ClusterError(
+        'RPC_UNAVAILABLE',
+        `the link to node ${nodeId} broke before the response arrived`,
+      ),
     )
   }
 
@@ -247,7 +269,7 @@ export class PeerRpc {
     }
     const own = this.#options.history()
     if (history !== undefined && history !== own) {
-      const message = `its quorum has the history ${own ?? 'of none'}, not ${history}`
+      const message = `its quorum history is ${own ?? 'none'}, not ${history}`
       reply({ kind: 'failure', failure: { id, code: 'RPC_UNAVAILABLE', message } })
       return
     }

@@ -1,24 +1,27 @@
 /** Most messages between nodes fit into a buffer of this size, which comes from Node's own pool. */
 const firstBufferBytes = 256
-/** From this size on, handing the bytes over as a piece of their own is cheaper than copying them. */
+/** From this size, passing the bytes as a separate piece is cheaper than copying them. */
 const ownPieceBytesMin = 1024
 const moreBit = 0x80
 /** The low part of a 64-bit zigzag varint: four bytes of seven bits, one of which is the sign. */
 const lowRange = 2 ** 27
 
 /**
- * Writes protobuf into a list of pieces. Large `bytes` become pieces themselves and are not copied, so the caller must
- * leave them unchanged until the pieces are sent. Everything else goes into one buffer. The length of a message is put
- * before it when it is known, by moving what follows.
+ * Writes protobuf into a list of pieces. Large `bytes` fields become pieces of their own without
+ * being copied, so the caller must not modify them until they are sent. Everything else goes into
+ * one buffer. A message's length prefix is inserted once it is known, by shifting the bytes after
+ * it.
  */
 export class ProtoWriter {
   #buffer: Buffer = Buffer.allocUnsafe(firstBufferBytes)
   #at = 0
-  /** Large `bytes` of callers, and how much of `#buffer` comes before each. */
+  /** The callers' large `bytes` values, and the position of each in `#buffer`. */
   readonly #inserted: Uint8Array[] = []
   readonly #insertedAt: number[] = []
   #insertedBytes = 0
-  /** For each open message, where it begins and how many bytes of such pieces come before it. */
+  /**
+   * For each open message, its start position and the total size of the inserted pieces before it.
+   */
   readonly #starts: number[] = []
   readonly #insertedBytesBefore: number[] = []
 
@@ -62,7 +65,7 @@ export class ProtoWriter {
     return this.raw(value)
   }
 
-  /** Writes the bytes without a length before them. */
+  /** Writes the bytes without a length prefix. */
   raw(value: Uint8Array): this {
     if (value.length >= ownPieceBytesMin) {
       this.#inserted.push(value)
@@ -76,7 +79,7 @@ export class ProtoWriter {
     return this
   }
 
-  /** Opens a message, whose length will stand here. */
+  /** Opens a nested message. `ldelim` inserts its length here. */
   fork(): this {
     this.#starts.push(this.#at)
     this.#insertedBytesBefore.push(this.#insertedBytes)
@@ -97,14 +100,15 @@ export class ProtoWriter {
     this.#at = end + prefixBytes
     if (insertedBytes === 0) return this
     for (let last = this.#insertedAt.length - 1; last >= 0; last--) {
-      // A piece exactly at the start belongs before the message: inside of a message, a length precedes all bytes.
+      // A piece exactly at the start precedes the message, because inside a message every piece
+      // follows a length.
       if ((this.#insertedAt[last] as number) <= start) break
       this.#insertedAt[last] = (this.#insertedAt[last] as number) + prefixBytes
     }
     return this
   }
 
-  /** Returns all that was written, in order. The writer is not to be used again. */
+  /** Returns everything that was written, in order. The writer must not be used afterwards. */
   pieces(): readonly Uint8Array[] {
     if (this.#inserted.length === 0) return [this.#buffer.subarray(0, this.#at)]
     const pieces: Uint8Array[] = []

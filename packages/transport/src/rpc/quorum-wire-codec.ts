@@ -107,7 +107,7 @@ const bodies: {
   history: { number: 9, fields: { epoch: int(1), leaderId: nullable(int(2)) } },
 }
 
-/** The members of the union, each with the number that it travels under. */
+/** The quorum message types, each with its field number. */
 export const quorumMessages = Object.fromEntries(
   Object.entries(bodies).map(([kind, { number, fields }]) => [
     kind,
@@ -135,6 +135,6 @@ export function decodeQuorumMessage(reader: Reader, end: number): Message {
     if (codec === undefined) reader.skipType(tag & 7)
     else decoded = readMessage(reader, codec)
   }
-  if (decoded === undefined) throw new RangeError('a quorum message of no known kind')
+  if (decoded === undefined) throw new RangeError('unknown quorum message type')
   return decoded
 }

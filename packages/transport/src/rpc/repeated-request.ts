@@ -8,8 +8,8 @@ type Response<K extends Kind> = ControllerRequests[K]['response']
 const done: Outcome = { errorCode: errorCodes.NONE, errorMessage: null }
 
 /**
- * Corrects the answer to a request that was sent before, to a leader that never answered. If the request finds its work
- * done, it has most likely done that itself, which is no error.
+ * Adjusts the response to a retried request whose earlier attempt got no response. If the change
+ * already exists, the earlier attempt most likely made it, so the error is replaced with success.
  */
 export function responseOfRepeated<K extends Kind>(kind: K, response: Response<K>): Response<K> {
   const { doneIf = [] }: ControllerCall = controllerCalls[kind]

@@ -60,5 +60,8 @@ const response: FieldsOf<ReplicaFetchResponse> = {
   partitions: list(2, fetchResult),
 }
 
-/** Followers fetch from a leader: many partitions in one request, long-polled, incremental (after KIP-227). */
+/**
+ * Followers fetch from a leader: many partitions in one request, long-polled, incremental (after
+ * KIP-227).
+ */
 export const replicaFetch = { number: 14, request, response }

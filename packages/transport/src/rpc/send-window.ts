@@ -1,40 +1,46 @@
-/** Bounds that a simulation lowers, so that its runs reach them. */
+/** The simulator lowers these limits so that its runs reach them. */
 export const defaultLinkLimits = {
-  /** A frame of this size does not wait for the window: votes, heartbeats and most fetches. */
+  /** Frames up to this size bypass the window: votes, heartbeats and most fetches. */
   smallBytesMax: 8 * 1024,
   /** The smallest window is one part of this size: 130 ms at 1 Mbit/s. */
   partBytesMin: 16 * 1024,
   /** The window of a link that has been idle. */
   idleBytes: 64 * 1024,
-  /** This is the window of HTTP/2 (grpc-transport.ts). A quarter of it is the largest part. */
+  /** Equal to the HTTP/2 window (grpc/http2-streams.ts). The largest part is a quarter of it. */
   windowBytesMax: 4 * 1024 * 1024,
-  /** How long bytes may wait in kernels, proxies and routers. A fetch of the quorum has 500 ms for both ways. */
+  /**
+   * The target queueing delay in kernels, proxies and routers. A quorum fetch has 500 ms for the
+   * round trip.
+   */
   queueingMs: 100,
 }
 
 export type LinkLimits = Readonly<typeof defaultLinkLimits>
 
 /**
- * Bounds the bytes that are under way on a link, so that whatever is written next waits about `queueingMs` at most,
- * however slow the link is. On a link with room the window doubles with each round trip.
+ * Limits the bytes in flight on a link, so that the next message queues for at most about
+ * `queueingMs`, however slow the link is. On an uncongested link the window doubles every round
+ * trip.
  *
- * It goes by the delay in its own direction, as LEDBAT does (RFC 6817): a receipt says when the part arrived. Round trips
- * would not do, since receipts wait behind the peer's own parts. The two clocks need not agree, for only differences
- * between delays count.
+ * Like LEDBAT (RFC 6817), it uses one-way delay: a receipt contains the part's arrival time.
+ * Round-trip time would be misleading, because receipts queue behind the peer's own parts. The two
+ * clocks need not agree, because only differences between delays are used.
  */
 export class SendWindow {
   readonly #limits: LinkLimits
-  /** Bytes for which a receipt is due, oldest first. `isProbe` says that nothing was under way before them. */
+  /**
+   * Unacknowledged sends, oldest first. `isProbe` means that nothing was in flight before the send.
+   */
   readonly #awaited: { sizeBytes: number; sentMs: number; isProbe: boolean }[] = []
   #awaitedBytes = 0
-  /** Bytes that were sent since the last request for a receipt, and when the first of them were. */
+  /** Bytes sent since a receipt was last requested, and when the first of them was sent. */
   #unaskedBytes = 0
   #unaskedSinceMs = 0
   readonly #received: { sizeBytes: number; atMs: number }[] = []
   #receivedBytes = 0
   #windowBytes: number
   #roundTripMs = 0
-  /** The delay without a queue. Probes renew it, since routes change and clocks drift. */
+  /** The delay without queueing. Probes refresh it, because routes change and clocks drift. */
   #baseDelayMs = Infinity
   #lastProbeDelayMs = Infinity
 
@@ -43,13 +49,16 @@ export class SendWindow {
     this.#windowBytes = limits.idleBytes
   }
 
-  /** Returns how many bytes the next message may have; 0 if it has to wait for a receipt. */
+  /** Returns the maximum size of the next message; 0 if it must wait for a receipt. */
   room(nowMs: number): number {
     this.#forgetUnused(nowMs)
     return this.#awaitedBytes < this.#windowBytes ? this.#partBytes : 0
   }
 
-  /** Counts bytes that go without a receipt of their own. Returns false if they are too many for that. */
+  /**
+   * Counts bytes that are sent without requesting a receipt. Returns false if there are too many,
+   * and a receipt is needed.
+   */
   sentUnasked(sizeBytes: number, nowMs: number): boolean {
     if (nowMs - this.#unaskedSinceMs > this.#limits.queueingMs) {
       this.#unaskedBytes = 0
@@ -60,7 +69,10 @@ export class SendWindow {
     return true
   }
 
-  /** Counts bytes for which the peer sends a receipt. It also covers all that was sent before them. */
+  /**
+   * Counts bytes that the peer will acknowledge. The receipt also covers everything sent before
+   * them.
+   */
   sent(sizeBytes: number, nowMs: number): void {
     if (nowMs - this.#unaskedSinceMs > this.#limits.queueingMs) this.#unaskedBytes = 0
     const total = sizeBytes + this.#unaskedBytes
@@ -69,7 +81,7 @@ export class SendWindow {
     this.#unaskedBytes = 0
   }
 
-  /** The oldest receipt that was due has come. `arrivedMs` is a time of the peer's clock. */
+  /** Processes the oldest outstanding receipt. `arrivedMs` is on the peer's clock. */
   received(arrivedMs: number, nowMs: number): void {
     const oldest = this.#awaited.shift()
     if (oldest === undefined) return
@@ -81,7 +93,8 @@ export class SendWindow {
     const delayMs = arrivedMs - sentMs
     this.#baseDelayMs = Math.min(isProbe ? this.#lastProbeDelayMs : this.#baseDelayMs, delayMs)
     if (isProbe) this.#lastProbeDelayMs = delayMs
-    // In a round trip the window doubles without a queue, and is halved at most with a long one.
+    // Per round trip, the window doubles if there is no queueing, and at most halves if there is a
+    // lot.
     const gain = Math.max(1 - (delayMs - this.#baseDelayMs) / this.#limits.queueingMs, -0.5)
     const nextBytes = this.#windowBytes + Math.floor(sizeBytes * gain)
     this.#windowBytes = Math.min(
@@ -94,7 +107,10 @@ export class SendWindow {
     return Math.max(Math.floor(this.#windowBytes / 4), this.#limits.partBytesMin)
   }
 
-  /** A window that was not used lately says nothing about the link. */
+  /**
+   * Shrinks a window that has not been used recently, because it no longer reflects the link's
+   * capacity.
+   */
   #forgetUnused(nowMs: number): void {
     const fromMs = nowMs - this.#limits.queueingMs - 2 * this.#roundTripMs
     while ((this.#received[0]?.atMs ?? Infinity) < fromMs)

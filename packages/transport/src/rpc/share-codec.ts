@@ -52,7 +52,7 @@ const stateResponse: FieldsOf<ShareStateResponse> = {
   }),
 }
 
-/** The coordinators of groups and the leaders of partitions ask a share coordinator. */
+/** Sent by group coordinators and partition leaders to a share coordinator. */
 export const shareState = { number: 41, request: stateRequest, response: stateResponse }
 
 const endsRequest: FieldsOf<EndOffsetsRequest> = {
@@ -70,5 +70,8 @@ const endsResponse: FieldsOf<EndOffsetsResponse> = {
   }),
 }
 
-/** A group's coordinator asks the leader of partitions where they end, for the lag of a share group. */
+/**
+ * Sent by a group coordinator to a partition leader, to get the end offsets for a share group's
+ * lag.
+ */
 export const endOffsets = { number: 42, request: endsRequest, response: endsResponse }

@@ -19,7 +19,10 @@ const addRequest: FieldsOf<AddOrVerifyRequest> = {
 
 const addResponse: FieldsOf<AddOrVerifyResponse> = { errorCodes: ints(1) }
 
-/** The leader of partitions asks a coordinator to add them to a transaction, or whether they are in it. */
+/**
+ * Sent by a partition leader to a transaction coordinator, to add partitions to a transaction or
+ * verify that they are in it.
+ */
 export const addOrVerify = { number: 19, request: addRequest, response: addResponse }
 
 const markersRequest: FieldsOf<WriteMarkersRequest> = {
@@ -50,10 +53,10 @@ const markersResponse = {
   }),
 }
 
-/** A coordinator sends markers to the leader of partitions. */
+/** Sent by a transaction coordinator to a partition leader. */
 export const writeMarkers = { number: 20, request: markersRequest, response: markersResponse }
 
-/** The codecs have null where the broker leaves a property out. */
+/** The codecs use null where the broker omits a property. */
 export type WireMarkerResults = MessageOf<typeof markersResponse>
 
 export const markerResultsToWire = ({ results }: WriteMarkersResponse): WireMarkerResults => ({

@@ -4,8 +4,9 @@ import type { Field, Fields } from '@trimaran/common/message-fields'
 import { ProtoWriter } from './proto-writer.ts'
 
 /**
- * Compiles protobuf codecs from the tables of `common/src/message-fields.ts`. Numbers are `sint64` throughout, read
- * without Long; `bytes` are views on the frame. A field with its default value is left out, as protobuf has it.
+ * Compiles protobuf codecs from the tables of `common/src/message-fields.ts`. All numbers are
+ * `sint64`, read without Long; `bytes` are views of the frame. As usual in protobuf, fields with
+ * default values are omitted.
  */
 export type Writer = ProtoWriter
 export type Reader = protobuf.Reader
@@ -16,7 +17,7 @@ export interface MessageCodec<T> {
 }
 
 interface FieldCodec<T> {
-  /** What the field is when the wire does not have it. */
+  /** The value of a field that is absent on the wire. */
   readonly absent: T
   encode(writer: Writer, value: T): void
   /** `before` is what was decoded so far. Lists append to it. */
@@ -24,8 +25,8 @@ interface FieldCodec<T> {
 }
 
 /**
- * `name` is for errors and profiles. `constants` are properties of the type that the wire does not carry: the `kind` of
- * a union's member.
+ * `name` is for errors and profiles. `constants` are properties of the type that the wire does not
+ * carry: the `kind` of a union's member.
  */
 export function codecOf<T extends object>(
   name: string,
@@ -54,15 +55,17 @@ function fieldCodec(name: string, { number, type, form }: Field): FieldCodec<unk
 const keyPattern = /^[a-z][A-Za-z0-9]*$/
 
 /**
- * Compiles straight-line JavaScript for one message, without lookups of fields by name or loops over them. So a message
- * decodes in a quarter to half of the time. The source contains names of our own tables, and never any input.
+ * Compiles straight-line JavaScript for one message, with no field lookups or loops over fields,
+ * which decodes two to four times faster. The source contains only names from our own tables, never
+ * any input.
  */
 function compile<T>(
   name: string,
   entries: readonly [string, Field][],
   constants: readonly [string, unknown][],
 ): MessageCodec<T> {
-  for (const [key] of [...entries, ...constants]) assert(keyPattern.test(key), `${name} has ${key}`)
+  for (const [key] of [...entries, ...constants])
+    assert(keyPattern.test(key), `${name} has the invalid field name ${key}`)
   const lines = (of: (key: string, field: Field, at: number) => string): string =>
     entries.map(([key, field], at) => of(key, field, at)).join('\n')
   const text = `'use strict'
@@ -104,12 +107,15 @@ export function writeInt(writer: Writer, value: number): void {
   else writer.sint64(value)
 }
 
-/** Reads a zigzag varint as a number. The low 28 bits are kept apart: twice a safe integer is not safe. */
+/**
+ * Reads a zigzag varint as a number. The low 28 bits are handled separately, because twice a safe
+ * integer is not safe.
+ */
 export function readInt(reader: Reader): number {
   let low = 0
   let high = 0
   for (let read = 0; read < 10; read++) {
-    if (reader.pos >= reader.len) throw new RangeError('varint is cut short')
+    if (reader.pos >= reader.len) throw new RangeError('varint is truncated')
     const byte = reader.buf[reader.pos++] as number
     if (read < 4) low |= (byte & 0x7f) << (7 * read)
     else high += (byte & 0x7f) * 2 ** (7 * (read - 4))
@@ -149,7 +155,7 @@ const scalars = {
     absent: 0,
     encode(writer, value) {
       if (value === 0) return
-      assert(Number.isSafeInteger(value), `${value} goes into an integer field`)
+      assert(Number.isSafeInteger(value), `${value} is not a valid value for an integer field`)
       writeInt(writer.uint32(varintTag(number)), value)
     },
     decode: reader => readInt(reader),
@@ -177,24 +183,25 @@ const scalars = {
   }),
 }
 
-/** A word travels as a protobuf enum. */
+/** Encodes one of a fixed list of strings as a protobuf enum. */
 function word(number: number, words: readonly string[]): FieldCodec<string> {
   return {
     absent: words[0] as string,
     encode(writer, value) {
       const index = words.indexOf(value)
-      assert(index >= 0, `${value} is none of ${words.join(', ')}`)
+      assert(index >= 0, `${value} is not one of ${words.join(', ')}`)
       if (index > 0) writer.uint32(varintTag(number)).uint32(index)
     },
     decode(reader) {
       const value = words[reader.uint32()]
-      if (value === undefined) throw new RangeError(`none of ${words.join(', ')}`)
+      if (value === undefined)
+        throw new RangeError(`the enum value is not one of ${words.join(', ')}`)
       return value
     },
   }
 }
 
-/** A nullable field travels as protobuf's `optional`, and is null when it is absent. */
+/** Encodes a nullable field as a protobuf `optional`, which decodes as null when absent. */
 function nullable<T>(number: number, codec: FieldCodec<T>): FieldCodec<T | null> {
   return {
     absent: null,
@@ -218,7 +225,7 @@ function grown<T>(before: readonly T[], value: T): readonly T[] {
 
 const messages = {
   single: <T>(number: number, codec: MessageCodec<T>): FieldCodec<T> => ({
-    // Every encoder writes this field. A message without it is not one of ours, and is read with all defaults.
+    // Every encoder writes this field. If it is missing anyway, it decodes with all defaults.
     absent: codec.decode(protobuf.Reader.create(emptyBytes), 0),
     encode: (writer, value) => writeMessage(writer, number, codec, value),
     decode: reader => readMessage(reader, codec),
@@ -226,7 +233,7 @@ const messages = {
   nullable: <T>(number: number, codec: MessageCodec<T>): FieldCodec<T | null> => ({
     absent: null,
     encode(writer, value) {
-      // Callers that were written before a field came leave it out.
+      // Callers that predate a field omit it.
       if (value !== null && value !== undefined) writeMessage(writer, number, codec, value)
     },
     decode: reader => readMessage(reader, codec),
@@ -265,7 +272,7 @@ const ints = (number: number): FieldCodec<readonly number[]> => ({
   },
 })
 
-/** Returns the codec of a message that stands for its only field, a list. */
+/** Returns the codec of a wrapper message whose only field is a list. */
 function itemsCodec(name: string, items: Field): MessageCodec<unknown> {
   const codec = codecOf<{ items: unknown }>(name, { items })
   return {
@@ -274,7 +281,7 @@ function itemsCodec(name: string, items: Field): MessageCodec<unknown> {
   }
 }
 
-/** Decodes a frame. Throws RPC_INVALID, because no peer of this cluster sends such bytes. */
+/** Decodes a frame. Throws RPC_INVALID if it is malformed, which no valid peer would send. */
 export function decodeFrame<T>(frame: Uint8Array, decode: (reader: Reader) => T): T {
   try {
     return decode(protobuf.Reader.create(frame))
@@ -285,7 +292,7 @@ export function decodeFrame<T>(frame: Uint8Array, decode: (reader: Reader) => T)
   }
 }
 
-/** Encodes a frame as pieces. Large `bytes` in it are the caller's own. */
+/** Encodes a frame as pieces. Large `bytes` fields are referenced, not copied. */
 export function encodePieces(encode: (writer: Writer) => void): readonly Uint8Array[] {
   const writer = new ProtoWriter()
   encode(writer)
