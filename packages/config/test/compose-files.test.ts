@@ -3,13 +3,16 @@ import { describe, expect, test } from 'vitest'
 import { loadConfig, type ServerConfig } from '../src/server-config.ts'
 import type { Environment } from '../src/environment.ts'
 
-/** Tests how the environments of published compose files are read. With Kafka, the images' scripts do that. */
+/**
+ * Tests how the environments of published compose files are read. With Kafka, the images' scripts
+ * do that.
+ */
 
 const started = (environment: Environment): ServerConfig => loadConfig({ environment })
 const own = hostname()
 
 describe('listeners', () => {
-  test('are those that are advertised, where only these are given', () => {
+  test('default to the advertised listeners if only those are set', () => {
     const { listeners, advertised } = started({
       KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://broker:29092,PLAINTEXT_HOST://localhost:9092',
     })
@@ -38,7 +41,7 @@ describe('listeners', () => {
     },
   )
 
-  test('are served on 9092 as well, which 0.1.0 listened on, if that port is free', () => {
+  test('include 9092, which 0.1.0 listened on, if that port is free', () => {
     const { listeners } = started({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:19092' })
     expect(listeners).toEqual([
       { name: 'PLAINTEXT', host: '', port: 19092 },
@@ -46,7 +49,7 @@ describe('listeners', () => {
     ])
   })
 
-  test("are Kafka's own with bitnami's names, and a mounted file is asked first", () => {
+  test("use Kafka's default with Bitnami's variables, and a mounted file takes precedence", () => {
     const bitnami = started({ KAFKA_CFG_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:19092' })
     expect(bitnami.listeners).toEqual([{ name: 'PLAINTEXT', host: '', port: 9092 }])
     const mounted = loadConfig({
@@ -56,7 +59,7 @@ describe('listeners', () => {
     expect(mounted.listeners).toEqual([{ name: 'PLAINTEXT', host: '', port: 7000 }])
   })
 
-  test('that are advertised without a host have the name of the machine', () => {
+  test("advertised without a host use the machine's host name", () => {
     const config = started({
       KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
       KAFKA_CFG_ADVERTISED_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
@@ -77,7 +80,7 @@ describe('listeners', () => {
   })
 })
 
-test('a node that is its only voter has one replica of internal topics', () => {
+test('a sole voter uses replication factor 1 for internal topics', () => {
   const factor = (voters: string): string | undefined =>
     started({
       KAFKA_CFG_NODE_ID: '0',
@@ -88,7 +91,7 @@ test('a node that is its only voter has one replica of internal topics', () => {
   expect(factor('0@a:9093,1@b:9093,2@c:9093')).toBeUndefined()
 })
 
-test('the first voters may stand among the arguments for formatting', () => {
+test('initial voters can come from the format arguments', () => {
   const config = started({
     KAFKA_NODE_ID: '2',
     KAFKA_PROCESS_ROLES: 'broker,controller',
@@ -116,7 +119,7 @@ describe('topics to create', () => {
   const topics = (text: string, separator?: string): ServerConfig['initialTopics'] =>
     started({ KAFKA_CREATE_TOPICS: text, KAFKA_CREATE_TOPICS_SEPARATOR: separator }).initialTopics
 
-  test('have a policy, and settings behind it as the image hands them on', () => {
+  test('accept a policy followed by configs, as the image passes them', () => {
     expect(
       topics('a:4:1:delete --config=retention.ms=60000 --config segment.bytes=2048, b:1:3:compact'),
     ).toEqual([
@@ -146,7 +149,7 @@ describe('topics to create', () => {
   })
 
   test.each(['a:4:1:delete --partitions 3', 'a:none:1', ':1:1', 'a:1:1:delete --config=x --force'])(
-    'are refused in words: %s',
+    'are rejected with a clear message: %s',
     text => {
       expect(() => topics(text)).toThrow('KAFKA_CREATE_TOPICS')
     },
@@ -154,7 +157,7 @@ describe('topics to create', () => {
 })
 
 describe('variables as editors save them', () => {
-  test('lose the byte-order mark, the carriage returns, the blanks and the quotes', () => {
+  test('are stripped of the byte-order mark, carriage returns, whitespace and quotes', () => {
     const config = started({
       '\uFEFFKAFKA_NODE_ID': '3\r',
       KAFKA_PROCESS_ROLES: '"broker,controller"',
@@ -167,7 +170,7 @@ describe('variables as editors save them', () => {
     expect(config.notices).toEqual([
       {
         level: 'info',
-        phrase: 'quotes around values of the environment are left out',
+        phrase: 'removed surrounding quotes from environment variables',
         fields: { names: ['KAFKA_PROCESS_ROLES', 'KAFKA_CONTROLLER_QUORUM_VOTERS', 'CLUSTER_ID'] },
       },
     ])
@@ -183,24 +186,24 @@ describe('variables as editors save them', () => {
 describe('defaults of an image', () => {
   const defaults = { 'log.dirs': '/image', 'http.listener': ':8080' }
 
-  test('give way to every other source', () => {
+  test('are overridden by every other source', () => {
     expect(loadConfig({ defaults }).dataDirectory).toBe('/image')
     expect(loadConfig({ defaults, file: 'log.dirs=/file' }).dataDirectory).toBe('/file')
     const environment = { KAFKA_LOG_DIRS: '' }
     expect(loadConfig({ defaults, environment }).dataDirectory).toBe('/image')
   })
 
-  test('give way to a value under the older name of a key', () => {
+  test('are overridden by the legacy name of a key', () => {
     expect(loadConfig({ defaults, file: 'log.dir=/older' }).dataDirectory).toBe('/older')
     const environment = { KAFKA_LOG_DIR: '/older' }
     expect(loadConfig({ defaults, environment }).dataDirectory).toBe('/older')
   })
 })
 
-describe('files for ZooKeeper', () => {
+describe('ZooKeeper-mode configurations', () => {
   const zookeeper = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' }
 
-  test('of one broker begin a quorum with it, on a port that no client uses', () => {
+  test('of a single broker bootstrap a quorum on a port that no client uses', () => {
     const config = started({
       ...zookeeper,
       KAFKA_BROKER_ID: '1',
@@ -215,7 +218,7 @@ describe('files for ZooKeeper', () => {
     { KAFKA_BROKER_ID: '2' },
     { KAFKA_BROKER_ID: '1', KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' },
     { KAFKA_CFG_MIN_INSYNC_REPLICAS: '2' },
-  ])('of several brokers name the line that does without ZooKeeper: %j', environment => {
+  ])('of several brokers suggest the voters setting that replaces ZooKeeper: %j', environment => {
     expect(started({ ...zookeeper, ...environment }).meeting?.votersLine).toMatch(
       /^KAFKA_CONTROLLER_QUORUM_VOTERS=1@[^,]+:9193,2@[^,]+:9193,3@[^,]+:9193$/,
     )
@@ -231,13 +234,16 @@ describe('files for ZooKeeper', () => {
     [{ KAFKA_ADVERTISED_HOST_NAME: 'kafka' }, 'PLAINTEXT', 'kafka:9092'],
     [{}, 'PLAINTEXT', `${own}:9092`],
     [{ ...two, KAFKA_NODE_LISTENER: 'kafka:9193' }, undefined, 'kafka:9193'],
-  ])('with %j have nodes connect to the listener %s, at %s', (environment, name, address) => {
-    const { sharedListener, nodeAdvertised } = started({ ...zookeeper, ...environment }).meeting!
-    expect(sharedListener?.name).toBe(name)
-    expect(`${nodeAdvertised.host}:${nodeAdvertised.port}`).toBe(address)
-  })
+  ])(
+    'with %j route inter-node connections to the listener %s, at %s',
+    (environment, name, address) => {
+      const { sharedListener, nodeAdvertised } = started({ ...zookeeper, ...environment }).meeting!
+      expect(sharedListener?.name).toBe(name)
+      expect(`${nodeAdvertised.host}:${nodeAdvertised.port}`).toBe(address)
+    },
+  )
 
-  test('that have the line form one cluster', () => {
+  test('that have the voters setting form one cluster', () => {
     const config = started({
       ...zookeeper,
       KAFKA_BROKER_ID: '2',
@@ -248,7 +254,7 @@ describe('files for ZooKeeper', () => {
   })
 })
 
-test("Bitnami's KAFKA_INITIAL_CONTROLLERS names the first voters", () => {
+test("Bitnami's KAFKA_INITIAL_CONTROLLERS sets the initial voters", () => {
   const directory = 'A'.repeat(22)
   const { voters, notices } = started({
     KAFKA_CFG_NODE_ID: '0',

@@ -18,7 +18,7 @@ import { loadConfig } from '../src/server-config.ts'
 const load = overrides => loadConfig({ overrides })
 const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
 
-/** The names of most keys of groups are put together, so the sources do not have them. */
+/** Most group keys are built by concatenation, so they do not appear literally in the source. */
 function keysReadByGroups(): Set<string> {
   const read = new Set<string>()
   const properties = { get: (key: string) => void read.add(key) }
@@ -37,7 +37,8 @@ test('every key is read by a part of the node, or is on the list of those withou
       cwd: packages,
     },
   )
-    // A cordon counts only if it is set in the running cluster, so its key is inert in a node's properties.
+    // A cordon counts only if it is set in the running cluster, so its key is inert in a node's
+    // properties.
     .filter(
       path =>
         !/(?:-table|inert-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(path),
@@ -62,14 +63,14 @@ test.each([
   'listener.name.outside.max.connections.per.ip',
   'replica.alter.log.dirs.io.max.bytes.per.second',
   'log.initial.task.delay.ms',
-])('%s is in no list of the test above, and is named at the start', key => {
+])('%s is in none of the lists above, and is reported at startup', key => {
   expect(JSON.stringify(load({ [key]: '1' }).notices)).toContain(`"${key}"`)
 })
 
 test.each([
   ['group.share.assignors', 'com.example.Mine'],
   ['group.coordinator.rebalance.protocols', 'consumer'],
-])('%s=%s is not taken as given, and the node says so', (key, value) => {
+])('%s=%s is adjusted with a warning', (key, value) => {
   expect(load({ [key]: value }).notices).toMatchObject([
     { level: 'warn', fields: { problem: expect.stringContaining(key) } },
   ])
@@ -94,10 +95,10 @@ test.each(['advertised.host.name', 'advertised.port', 'port', 'metadata.log.dir'
   },
 )
 
-test('an empty log.cleanup.policy neither deletes nor compacts, and the node says so', () => {
+test('an empty log.cleanup.policy neither deletes nor compacts, and logs a warning', () => {
   const { properties, notices } = loadConfig({ file: 'log.cleanup.policy=' })
   expect(effectiveTopicConfig(emptyImage, properties, 'orders').cleanupPolicy).toEqual([])
-  expect(notices).toMatchObject([{ level: 'warn', phrase: expect.stringContaining('for ever') }])
+  expect(notices).toMatchObject([{ level: 'warn', phrase: expect.stringContaining('forever') }])
 })
 
 test.each([

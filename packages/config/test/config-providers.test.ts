@@ -84,7 +84,7 @@ test.each([
   ['${file:DIR/../secrets-other:admin}', 'missing or outside'],
   ['${dir:DIR:escape}', 'missing or outside'],
   ['${dir:DIR:../secrets-other}', 'name of a file'],
-])('%s stops the start', (text, why) => {
+])('%s prevents startup', (text, why) => {
   expect(() => load(withPassword(inRoot(text)))).toThrow(why)
 })
 

@@ -32,7 +32,7 @@ describe('a properties file', () => {
     expect(parseProperties(text).get(key)).toBe(value)
   })
 
-  test('comments and blank lines are no settings', () => {
+  test('comments and blank lines are ignored', () => {
     expect([...parseProperties('# a=b\n! c=d\n\n   \n  # e\nf=g # not a comment')]).toEqual([
       ['f', 'g # not a comment'],
     ])
@@ -85,7 +85,7 @@ describe('the environment', () => {
     },
   )
 
-  test('the file is weaker than the environment, and that weaker than an override', () => {
+  test('the environment overrides the file, and command-line overrides take precedence over both', () => {
     const sources: ConfigSources = {
       file: 'num.partitions=1\nmin.insync.replicas=1\ndefault.replication.factor=1',
       environment: { KAFKA_MIN_INSYNC_REPLICAS: '2', KAFKA_CFG_DEFAULT_REPLICATION_FACTOR: '2' },
@@ -101,7 +101,7 @@ describe('the environment', () => {
 })
 
 describe('a node', () => {
-  test('without any configuration is a cluster of its own on the usual ports', () => {
+  test('without any configuration is a single-node cluster on the default ports', () => {
     const config = loadConfig({})
     expect(config).toMatchObject({
       nodeId: 1,
@@ -116,7 +116,7 @@ describe('a node', () => {
     expect(config.properties.get('offsets.topic.replication.factor')).toBe('1')
   })
 
-  test('that is alone listens for nodes only on the address that it has for clients', () => {
+  test('that runs alone binds the inter-node port only to its client address', () => {
     const local = 'PLAINTEXT://127.0.0.1:9092'
     expect(load({ listeners: local }).nodeListener).toEqual({ host: '127.0.0.1', port: 9093 })
     const both = load({ listeners: `${local},OUTSIDE://:9094` })
@@ -167,7 +167,7 @@ describe('a node', () => {
     expect(config.roles).toEqual({ broker: false, controller: true })
   })
 
-  test('with the role broker alone is no voter and can still be reached by nodes', () => {
+  test('with only the broker role is not a voter, but still accepts inter-node connections', () => {
     const config = load({
       'process.roles': 'broker',
       'node.id': '4',
@@ -179,7 +179,7 @@ describe('a node', () => {
     expect(config.nodeAdvertised).toEqual({ host: 'node4', port: 9093 })
   })
 
-  test('hands on the keys that a table has, and no others', () => {
+  test('passes on known keys only', () => {
     const { properties } = load({
       'compressed.batches.inspect': 'false',
       'num.partitions': '3',
@@ -190,21 +190,21 @@ describe('a node', () => {
     expect(properties.has('my.plugin.setting')).toBe(false)
   })
 
-  test('takes the default of a limit whose value is empty', () => {
+  test('uses the default for a limit whose value is empty', () => {
     expect(load({ 'max.connections': '' }).limits).toEqual(load({}).limits)
   })
 
-  test('takes voters numbered as high as nodes are', () => {
+  test('accepts voter ids up to the maximum node id', () => {
     const text = '2147483647@node1:9093'
     const config = load({ 'node.id': '2147483647', 'controller.quorum.voters': text })
     expect(config.voters).toEqual([{ nodeId: 2_147_483_647, host: 'node1', port: 9093 }])
   })
 
-  test('warns of quotes, which are a part of the value', () => {
+  test('warns about quotes, which are part of the value', () => {
     expect(() => load({ 'num.partitions': '"3"' })).toThrow(/num\.partitions.*without the quotes/)
     expect(load({ 'log.dirs': '"/data"' }).notices).toContainEqual({
       level: 'warn',
-      phrase: 'configuration value in quotes, which are taken as a part of it',
+      phrase: 'configuration value is quoted; the quotes are treated as part of the value',
       fields: { key: 'log.dirs' },
     })
   })
@@ -220,7 +220,7 @@ describe('a node', () => {
     expect(load({ 'node.id': '1', [three]: '1@node1:9093' }).clusterId).not.toBe(one)
   })
 
-  test('of a file for ZooKeeper names its servers, their path, and the keys without effect', () => {
+  test('with a ZooKeeper-mode file reports its servers, chroot, and the keys without effect', () => {
     const { meeting, notices } = loadConfig({
       file: 'zookeeper.connect=a:2182, b,[::1]:2183/apps/kafka/\nzookeeper.connection.timeout.ms=6000\nzookeeper.set.acl=false',
     })
@@ -250,13 +250,13 @@ describe('a node', () => {
   test.each([
     'zookeeper.connect=localhost:2181\ncontroller.quorum.bootstrap.servers=node1:9193',
     'zookeeper.connect=\nzookeeper.connection.timeout.ms=18000',
-  ])('is not called a cluster of its own if it has %j', settings => {
+  ])('is not described as a single-node cluster if it has %j', settings => {
     const { notices } = loadConfig({ file: `broker.id=2\n${settings}` })
     const hint = 'these keys can be removed'
     expect(notices).toMatchObject([{ level: 'info', fields: { hint } }])
   })
 
-  test('takes the older names of the advertised address', () => {
+  test('accepts the legacy keys for the advertised address', () => {
     const config = load({
       'advertised.host.name': '192.168.1.5',
       'advertised.port': '19092',
@@ -266,7 +266,7 @@ describe('a node', () => {
     expect(config.advertised).toEqual([{ name: 'PLAINTEXT', host: '192.168.1.5', port: 19092 }])
   })
 
-  test('takes a single bootstrap server as its own quorum', () => {
+  test('treats a single bootstrap server as its own quorum', () => {
     const config = load({
       'node.id': '1',
       'process.roles': 'broker,controller',
@@ -294,7 +294,7 @@ describe('a node', () => {
     expect(config.voters).toEqual([])
     expect(config.bootstrapServers.map(({ host }) => host)).toEqual(hosts)
     expect(config.clusterId).toBe(null)
-    // The node is not alone, so its internal topics are as the cluster has them.
+    // The node is not alone, so the single-node defaults for internal topics do not apply.
     expect(config.properties.has('offsets.topic.replication.factor')).toBe(false)
   })
 
@@ -303,7 +303,7 @@ describe('a node', () => {
     [{ [servers]: 'a:9093', 'process.roles': '' }],
     [{ [servers]: 'a:9093', 'advertised.listeners': 'PLAINTEXT://a:9092,CONTROLLER://a:9093' }],
     [{ [servers]: 'localhost:9093', listeners: 'PLAINTEXT://:9092,CONTROLLER://127.0.0.1:9093' }],
-  ])('begins a quorum of its own with %j', settings => {
+  ])('bootstraps its own quorum with %j', settings => {
     const config = load({ ...controller, ...settings })
     expect(config.bootstrapServers).toEqual([])
     expect(config.voters.map(({ nodeId }) => nodeId)).toEqual([4])
@@ -317,7 +317,7 @@ test.each([
   ['retention.ms', 'log.retention.ms'],
   ['http.listner', 'http.listener'],
   ['controller.quorum.voter', 'controller.quorum.voters'],
-])('the unknown key %s is answered with %s', (key, meant) => {
+])('the unknown key %s gets the suggestion %s', (key, meant) => {
   const { notices } = load({ [key]: '1' })
   expect(notices).toEqual([
     {
@@ -349,9 +349,12 @@ test.each<[Record<string, string>, RegExp]>([
   [{ [three]: '2147483648@a:1' }, /is not a voter/],
   [{ listeners: 'PLAINTEXT:9092' }, /NAME:\/\/host:port/],
   [{ listeners: 'PLAINTEXT://:9092,PLAINTEXT://:9093' }, /twice/],
-  [{ listeners: 'CONTROLLER://:9093' }, /none for clients/],
+  [{ listeners: 'CONTROLLER://:9093' }, /no client listener is configured/],
   [{ 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9092' }, /cannot connect to '0\.0\.0\.0'/],
-  [{ listeners: 'A://:1', 'advertised.listeners': 'B://host:1' }, /names none.*add A:\/\/host/],
+  [
+    { listeners: 'A://:1', 'advertised.listeners': 'B://host:1' },
+    /does not include any.*add A:\/\/host/,
+  ],
   [
     {
       listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
@@ -362,15 +365,15 @@ test.each<[Record<string, string>, RegExp]>([
   ],
   [
     { listeners: 'PLAINTEXT://:9092,RAFT://:9093', [three]: voters },
-    /does not name it; set .*=RAFT/,
+    /does not include it; set .*=RAFT/,
   ],
   [{ 'node.listener': 'localhost:9092' }, /give node\.listener another port/],
   [{ 'advertised.port': 'kafka' }, /advertised\.port: 'kafka' is not a port/],
   [{ 'log.dirs': '' }, /log\.dirs is empty/],
   [{ 'log.dirs': '/a,/b' }, /2 directories/],
   [{ 'authorizer.class.name': 'org.example.Authorizer' }, /Java class/],
-  [{ 'log.level': 'loud' }, /none of/],
-  [{ 'log.format': 'xml' }, /none of json, text/],
+  [{ 'log.level': 'loud' }, /not one of/],
+  [{ 'log.format': 'xml' }, /not one of json, text/],
   [{ 'controller.quorum.bootstrap.servers': 'a:1,b' }, /is not an address/],
   [
     {
@@ -380,7 +383,7 @@ test.each<[Record<string, string>, RegExp]>([
     },
     /controller\.quorum\.bootstrap\.servers/,
   ],
-])('%j is refused with a helpful message', (settings, words) => {
+])('%j is rejected with a helpful message', (settings, words) => {
   expect(() => load(settings)).toThrow(
     expect.objectContaining({
       code: 'BAD_CONFIG',
@@ -393,7 +396,7 @@ describe('a data directory', () => {
   const scratch = scratchDirectory()
   const prng = new Prng(1)
 
-  test('is claimed once, in the form that Kafka writes, and recognised ever after', () => {
+  test("is claimed once, in Kafka's format, and recognized afterwards", () => {
     const directory = join(scratch, 'one')
     const first = claimDirectory(directory, { clusterId: null, nodeId: 3 }, prng)
     expect(readFileSync(join(directory, 'meta.properties'), 'utf8').split('\n')).toEqual([
@@ -410,20 +413,20 @@ describe('a data directory', () => {
     expect(claimDirectory(directory, { clusterId: null, nodeId: 3 }, prng)).toEqual(first)
   })
 
-  test('of another node or cluster is refused (F14)', () => {
+  test('of another node or cluster is rejected (F14)', () => {
     const directory = join(scratch, 'two')
     claimDirectory(directory, { clusterId: 'cluster-a', nodeId: 1 }, prng)
     const claim = (clusterId: string, nodeId: number) => () =>
       claimDirectory(directory, { clusterId, nodeId }, prng)
-    expect(claim('cluster-a', 2)).toThrow(/data is of node 1, this is node 2/)
-    expect(claim('cluster-b', 1)).toThrow(/data is of cluster cluster-a/)
+    expect(claim('cluster-a', 2)).toThrow(/data belongs to node 1, but this is node 2/)
+    expect(claim('cluster-b', 1)).toThrow(/data belongs to cluster cluster-a/)
   })
 
   test.each([
     ['for ZooKeeper', 'meta.properties', 'version=0\nbroker.id=1\n'],
     ['that was formatted', 'bootstrap.checkpoint', ''],
     ['with a quorum', '__cluster_metadata-0', ''],
-  ])('of Kafka %s is refused and left as it is', (_what, name, text) => {
+  ])('of Kafka %s is rejected and left unmodified', (_what, name, text) => {
     const directory = join(scratch, `kafka ${name}`)
     mkdirSync(directory)
     writeFileSync(join(directory, name), text)
@@ -434,7 +437,7 @@ describe('a data directory', () => {
   })
 })
 
-test('keys without effect are named once at the start, unless they have their default', () => {
+test('keys without effect are reported once at startup, unless they have their default value', () => {
   const { notices } = load({
     'num.io.threads': '8',
     'num.network.threads': '12',
@@ -446,7 +449,7 @@ test('keys without effect are named once at the start, unless they have their de
   expect(notices).toEqual([
     {
       level: 'warn',
-      phrase: 'configuration keys without effect: what they ask for is not supported',
+      phrase: 'configuration keys without effect: the feature is not supported',
       fields: {
         keys: ['transaction.two.phase.commit.enable'],
         instead: ['producers cannot use two-phase commit'],
@@ -454,20 +457,20 @@ test('keys without effect are named once at the start, unless they have their de
     },
     {
       level: 'info',
-      phrase: 'configuration keys without effect: there is nothing to tune by them',
+      phrase: 'configuration keys without effect: they tune components that Trimaran does not have',
       fields: { keys: ['num.network.threads', 'socket.send.buffer.bytes'] },
     },
   ])
 })
 
-test('a configuration for JMX gets a notice that says where the same beans are served', () => {
+test('a JMX configuration gets a notice about where the same MBeans are served', () => {
   const notices = (overrides: Record<string, string>, environment: Record<string, string>) =>
     loadConfig({ overrides, environment }).notices
   expect(notices({}, { JMX_PORT: ' ', KAFKA_HEAP_OPTS: '-Xmx1g' })).toEqual([])
   const asked = { JMX_PORT: '9999', KAFKA_JMX_OPTS: '-Dcom.sun.management.jmxremote' }
   const [unserved, ...others] = notices({}, asked)
   expect(others).toEqual([])
-  expect(unserved?.phrase).toContain('no JMX is served')
+  expect(unserved?.phrase).toContain('JMX is not supported')
   expect(unserved?.fields['ignored']).toEqual(['JMX_PORT', 'KAFKA_JMX_OPTS'])
   expect(unserved?.fields['hint']).toContain('http.listener')
   for (const everywhere of ['0.0.0.0', '[::]']) {

@@ -20,7 +20,7 @@ test('the only security keys without effect are those reviewed here', () => {
   const reviewed = [
     // GSSAPI is never offered.
     /^sasl\.kerberos\./,
-    // A Kafka broker uses these to log in as a client.
+    // A Kafka broker uses these to authenticate as a client.
     /^sasl\.(?:client|login|oauthbearer\.(?:assertion|client|jwt\.retriever|token))\./,
     // StandardAuthorizer does not use scopes.
     /^sasl\.oauthbearer\.scope/,
@@ -45,7 +45,7 @@ test.each([
   ['node.links.secret', 'node.link.secret', 'sixteen-characters'],
   ['http.trust.lopback', 'http.trust.loopback', 'false'],
   ['console.readonly', 'console.read.only', 'true'],
-])('%s stops the start, and is only a warning next to %s', (key, intended, value) => {
+])('%s prevents startup, and is only a warning next to %s', (key, intended, value) => {
   expect(() => load(`${key}=${value}`)).toThrow(`rename it to ${intended} `)
   expect(warningsOf(load(`${key}=${value}\n${intended}=${value}`))).toContain(`"${key}"`)
 })
@@ -61,14 +61,14 @@ test.each([
   'allow.plaintext.listener=yes',
   'allow.user.topics=yes',
   'plugin.default=deny',
-])('%j does not stop the start', lines => {
+])('%j does not prevent startup', lines => {
   expect(() => load(lines)).not.toThrow()
 })
 
 test.each([
   ['ssl.trustmanager.algorithm=Spiffe', {}, 'custom trust manager'],
   ['', { KAFKA_OPTS: '-Dcom.sun.net.ssl.checkRevocation=true' }, 'revoked'],
-])('%s %j stops the start only with client authentication', (line, environment, why) => {
+])('%s %j prevents startup only with client authentication', (line, environment, why) => {
   expect(() => load(line, environment)).not.toThrow()
   expect(() => load(`${line}\nssl.client.auth=required`, environment)).toThrow(why)
 })
@@ -93,7 +93,7 @@ test.each([
   ' \\\nDENY User:shop WRITE Topic:private',
   '\ninitial.acls.2=DENY User:shop WRITE Topic:private',
   '; DENY User:shop WRITE Topic:private\ninitial.acls=ALLOW User:* ALL Topic:*',
-])('a rule that the properties syntax would drop stops the start: %j', rest => {
+])('a rule that the properties syntax would drop prevents startup: %j', rest => {
   expect(() => loadAcls(rest)).toThrow('initial.acls')
 })
 

@@ -70,7 +70,7 @@ test('a salted password gives the keys of its password', () => {
   expect(isPasswordOf(credential, 'pencil')).toBe(true)
 })
 
-test('a password of any characters can be written as a credential, and that has no password', () => {
+test('any password can be formatted as a credential, which does not contain the password', () => {
   const password = 'MARK",];\n SCRAM-SHA-256=['
   const text = credentialTextOf('SCRAM-SHA-512', 'a,b="c"', password)
   const [credential] = parseCredentials('x', text)
@@ -85,7 +85,7 @@ test.each([
   ['SCRAM-SHA-256=[name=a,password=MARK', 'write it as'],
   ['SCRAM-SHA-256=[password=MARK]', "'name' is missing"],
   ['SCRAM-SHA-256=[name=,password=MARK]', 'must not be empty'],
-  ['SCRAM-SHA-256=[name=a]', 'give one of'],
+  ['SCRAM-SHA-256=[name=a]', 'specify exactly one of'],
   ['SCRAM-SHA-256=[name=a,password=]', 'is empty'],
   ['SCRAM-SHA-256=[name=a,password=x,MARK=y]', 'in double quotes'],
   ['SCRAM-SHA-256=[name=a,password=x,password=MARK]', 'twice'],
@@ -93,14 +93,14 @@ test.each([
   ['SCRAM-SHA-256=[name=a,saltedpassword=MARK]', "'salt' is missing"],
   ['SCRAM-SHA-256=[name=a,salt=MARK,saltedpassword=MARK]', '32 bytes'],
   ['SCRAM-SHA-256=[name=a,salt=MARK!,password=x]', 'not base64'],
-])('%s stops the start with the key, and without the password', (text, why) => {
+])('%s prevents startup with an error that has the key but not the password', (text, why) => {
   const message = refusalOf(() => loadConfig({ overrides: { 'initial.scram.credentials': text } }))
   expect(message).toMatch(/^initial\.scram\.credentials, credential 1: /)
   expect(message).toContain(why)
   expect(message).not.toContain('MARK')
 })
 
-test('a rule is an ACL for each of its operations', () => {
+test('a rule yields one ACL per operation', () => {
   const acls = parseInitialAcls(`allow "User:CN=a b;c" read,Describe_Configs Topic:PREFIXED:orders-
     DENY User:* ALL Cluster 10.0.0.7; ALLOW User:b WRITE TransactionalId:a:b;`)
   expect(acls.map(acl => Object.values(acl).join('|'))).toEqual([
@@ -120,16 +120,16 @@ test.each([
   ['ALLOW User:a READ Topic:orders*', 'Topic:PREFIXED:NAME'],
   ['DENY User:a READ Topic:t 10.0.0.0/8', 'must be an IP address'],
   ['ALLOW "User:a READ Topic:t', 'close the quotes'],
-])('initial.acls=%s stops the start', (text, why) => {
+])('initial.acls=%s prevents startup', (text, why) => {
   expect(refusalOf(() => parseInitialAcls(text))).toContain(why)
 })
 
-test('initial ACLs without an authorizer stop the start', () => {
+test('initial ACLs without an authorizer prevent startup', () => {
   const overrides = { 'initial.acls': 'DENY User:* ALL Cluster' }
   expect(refusalOf(() => loadConfig({ overrides }))).toContain('set authorizer.class.name')
 })
 
-test('more initial ACLs than the controller records at once stop the start', () => {
+test('more initial ACLs than fit in one metadata entry prevent startup', () => {
   const environment = {
     ...authorizer,
     KAFKA_INITIAL_ACLS: `DENY User:* ${'READ,'.repeat(5000)}READ Cluster`,
@@ -137,7 +137,7 @@ test('more initial ACLs than the controller records at once stop the start', () 
   expect(refusalOf(() => loadConfig({ environment }))).toContain('more than 5000 items')
 })
 
-test('principals and names of any characters survive a rule', () => {
+test('principals and names with any characters round-trip through a rule', () => {
   const anyText = fc.string({ unit: fc.constantFrom(...'aü \n\t;:,"*\\'.split('')), minLength: 1 })
   const survives = fc.property(anyText, anyText, (user, name) => {
     const [principal, resource] = [`User:${user}`, `Group:LITERAL:${name}`].map(word =>
@@ -150,7 +150,7 @@ test('principals and names of any characters survive a rule', () => {
   fc.assert(survives, seeded)
 })
 
-test('any text is read or is BAD_CONFIG', () => {
+test('any input either parses or throws BAD_CONFIG', () => {
   const pieces =
     'SCRAM-SHA-256=[|]|name=a|name=|salt=AA|saltedpassword=|storedkey=|iterations=|,|"|\\|;| |\n|=|:|*|--add-scram |ALLOW User:a |READ |Topic:'
   const texts = fc.array(fc.constantFrom(...pieces.split('|')), { maxLength: 12 })

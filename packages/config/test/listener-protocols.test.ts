@@ -30,7 +30,7 @@ test.each([
   [/no entry for listener CONTROLLER/, { listeners: 'SSL://:1,CONTROLLER://:2' }],
   [/no entry for listener SECURE/, { listeners: 'SECURE://:1', [map]: 'SECUR:SSL' }],
   [/TLS is none of/, { listeners: 'OUT://:1', [map]: 'OUT:TLS' }],
-  [/INNER is none of the listeners/, { ...secured, 'inter.broker.listener.name': 'inner' }],
+  [/INNER is not a client listener/, { ...secured, 'inter.broker.listener.name': 'inner' }],
   [
     /both set/,
     { ...secured, 'inter.broker.listener.name': 'SSL', 'security.inter.broker.protocol': 'SSL' },
@@ -39,11 +39,11 @@ test.each([
     /^principal.builder.class: a.B is a Java class/,
     { ...secured, 'principal.builder.class': 'a.B' },
   ],
-])('the start is refused: %s', (why, overrides) => {
+])('startup fails: %s', (why, overrides) => {
   expect(() => configOf(overrides)).toThrow(why)
 })
 
-test('a secured node serves clients at no port that its settings do not name', () => {
+test('a secured node serves clients only on configured ports', () => {
   expect([configOf({}).nodePortListenerName, configOf(secured).nodePortListenerName]).toEqual([
     'CONTROLLER',
     null,
@@ -52,7 +52,7 @@ test('a secured node serves clients at no port that its settings do not name', (
   expect(loadConfig({ environment }).listeners.map(({ port }) => port)).toEqual([29_092, 29_093])
 })
 
-test('keys for TLS that reach no listener are named', () => {
+test('TLS keys that apply to no listener are reported', () => {
   const keys = { 'ssl.keystore.location': 'x', 'listener.name.ssl.ssl.client.auth': 'required' }
   const keysIn = overrides => warningsOf(overrides).flatMap(({ fields }) => fields.keys ?? [])
   expect(keysIn(keys)).toEqual(Object.keys(keys))

@@ -6,7 +6,7 @@ const under = (limitMiB, overrides = {}) =>
   loadConfig({ constrainedBytes: limitMiB * MiB, overrides })
 const warningsOf = ({ notices }) =>
   notices
-    .filter(({ phrase }) => phrase === 'memory may not suffice')
+    .filter(({ phrase }) => phrase === 'memory limit may be too low')
     .map(({ fields }) => fields.hint)
 
 test.each([0, 2 ** 64, 2 ** 63 - 4096, 2048 * MiB])(
@@ -25,7 +25,7 @@ test.each([0, 2 ** 64, 2 ** 63 - 4096, 2048 * MiB])(
 )
 
 test.each([192, 256, 512, 1024, 2048])(
-  'under %i MiB the budgets take two thirds at most of what an idle node leaves, without a warning',
+  "under %i MiB the budgets use at most two thirds of an idle node's free memory, without a warning",
   limitMiB => {
     const config = under(limitMiB)
     const { limits, memory, properties } = config
@@ -37,7 +37,7 @@ test.each([192, 256, 512, 1024, 2048])(
   },
 )
 
-test('the key wins over the limit of the container, and 0 stands for none', () => {
+test('the key overrides the container limit, and 0 means unlimited', () => {
   expect(under(4096, { 'memory.limit.bytes': `${192 * MiB}` }).limits).toEqual(under(192).limits)
   expect(under(192, { 'memory.limit.bytes': '0' }).limits).toEqual(loadConfig({}).limits)
 })

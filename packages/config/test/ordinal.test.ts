@@ -15,7 +15,7 @@ const template = {
 const pod = more => loadConfig({ environment: { ...template, ...more } })
 const warningsOf = ({ notices }) => notices.filter(({ level }) => level === 'warn')
 
-test('one template serves the voters and the pods beyond them', () => {
+test('one template serves both voter and non-voter pods', () => {
   const [voter, fourth] = ['my-3-kafka-2', 'k-3'].map(name => pod({ KAFKA_NODE_ORDINAL: name }))
   expect(voter).toMatchObject({ nodeId: 2, roles: { broker: true, controller: true } })
   expect(fourth).toMatchObject({
@@ -31,14 +31,14 @@ test('one template serves the voters and the pods beyond them', () => {
   expect(warningsOf(fourth)).toEqual([])
 })
 
-test('a node with a plain id that the voters do not name is a broker, and warns', () => {
+test('a node with an explicit id that is not a voter runs as a broker, with a warning', () => {
   const config = pod({ KAFKA_NODE_ID: '3' })
   expect(config.roles).toEqual({ broker: true, controller: false })
   expect(warningsOf(config)).toMatchObject([{ phrase: expect.stringContaining('broker only') }])
 })
 
 test.each([{ KAFKA_NODE_ORDINAL: 'k-1.k.ns.svc' }, { KAFKA_NODE_ID: '101' }])(
-  'an offset moves the id and not the addresses: %j',
+  'an offset changes the id but not the addresses: %j',
   own => {
     const config = pod({ ...own, KAFKA_NODE_ID_OFFSET: '100' })
     expect([config.nodeId, config.advertised[0].host]).toEqual([101, 'k-1'])
@@ -56,15 +56,15 @@ test.each([
   [{ KAFKA_NODE_ORDINAL: 'k-4' }, /no item for ordinal 4/],
   [{ KAFKA_NODE_ORDINAL: '0', KAFKA_BROKER_RACK: '{ordinal%3}' }, /broker\.rack: .* is none of/],
   [{ KAFKA_NODE_ORDINAL: '1', KAFKA_NODE_ID_OFFSET: '2147483647' }, /use 0 to 2147483647/],
-  [{ KAFKA_NODE_ID_OFFSET: '100' }, /node\.ordinal, which is missing/],
+  [{ KAFKA_NODE_ID_OFFSET: '100' }, /requires node\.ordinal/],
   [{}, /needs node\.ordinal or node\.id/],
   [{ KAFKA_NODE_ID: '0', KAFKA_BROKER_RACK_FILE: '/none' }, /cannot read \/none/],
   [{ KAFKA_NODE_ID: '0', KAFKA_BROKER_RACK_FILE: 'f', KAFKA_BROKER_RACK: 'a' }, /both set/],
-])('%j is refused', (more, words) => {
+])('%j is rejected', (more, words) => {
   expect(() => pod(more)).toThrow(words)
 })
 
-test('the rack comes from a file, and an empty one is worth a warning', () => {
+test('the rack is read from a file, and an empty file logs a warning', () => {
   const file = join(scratchDirectory(), 'rack')
   const load = text => {
     writeFileSync(file, text)
@@ -74,7 +74,7 @@ test('the rack comes from a file, and an empty one is worth a warning', () => {
   expect(warningsOf(load(''))).toMatchObject([{ phrase: expect.stringContaining('no rack') }])
 })
 
-test('the variables that Kubernetes sets for a service kafka-0 are no settings', () => {
+test('the variables that Kubernetes sets for a service kafka-0 are ignored', () => {
   const environment = {
     KAFKA_0_SERVICE_HOST: '10.0.0.7',
     KAFKA_0_SERVICE_PORT: '9092',

@@ -54,13 +54,13 @@ test("a listener's key wins over its section of the JAAS file, and that over Kaf
     { all: 'x', more: 'y' },
   ])
   expect(config.notices.map(({ phrase, fields }) => [phrase, fields.listener])).toContainEqual([
-    'passwords or tokens cross the network in clear',
+    'passwords or tokens are sent unencrypted',
     'SASL_HOST',
   ])
   expect(warningsOf(config)).not.toContain('without effect')
 })
 
-test("bitnami's variables give each listener its users, and the cluster its first users of SCRAM", () => {
+test("Bitnami's variables set each listener's users and the initial SCRAM users", () => {
   const config = loadConfig({
     environment: {
       KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://:1,INTERNAL://:2,CONTROLLER://:3',
@@ -96,7 +96,7 @@ test("bitnami's variables give each listener its users, and the cluster its firs
 test.each<[object, RegExp, object?]>([
   [
     {},
-    /^sasl.enabled.mechanisms: listener OUT has no mechanism; name some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER/,
+    /^sasl.enabled.mechanisms: listener OUT has no mechanism; use one or more of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER/,
   ],
   [
     { ...withPlain, 'listener.name.out.sasl.enabled.mechanisms': 'GSSAPI' },
@@ -112,12 +112,12 @@ test.each<[object, RegExp, object?]>([
   ],
   [
     { ...withPlain, [jaasKey]: 'com.sun.security.auth.module.JndiLoginModule required;' },
-    /JndiLoginModule is Java code/,
+    /JndiLoginModule is a Java class/,
   ],
-  [{ ...withPlain, [jaasKey]: 'secret required;' }, /its login module is Java code/],
+  [{ ...withPlain, [jaasKey]: 'secret required;' }, /its login module is a Java class/],
   [
     { ...withPlain, 'listener.name.out.plain.sasl.server.callback.handler.class': 'a.Ldap' },
-    /handler.class: a.Ldap is Java code/,
+    /handler.class: a.Ldap is a Java class/,
   ],
   [{ ...withPlain, 'connections.max.idle.ms': '100' }, /delay.ms: it must be less than/],
   [
@@ -132,9 +132,9 @@ test.each<[object, RegExp, object?]>([
   ],
   [withOauth, /^sasl.oauthbearer.jwks.endpoint.url is not set/],
   [{ ...withOauth, [urlKey]: 'http://a:secret@localhost/keys' }, /can be forged; use https/],
-  [{ ...withOauth, [urlKey]: 'secret' }, /it is no URL/],
+  [{ ...withOauth, [urlKey]: 'secret' }, /the URL must start with/],
 ])(
-  '%j stops the start, and the message has no password',
+  '%j prevents startup, and the message has no password',
   (overrides, message, environment = {}) => {
     expect(() => load(overrides, environment)).toThrow(message)
     expect(() => load(overrides, environment)).not.toThrow('secret')
@@ -146,14 +146,14 @@ const handlerOfPlain = 'listener.name.out.plain.sasl.server.callback.handler.cla
 test.each<[string, object, string]>([
   ['GSSAPI', {}, 'cannot offer GSSAPI'],
   ['PLAIN', {}, 'has no users'],
-  ['PLAIN', { [jaasKey]: 'a.LdapLoginModule required user_a="secret";' }, 'is Java code'],
-  ['PLAIN', { ...withPlain, [handlerOfPlain]: 'a.Ldap' }, 'is Java code'],
-  ['OAUTHBEARER', {}, 'cannot check tokens'],
+  ['PLAIN', { [jaasKey]: 'a.LdapLoginModule required user_a="secret";' }, 'is a Java class'],
+  ['PLAIN', { ...withPlain, [handlerOfPlain]: 'a.Ldap' }, 'is a Java class'],
+  ['OAUTHBEARER', {}, 'cannot verify tokens'],
   ['OAUTHBEARER', { [urlKey]: 'http://a:secret@localhost/keys' }, 'can be forged'],
   [
     'OAUTHBEARER',
     { [urlKey]: 'file:/keys', 'sasl.oauthbearer.jwt.validator.class': 'a.B' },
-    'is Java code',
+    'is a Java class',
   ],
 ])('%s with %j is disabled, unless the nodes authenticate with it', (name, own, reason) => {
   const overrides = { ...own, 'sasl.enabled.mechanisms': `${name},SCRAM-SHA-256` }
@@ -176,7 +176,7 @@ test('malformed JAAS text stops startup even if another mechanism is usable', ()
   expect(() => load(overrides)).toThrow(jaasKey)
 })
 
-test('unsigned tokens are taken only where the settings ask for them', () => {
+test('unsigned tokens are accepted only if explicitly configured', () => {
   const unsecured = {
     ...withOauth,
     'listener.name.out.oauthbearer.sasl.jaas.config': `${oauth} unsecuredLoginStringClaim_sub="a";`,
@@ -184,7 +184,7 @@ test('unsigned tokens are taken only where the settings ask for them', () => {
   const handlerKey = 'listener.name.out.oauthbearer.sasl.server.callback.handler.class'
   const kindOf = (overrides: object) => load(overrides).sasl.get('OUT').mechanisms[0].bearer.kind
   expect(kindOf(unsecured)).toBe('unsigned')
-  expect(warningsOf(load(unsecured))).toContain('anybody can log in as any user')
+  expect(warningsOf(load(unsecured))).toContain('anyone can authenticate as any user')
   expect(
     kindOf({
       ...withOauth,
@@ -204,16 +204,19 @@ test('unsigned tokens are taken only where the settings ask for them', () => {
 
 test.each<[object, string, object?]>([
   [{ 'connections.max.reauth.ms': '3000' }, 'sessions shorter than a minute'],
-  [{ [jaasKey]: `${plain} username="a" password="b";` }, 'nobody can log in with PLAIN'],
-  [{ 'sasl.jaas.config': 'x' }, 'reach no mechanism'],
-  [{ 'listener.name.typo.plain.sasl.jaas.config': 'x' }, 'reach no mechanism'],
-  [{ 'listener.name.out.scram-sha-256.sasl.jaas.config': 'x' }, 'reach no mechanism'],
+  [
+    { [jaasKey]: `${plain} username="a" password="b";` },
+    'PLAIN has no users, so no client can authenticate',
+  ],
+  [{ 'sasl.jaas.config': 'x' }, 'apply to no enabled mechanism'],
+  [{ 'listener.name.typo.plain.sasl.jaas.config': 'x' }, 'apply to no enabled mechanism'],
+  [{ 'listener.name.out.scram-sha-256.sasl.jaas.config': 'x' }, 'apply to no enabled mechanism'],
   [
     { ...withOauth, [urlKey]: 'http://localhost/k' },
-    'come over HTTP',
+    'are fetched over HTTP',
     { KAFKA_OPTS: '-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=http://localhost/k' },
   ],
-])('%j earns a warning', (overrides, phrase, environment = {}) => {
+])('%j logs a warning', (overrides, phrase, environment = {}) => {
   expect(warningsOf(load(withPlain))).not.toContain(phrase)
   expect(warningsOf(load({ ...withPlain, ...overrides }, environment))).toContain(phrase)
 })
@@ -222,7 +225,7 @@ test('a node without SASL does not read the JAAS file, which may be for ZooKeepe
   expect(loadConfig({ environment: withFile('no JAAS') }).sasl.size).toBe(0)
 })
 
-test('a broker finds its login for the controllers in the JAAS file, with a mechanism that its clients do not have', () => {
+test('a broker reads its controller credentials from the JAAS file, for a mechanism that it does not offer to clients', () => {
   const config = load(
     {
       'process.roles': 'broker',

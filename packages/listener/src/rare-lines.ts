@@ -23,7 +23,7 @@ export class RareLines {
     const nowMs = this.#nowMs()
     last.count++
     if (nowMs - last.loggedMs < intervalMs)
-      return this.#logEvent('trace', 'warning suppressed by rate limit', {
+      return this.#logEvent('trace', 'log line suppressed', {
         line: phrase,
         listener,
         ...fields,

@@ -29,14 +29,14 @@ async function canConnect(host: string, port: number): Promise<boolean> {
   }
 }
 
-test('a listener on localhost is there for clients of both families', async () => {
+test('a listener on localhost accepts IPv4 and IPv6 clients', async () => {
   found.mockResolvedValue(bothFamilies)
   const port = await listenOn('localhost')
   expect(await canConnect('127.0.0.1', port)).toBe(true)
   expect(await canConnect('::1', port)).toBe(true)
 })
 
-test('an address that the machine has no interface for is left out', async () => {
+test('an address that the machine has no interface for is skipped', async () => {
   // 192.0.2.0/24 is for documentation (RFC 5737), so no machine has it.
   found.mockResolvedValue([
     { address: '127.0.0.1', family: 4 },

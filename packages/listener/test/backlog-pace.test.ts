@@ -17,13 +17,13 @@ function pacing() {
   return { state, pace, after }
 }
 
-test('no client pauses while the event loop has room', () => {
+test('no client is delayed while the event loop has capacity', () => {
   const { state, after } = pacing()
   state.share = 0.5
   for (let at = 0; at < 10; at++) expect(after(20)).toBe(0)
 })
 
-test('the pause grows up to a bound while the event loop is busy, and ends soon afterwards', () => {
+test('the delay grows to a limit while the event loop is busy, and ends soon afterwards', () => {
   const { state, after } = pacing()
   state.share = 0.9
   const grown = Array.from({ length: 12 }, () => after(20))
@@ -35,7 +35,7 @@ test('the pause grows up to a bound while the event loop is busy, and ends soon 
   expect(shrunk.at(-1)).toBe(0)
 })
 
-test('backlogged clients pause sooner and longer while other clients are active', () => {
+test('backlogged clients are delayed sooner and longer while other clients are active', () => {
   const { state, pace, after } = pacing()
   state.share = 0.3
   expect(after(20)).toBe(0)
@@ -44,13 +44,13 @@ test('backlogged clients pause sooner and longer while other clients are active'
     after(20)
   }
   expect(pace.presentWaitMs).toBe(50)
-  // The other clients have been silent for long enough to be forgotten.
+  // The other clients have been idle long enough to count as inactive.
   state.nowMs += 251
   state.share = 0.5
   expect(after(0)).toBe(0)
 })
 
-test('a pause that no client has asked for is forgotten and shown as 0', () => {
+test('a delay that no client has queried recently is reported as 0', () => {
   const { state, pace, after } = pacing()
   state.share = 0.9
   for (let at = 0; at < 12; at++) after(20)
@@ -61,7 +61,7 @@ test('a pause that no client has asked for is forgotten and shown as 0', () => {
   expect(after(0)).toBe(0)
 })
 
-test('many clients that ask at once adjust the pause only once', () => {
+test('many concurrent queries adjust the delay only once', () => {
   const { state, after } = pacing()
   state.share = 1
   expect(after(20)).toBe(1)

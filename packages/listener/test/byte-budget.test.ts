@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ByteBudget } from '../src/byte-budget.ts'
 
-test('over the budget no client is read until bytes are released, and then the oldest waiter is first', () => {
+test('over the budget no client is read until bytes are released, and the oldest waiter resumes first', () => {
   const budget = new ByteBudget(100)
   const [a, b, c] = [{}, {}, {}]
   const resumed: object[] = []
@@ -15,7 +15,7 @@ test('over the budget no client is read until bytes are released, and then the o
   expect(resumed).toEqual([b, c])
 })
 
-test('if unfinished frames fill their half, one of them may be finished, and then the next, beside a long poll', () => {
+test('when partial frames fill their half, they complete one at a time, even with a long poll open', () => {
   const budget = new ByteBudget(100)
   const [a, b, polling] = [{}, {}, {}]
   const resumed: object[] = []
@@ -46,7 +46,7 @@ test('any number of waiters is resumed, although each calls back', () => {
   expect(resumed).toBe(20_000)
 })
 
-test('long polls that never end do not keep unfinished frames from being finished', () => {
+test('endless long polls do not keep partial frames from completing', () => {
   const budget = new ByteBudget(100)
   const producer = {}
   budget.hold(100)

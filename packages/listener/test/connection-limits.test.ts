@@ -30,7 +30,7 @@ function gateWith(properties: Record<string, string>, image = () => emptyImage) 
 const served = (sockets): number => sockets.filter(({ isServed }) => isServed).length
 const closed = (sockets): number => sockets.filter(({ destroyed }) => destroyed).length
 
-test('an override holds for its address however that is spelled, and for the addresses of a name', async () => {
+test('an override applies to any spelling of its address, and to the addresses of a host name', async () => {
   const { dial, lines } = gateWith({
     'max.connections.per.ip': '1',
     'max.connections.per.ip.overrides': '10.0.0.2:3, [2001:DB8:0::1]:2,localhost:4,10.0.0.3:0',
@@ -43,7 +43,7 @@ test('an override holds for its address however that is spelled, and for the add
   await expect.poll(() => (count += served(dial(5, { ip: '127.0.0.1' })))).toBe(4)
 })
 
-test('overrides that are no list of hosts and counts stop the start, and the limits of a listener are not called inert', () => {
+test('malformed overrides prevent startup, and per-listener limits are not reported as having no effect', () => {
   expect(() =>
     loadConfig({ overrides: { 'max.connections.per.ip.overrides': 'gateway' } }),
   ).toThrow(/max\.connections\.per\.ip\.overrides.*10\.0\.0\.1:200/)
@@ -146,7 +146,8 @@ test('a muted client has its answer, holds little memory, is not idle, and is se
   large.socket.end(Buffer.concat([text('first'), framed(Buffer.alloc(900_000))]))
   small.socket.end(Buffer.concat([text('first'), text('second')]))
   await Promise.all([large.receive(5), small.receive(5)])
-  // The listener looks for stalled connections once a second, and has done so when it has closed this one.
+  // The listener looks for stalled connections once a second, and has done so when it has closed
+  // this one.
   await dial().ended
   expect([handledCount, listener.connectionCount >= 2]).toEqual([2, true])
   expect(listener.requestBytes).toBeLessThan(200_000)

@@ -25,7 +25,7 @@ test('a size that is negative, zero or above the limit closes the connection, an
   expect(log.filter(({ phrase }) => phrase === 'connection closed by this broker')).toHaveLength(5)
 })
 
-test('TLS and HTTP on the plaintext listener are named in one log line (K3)', async () => {
+test('TLS and HTTP on a plaintext listener are identified in one log line (K3)', async () => {
   const { dial, log } = await listening(echo)
   const tls = dial()
   tls.send(Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3]))
@@ -55,7 +55,7 @@ test('an announced size allocates nothing (K5)', async () => {
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(20 * 1024 * 1024)
 })
 
-test('frames cut at every byte, or a thousand in one chunk, are the same frames (K6, K7)', async () => {
+test('frames decode the same when split at every byte or sent a thousand per chunk (K6, K7)', async () => {
   const { dial } = await listening(echo)
   const requests = ['a', 'bc', 'x'.repeat(300)].map(text)
   const expected = Buffer.concat(requests)
@@ -72,7 +72,7 @@ test('frames cut at every byte, or a thousand in one chunk, are the same frames 
   expect(Buffer.compare(await flood.receive(many.length), many)).toBe(0)
 })
 
-test('random cuts of random frames are the same frames', async () => {
+test('random frames decode the same after random splits', async () => {
   const { dial } = await listening(echo)
   const prng = new Prng(5)
   const stream = Buffer.concat(
@@ -87,7 +87,7 @@ test('random cuts of random frames are the same frames', async () => {
   expect(Buffer.compare(await client.receive(stream.length), stream)).toBe(0)
 })
 
-test('answers are written in the order of the requests, whatever the order in which they are ready', async () => {
+test('responses are written in request order, regardless of completion order', async () => {
   const responses: (() => void)[] = []
   const { dial } = await listening(
     (_connection, frame) => new Promise(resolve => responses.push(() => resolve([framed(frame)]))),
@@ -122,7 +122,7 @@ test(
         ?.samples.findLast(({ labels }) => (labels.get('of') ?? label) === label)?.value ??
       Number.NaN
     const client = dial()
-    // These are two requests of one api, so the second waits for the first.
+    // Both requests use the same API, so the second waits for the first.
     const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
     client.send(Buffer.concat([request, request]))
     while (responses.length < 1) await nextTurn()
@@ -165,7 +165,7 @@ test('the delay of the event loop is measured while a node runs, even between sc
   unwatch()
 })
 
-test('a request waits for the answer to an earlier one of its kind, and others go on meanwhile', async () => {
+test('a request waits for the previous response of the same API, while other requests proceed', async () => {
   const handled: string[] = []
   const responses: (() => void)[] = []
   const { dial } = await listening((_connection, frame) => {
@@ -183,7 +183,7 @@ test('a request waits for the answer to an earlier one of its kind, and others g
   await client.receive(11 + 12 + 11)
 })
 
-test('unread answers are bounded over all connections together', async () => {
+test('unread responses are bounded across all connections', async () => {
   const big = Buffer.alloc(4 * 1024 * 1024, 1)
   let handled = 0
   const { dial } = await listening(
@@ -209,7 +209,7 @@ test('unread answers are bounded over all connections together', async () => {
   expect(handled).toBe(40)
 })
 
-test('a request without an answer leaves no gap', async () => {
+test('a request without a response does not block later responses', async () => {
   const { dial } = await listening((_connection, frame) =>
     Promise.resolve(frame[0] === 0 ? null : [framed(frame)]),
   )
@@ -220,7 +220,7 @@ test('a request without an answer leaves no gap', async () => {
   expect((await client.receive(14)).length).toBe(14)
 })
 
-test('a connection that a handler wants closed is closed after the answers before it (K8)', async () => {
+test('a handler can close its connection, after earlier responses are written (K8)', async () => {
   const { dial, log, failures } = await listening((_connection, frame) =>
     Buffer.from(frame).toString() === 'bad'
       ? Promise.reject(new CloseConnection('unknown api key 9999'))
@@ -244,7 +244,7 @@ test('a handler that breaks an invariant is reported and closes its connection',
   expect(failures).toHaveLength(1)
 })
 
-test('a client that half-closes still gets the answers to what it asked, then the end (K19)', async () => {
+test('a client that half-closes still gets its responses, followed by FIN (K19)', async () => {
   const { dial, listener } = await listening(
     (_connection, frame) => new Promise(resolve => setTimeout(() => resolve([framed(frame)]), 5)),
   )
@@ -255,7 +255,7 @@ test('a client that half-closes still gets the answers to what it asked, then th
   while (listener.connectionCount > 0) await nextTurn()
 })
 
-test('a client that half-closes and is gone does not keep its connection for as long as it asked to wait', async () => {
+test('a half-closed connection of a dead client is closed before its long poll ends', async () => {
   const { dial, listener } = await listening(() => new Promise(() => {}), { halfClosedMaxMs: 10 })
   const [gone, waiting] = [dial(), dial()]
   gone.socket.end(text('long poll'))
@@ -265,7 +265,7 @@ test('a client that half-closes and is gone does not keep its connection for as 
   expect(waiting.socket.destroyed).toBe(false)
 })
 
-test('a client that half-closes and reads its answers slowly gets all of them', async () => {
+test('a client that half-closes and reads its responses slowly gets all of them', async () => {
   const quarter = 16 * 1024 * 1024
   const response = framed(Buffer.alloc(quarter, 'x'))
   const { dial } = await listening(() => Promise.resolve([response]), { halfClosedMaxMs: 2_000 })
@@ -286,7 +286,7 @@ test('a client that half-closes and reads its answers slowly gets all of them', 
   expect(received).toBe(4 * response.length)
 })
 
-test('a client that half-closes and reads nothing is not waited for', async () => {
+test('a client that half-closes and reads nothing times out', async () => {
   const response = framed(Buffer.alloc(16 * 1024 * 1024, 'x'))
   const { dial, listener } = await listening(() => Promise.resolve([response]), {
     halfClosedMaxMs: 10,
@@ -298,7 +298,7 @@ test('a client that half-closes and reads nothing is not waited for', async () =
   await vi.waitFor(() => expect(listener.connectionCount).toBe(0), 5_000)
 })
 
-test('a reset while a request is parked tells the handler, once (K20)', async () => {
+test('a reset while a request is parked notifies the handler once (K20)', async () => {
   let told = 0
   let parked: () => void = () => {}
   const isParked = new Promise<void>(resolve => (parked = resolve))
@@ -320,7 +320,7 @@ test('a reset while a request is parked tells the handler, once (K20)', async ()
   expect(listener.connectionCount).toBe(0)
 })
 
-test('a reset is heard while a request waits for a parked one of its kind (K20)', async () => {
+test('a reset is detected while a request waits behind a parked one of the same API (K20)', async () => {
   const closed = Promise.withResolvers<void>()
   const { dial, listener } = await listening(connection => {
     connection.onClose(() => closed.resolve())
@@ -356,7 +356,7 @@ test('a client that does not read stops being served until it does (bound: unrea
   await slow.receive(count * (big.length + 4))
 })
 
-test('records that an answer alone holds are given back when the socket has taken them, not before', async () => {
+test("a response's record buffers are freed only after they are written to the socket", async () => {
   const responses: Uint8Array[] = []
   const shared = Buffer.alloc(3 * 1024 * 1024, 7)
   const { dial } = await listening(() => {
@@ -379,7 +379,7 @@ test('records that an answer alone holds are given back when the socket has take
   expect(shared).toHaveLength(3 * 1024 * 1024)
 })
 
-test('connections above the limits are refused (K27) (bound: connections)', async () => {
+test('connections above the limits are rejected (K27) (bound: connections)', async () => {
   const { dial, log, listener } = await listening(
     echo,
     {},
@@ -395,7 +395,7 @@ test('connections above the limits are refused (K27) (bound: connections)', asyn
   expect(log.map(({ phrase }) => phrase)).toEqual(['too many connections'])
 })
 
-test('a connection that says nothing is closed after connections.max.idle.ms, one that waits for an answer is not (K6)', async () => {
+test('an idle connection is closed after connections.max.idle.ms, but not one awaiting a response (K6)', async () => {
   const response = Promise.withResolvers<readonly Uint8Array[]>()
   const { dial } = await listening(() => response.promise, { connectionsMaxIdleMs: 10 })
   const [idle, waiting] = [dial(), dial()]
@@ -405,7 +405,7 @@ test('a connection that says nothing is closed after connections.max.idle.ms, on
   expect((await waiting.receive(8)).subarray(4).toString()).toBe('late')
 })
 
-test('a stopping listener answers what is under way and takes nothing more', async () => {
+test('a stopping listener completes in-flight requests and accepts no more', async () => {
   let finish: () => void = () => {}
   const asked = Promise.withResolvers<void>()
   const { dial, listener } = await listening((_connection, frame) => {

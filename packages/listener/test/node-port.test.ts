@@ -10,7 +10,7 @@ afterEach(() => {
   open.clear()
 })
 
-/** A port as a node has it, with a bare HTTP/2 server in the place of gRPC. */
+/** An inter-node port with a bare HTTP/2 server in place of gRPC. */
 async function shared(properties = {}) {
   const { listener, log } = await listening(echo, {}, limitedBy(properties))
   const http2 = createServer()
@@ -48,7 +48,7 @@ const http2Greeting = Buffer.concat([
 ])
 const settingsFrame = 4
 
-test('the first bytes of a connection tell HTTP/2 from Kafka, however they are cut', async () => {
+test('the first bytes of a connection distinguish HTTP/2 from Kafka, however they are split', async () => {
   const { client } = await shared()
   const [node, tool] = [client(), client()]
   await Promise.all([drip(node, http2Greeting), drip(tool, text('request'))])
@@ -56,7 +56,7 @@ test('the first bytes of a connection tell HTTP/2 from Kafka, however they are c
   expect(await tool.receive(11)).toEqual(text('request'))
 })
 
-test('a node that has ended its half of the connection is gone', async () => {
+test('a half-closed inter-node connection is closed', async () => {
   const { client } = await shared()
   const node = client()
   node.send(http2Greeting)
@@ -65,7 +65,7 @@ test('a node that has ended its half of the connection is gone', async () => {
   await expect(node.ended).resolves.toBeUndefined()
 })
 
-test('a connection of neither protocol is named in one log line and closed, and nodes do not notice', async () => {
+test('a connection of neither protocol is logged once and closed, without affecting nodes', async () => {
   const { client, node, log } = await shared()
   const link = await node()
   expect(await answersPing(link)).toBe(true)
@@ -88,7 +88,7 @@ test('a connection of neither protocol is named in one log line and closed, and 
   expect(await answersPing(link)).toBe(true)
 })
 
-test('a preface with noise behind it ends that connection alone', async () => {
+test('a preface followed by garbage closes only that connection', async () => {
   const { client, node } = await shared()
   const link = await node()
   const hostile = client()
@@ -97,7 +97,7 @@ test('a preface with noise behind it ends that connection alone', async () => {
   expect(await answersPing(link)).toBe(true)
 })
 
-test('max.connections holds for clients on this port, and never for nodes (bound: connections)', async () => {
+test('max.connections applies to clients on this port, and never to nodes (bound: connections)', async () => {
   const { client, node, listener } = await shared({ 'max.connections': '1' })
   const first = client()
   first.send(text('first'))
@@ -110,7 +110,7 @@ test('max.connections holds for clients on this port, and never for nodes (bound
   expect(await answersPing(await node())).toBe(true)
 })
 
-test('silent connections count as clients when there are many, and may speak later', async () => {
+test('excess idle connections are classified as clients, and can send requests later', async () => {
   const { client, listener } = await shared()
   const silent = Array.from({ length: 260 }, client)
   await expect.poll(() => listener.connectionCount).toBe(4)
@@ -118,7 +118,7 @@ test('silent connections count as clients when there are many, and may speak lat
   for (const one of silent) expect(await one.receive(8)).toEqual(text('late'))
 })
 
-test('a connection that is closed without a word leaves nothing behind', async () => {
+test('a connection that closes without sending anything leaks nothing', async () => {
   const { client, log, listener } = await shared()
   const probe = client()
   probe.socket.end()

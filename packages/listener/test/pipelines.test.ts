@@ -5,7 +5,7 @@ import { framed, listening, type Handle } from './support/listening.ts'
 /** A frame with the api key of Produce and nothing else. */
 const produce = framed(Buffer.from([0, 0]))
 
-test('produce requests are handled without waiting for earlier answers, at most 21 at a time (K18) (bound: requests in flight)', async () => {
+test('produce requests are handled without waiting for earlier responses, at most 21 at a time (K18) (bound: requests in flight)', async () => {
   let inFlight = 0
   let most = 0
   const responses: (() => void)[] = []
@@ -34,7 +34,7 @@ test('produce requests are handled without waiting for earlier answers, at most 
   expect(most).toBe(21)
 })
 
-test('many pipelines together have few requests under way beyond five each, and come to their end (bound: requests in flight)', async () => {
+test('pipelining clients share a small limit beyond five requests each, and all complete (bound: requests in flight)', async () => {
   const responses: (() => void)[] = []
   const handled = new Map<number, number>()
   const { dial } = await listening((connection, frame) => {
@@ -61,7 +61,7 @@ test('many pipelines together have few requests under way beyond five each, and 
   clearInterval(pump)
 })
 
-test('a pipeline that is broken off releases its share of the requests in flight', async () => {
+test('a closed connection releases its share of the in-flight requests', async () => {
   const responses: (() => void)[] = []
   const { dial } = await listening(
     (_connection, frame) => new Promise(resolve => responses.push(() => resolve([framed(frame)]))),
@@ -77,11 +77,14 @@ test('a pipeline that is broken off releases its share of the requests in flight
   await expect.poll(() => responses.length).toBe(21)
 })
 
-describe('a client that always has more requests waiting', () => {
+describe('a backlogged client', () => {
   /** Requests that the client may have in flight when it is alone. */
   const atOnce = 5 + 16
 
-  /** Connects a client that has its first requests in flight, and a hundred times as many behind them. */
+  /**
+   * Connects a client that has its first requests in flight, and a hundred times as many behind
+   * them.
+   */
   async function flooded(busyShare: number) {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())
@@ -110,7 +113,7 @@ describe('a client that always has more requests waiting', () => {
     return { listener, dial, client, settle, answerAll, pass: (ms: number) => (nowMs += ms) }
   }
 
-  test('goes on at once as long as the node has room', async () => {
+  test('is not delayed while the node has capacity', async () => {
     const { answerAll, pass } = await flooded(0.4)
     let before = atOnce
     for (let round = 0; round < 5; round++) {
@@ -121,7 +124,7 @@ describe('a client that always has more requests waiting', () => {
     }
   })
 
-  test('may send a burst, and then pauses between its requests while the node is busy', async () => {
+  test('may send a burst, and is then delayed between requests while the node is busy', async () => {
     const { listener, answerAll, settle, pass } = await flooded(0.9)
     pass(200)
     const inBurst = await answerAll()
@@ -137,7 +140,7 @@ describe('a client that always has more requests waiting', () => {
     expect(await settle()).toBe(underWay + 5)
   })
 
-  test('pauses at a lower load while other clients are active', async () => {
+  test('is delayed at a lower load while other clients are active', async () => {
     const { listener, answerAll, settle, pass, dial } = await flooded(0.3)
     pass(300)
     await answerAll()
@@ -150,7 +153,7 @@ describe('a client that always has more requests waiting', () => {
     expect(listener.backlogWaitMs).toBe(1)
   })
 
-  test('makes no other client wait, and may leave at any time', async () => {
+  test('delays no other client, and can disconnect at any time', async () => {
     const { listener, answerAll, settle, pass, dial, client } = await flooded(0.9)
     const listenersTimers = vi.getTimerCount()
     pass(300)

@@ -84,7 +84,7 @@ async function answersTo(frames: Buffer[], { ends = false, to = port } = {}): Pr
 const errorOf = (frame: Buffer) =>
   decodeResponse(apis.saslAuthenticate, 1, responseReader(frame)).body.errorCode
 
-test('a Produce is handled behind a login that succeeds, and behind nothing else', async () => {
+test('a Produce is handled only after successful authentication', async () => {
   expect(await answersTo([produce])).toHaveLength(0)
   expect(await answersTo([handshake, produce])).toHaveLength(1)
   const [, refusal, ...more] = await answersTo([handshake, authenticate('\0a\0y'), asA, produce])
@@ -93,14 +93,14 @@ test('a Produce is handled behind a login that succeeds, and behind nothing else
   expect(producedCount()).toBe(1)
 })
 
-test('a re-authentication waits for the requests before it, and those behind it wait for its success', async () => {
+test('a re-authentication waits for earlier requests, and later requests wait for it to succeed', async () => {
   const before = producedCount()
   expect(await answersTo([asA, produce, asA, produce], { ends: true })).toHaveLength(6)
   const answers = await answersTo([asA, produce, handshake, authenticate('\0b\0y'), produce])
   expect([answers.length, errorOf(answers[4]), producedCount() - before]).toEqual([5, 58, 3])
 })
 
-test('raw messages follow SaslHandshake v0, and a wrong one ends the connection without a word', async () => {
+test('raw messages follow SaslHandshake v0, and an invalid one closes the connection without a response', async () => {
   const old = request(apis.saslHandshake, 0, { mechanism: 'PLAIN' })
   expect(await answersTo([old, text('\0a\0y'), produce])).toHaveLength(1)
   const client = new Client(port)
@@ -132,7 +132,7 @@ test('the controller listener has SASL too', async () => {
   client.close()
 })
 
-test('600 KiB close a connection before the login, and not after it (bound: frame size before authentication)', async () => {
+test('a 600 KiB frame closes a connection before authentication, but not after (bound: frame size before authentication)', async () => {
   const large = framed(
     Buffer.concat([request(apis.apiVersions, 0).subarray(4), Buffer.alloc(600 * 1024)]),
   )
@@ -146,7 +146,7 @@ test('600 KiB close a connection before the login, and not after it (bound: fram
   expect(client.socket.readyState).toBe('open')
 })
 
-test('strangers that stall in large frames hold 8 MiB of their own, and others log in (bound: bytes before authentication)', async () => {
+test('unauthenticated clients stalled in large frames hold a separate 8 MiB, and others can authenticate (bound: bytes before authentication)', async () => {
   const unfinished = framed(Buffer.alloc(512 * 1024)).subarray(0, 500 * 1024)
   const stalled = Array.from({ length: 40 }, () => new Client(port))
   for (const client of stalled) client.send(unfinished)
@@ -161,7 +161,7 @@ test('strangers that stall in large frames hold 8 MiB of their own, and others l
   await expect.poll(() => host.listener.sasl.heldBytes).toBe(0)
 })
 
-test('a size that is announced before the login takes no memory (CVE-2022-34917)', async () => {
+test('a frame size announced before authentication allocates no memory (CVE-2022-34917)', async () => {
   const before = process.memoryUsage().arrayBuffers
   for (let count = 0; count < 200; count++) new Client(port).send(Buffer.from([0, 8, 0, 0, 0]))
   await expect
@@ -170,7 +170,7 @@ test('a size that is announced before the login takes no memory (CVE-2022-34917)
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(20 * 1024 * 1024)
 })
 
-test('a connection that does not log in is closed after 10 s, however it goes on (bound: authentication time)', async () => {
+test('a connection that does not authenticate is closed after 10 s, even if it keeps sending (bound: authentication time)', async () => {
   let nowMs = 0
   const sasl = await SaslListeners.open({ config, clock: systemClock, logEvent: () => {} })
   const { dial, listener } = await listening(
@@ -192,7 +192,7 @@ test('a connection that does not log in is closed after 10 s, however it goes on
   await Promise.all([silent.ended, talking.ended])
 })
 
-test('logins are counted, and failures take one line of the log, without what the client has sent', async () => {
+test('authentications are counted, and failures log one line without client input', async () => {
   const countOf = (name: string) =>
     Number(
       new RegExp(`^kafka_server_socket_server_metrics_${name}{listener="OUT"} (\\d+)`, 'm').exec(
@@ -213,7 +213,7 @@ test('logins are counted, and failures take one line of the log, without what th
     countOf('failed_authentication_total') - failed,
     countOf('successful_authentication_total') - succeeded,
   ]).toEqual([30, 1])
-  const lines = log.filter(({ phrase }) => phrase === 'login failed')
+  const lines = log.filter(({ phrase }) => phrase === 'authentication failed')
   expect(lines[0]).toMatchObject({ listener: 'OUT', remoteAddress: '127.0.0.1' })
   expect(lines.length).toBeLessThan(5)
   expect(JSON.stringify(log)).not.toContain('invented')

@@ -22,14 +22,14 @@ const bad = {
   'only for servers': certificateOf('admin', { usages: ['server'] }),
 }
 
-test('the principal is the subject of the certificate, and anonymous where none is asked for or shown', async () => {
+test('the principal is the certificate subject, or anonymous if no certificate is requested or presented', async () => {
   expect(await (await tlsListening()).whoIs(alice)).toBe('User:ANONYMOUS')
   const { whoIs } = await tlsListening(requested)
   expect([await whoIs(alice), await whoIs()]).toEqual(['User:CN=alice,O=Shop', 'User:ANONYMOUS'])
 })
 
 test.each(['TLSv1.2', 'TLSv1.3'])(
-  'with %s a bad certificate is refused, also where none is needed',
+  'with %s a bad certificate is rejected, even if none is required',
   async maxVersion => {
     for (const settings of [required, requested]) {
       const { whoIs, lines, listener } = await tlsListening(settings)
@@ -38,7 +38,7 @@ test.each(['TLSv1.2', 'TLSv1.3'])(
       await expect.poll(() => listener.connectionCount).toBe(0)
       expect(lines).toMatchObject([
         {
-          phrase: 'client certificate refused',
+          phrase: 'client certificate rejected',
           listener: 'OUT',
           reason: 'DEPTH_ZERO_SELF_SIGNED_CERT',
         },
@@ -47,11 +47,11 @@ test.each(['TLSv1.2', 'TLSv1.3'])(
   },
 )
 
-test('a client without a certificate is refused where one is required, and the log says so', async () => {
+test('a client without a required certificate is rejected and logged', async () => {
   const { whoIs, lines } = await tlsListening(required)
   expect([await whoIs(), await whoIs(alice)]).toEqual(['refused', 'User:CN=alice,O=Shop'])
   expect(lines).toMatchObject([
-    { hint: 'ssl.client.auth is required: give the client a key store' },
+    { hint: 'ssl.client.auth is required: configure a key store on the client' },
   ])
 })
 
@@ -121,7 +121,7 @@ test('a name that only looks like that of the administrator does not map to it',
   expect(lines).toMatchObject([{ subject: String.raw`CN=admin\,O\=Shop` }])
 })
 
-test('on SASL_SSL a certificate is asked for only by a key of the listener, and is no login', async () => {
+test('on SASL_SSL only the prefixed key requests a certificate, which does not replace SASL', async () => {
   const protocol = 'SASL_SSL'
   expect(await (await tlsListening(required, { protocol })).whoIs()).toBe('null')
   const { whoIs } = await tlsListening(
@@ -131,7 +131,7 @@ test('on SASL_SSL a certificate is asked for only by a key of the listener, and 
   expect([await whoIs(), await whoIs(alice)]).toEqual(['refused', 'null'])
 })
 
-test('only the versions and suites that are enabled are spoken', async () => {
+test('only the enabled versions and cipher suites are negotiated', async () => {
   const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' }
   const listed = await tlsListening({ 'ssl.enabled.protocols': 'TLSv1.2,TLSv1.1,TLSv1' })
   expect([await listed.whoIs(old), await listed.whoIs({ minVersion: 'TLSv1.3' })]).toEqual([
@@ -145,7 +145,7 @@ test('only the versions and suites that are enabled are spoken', async () => {
   expect(socket.getCipher().standardName).toBe('TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384')
 })
 
-test('a renegotiation is refused', async () => {
+test('renegotiation is rejected', async () => {
   const { dialTls, ask } = await tlsListening()
   const client = dialTls({ maxVersion: 'TLSv1.2' })
   await ask(client)
@@ -153,7 +153,7 @@ test('a renegotiation is refused', async () => {
   expect((await once(client.socket, 'error'))[0].message).toMatch(/no renegotiation/)
 })
 
-test('plain clients get one line, and a probe of the port none', async () => {
+test('plaintext clients log one line, and a port probe logs none', async () => {
   const { dial, ask, lines } = await tlsListening()
   const probe = dial()
   probe.socket.end()
@@ -162,7 +162,7 @@ test('plain clients get one line, and a probe of the port none', async () => {
   expect(lines).toMatchObject([{ phrase: 'a plaintext client on a TLS listener', listener: 'OUT' }])
 })
 
-test('TLS clients on a plaintext listener get one line', async () => {
+test('TLS clients on a plaintext listener log one line', async () => {
   const { port, log } = await listening(echo)
   for (let count = 0; count < 3; count++) await once(connect({ host: '127.0.0.1', port }), 'error')
   expect(log).toMatchObject([
@@ -170,7 +170,7 @@ test('TLS clients on a plaintext listener get one line', async () => {
   ])
 })
 
-test('a handshake holds a place from the accept on, and only until its deadline, however it trickles (bound: TLS handshake)', async () => {
+test('a handshake holds a connection slot from accept until its timeout, even if bytes trickle in (bound: TLS handshake)', async () => {
   const { dial, whoIs, listener, lines } = await tlsListening(
     {},
     { maxConnections: 2, handshakeMaxMs: 400 },
@@ -182,10 +182,10 @@ test('a handshake holds a place from the accept on, and only until its deadline,
   await Promise.all([silent.ended, slow.ended]).finally(() => clearInterval(trickle))
   await expect.poll(() => listener.connectionCount).toBe(0)
   expect(await whoIs()).toBe('User:ANONYMOUS')
-  expect(lines).toMatchObject([{ phrase: 'TLS handshake not finished in time' }])
+  expect(lines).toMatchObject([{ phrase: 'TLS handshake timed out' }])
 })
 
-test('a listener that stops ends the handshakes under way', async () => {
+test('a stopping listener aborts handshakes in progress', async () => {
   const { dial, listener } = await tlsListening()
   const silent = dial()
   await expect.poll(() => listener.connectionCount).toBe(1)
@@ -193,7 +193,7 @@ test('a listener that stops ends the handshakes under way', async () => {
   await silent.ended
 })
 
-test('what a client sent before its FIN is still answered', async () => {
+test('requests sent before FIN still get responses', async () => {
   const handle = async (_connection, frame) => {
     await new Promise(resolve => setTimeout(resolve, 30))
     return [framed(frame)]
@@ -204,7 +204,7 @@ test('what a client sent before its FIN is still answered', async () => {
   expect(client.received).toEqual(text('last'))
 })
 
-test('large requests and responses arrive whole although their buffers are freed, also at a slow reader', async () => {
+test('large requests and responses arrive intact although their buffers are freed, even with a slow reader', async () => {
   const parts = []
   const handle = (_connection, frame) => {
     parts.push(markOwned(Buffer.from(new Uint8Array(frame).buffer)))

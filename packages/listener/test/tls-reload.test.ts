@@ -22,7 +22,7 @@ const patiently = { timeout: 10_000, interval: 20 }
 const inDays = days => new Date(Date.now() + days * 86_400_000)
 const expired = { notBefore: inDays(-9), notAfter: inDays(-1) }
 
-/** Swaps a link, as Kubernetes does. */
+/** Swaps a symlink, as Kubernetes does. */
 function place(name, text) {
   const [path, target] = [join(directory, name), mkdtempSync(join(directory, 'data-'))]
   writeFileSync(join(target, 'store'), text)
@@ -48,14 +48,14 @@ async function shownAt(port) {
   return shown
 }
 
-test('new connections get a changed file, old ones live on, and a bad file leaves the old certificate', async () => {
+test('new connections use a changed file, existing ones stay open, and a bad file keeps the old certificate', async () => {
   const [first, second] = [storeOf(), storeOf({ hosts: ['127.0.0.1', 'more'] })]
   const settings = { 'listener.name.out.ssl.keystore.location': place('watched', first.text) }
   const { port, lines, dialTls, ask } = await tlsListening(settings, { lookIntervalMs: 10 })
   const old = dialTls()
   await ask(old)
   const bad = [
-    [second.text.slice(0, -40), /cut short/],
+    [second.text.slice(0, -40), /truncated/],
     [storeOf(expired).text, /expired at/],
     [storeOf({ subject: 'other' }).text, /^ssl.allow.dn.changes: /],
     [storeOf({ hosts: ['other'] }).text, /^ssl.allow.san.changes: .* lacks IP Address:127.0.0.1/],
@@ -71,7 +71,7 @@ test('new connections get a changed file, old ones live on, and a bad file leave
   expect(lines.filter(({ problem }) => problem)).toHaveLength(bad.length)
 })
 
-test('an authority that leaves the trust store gets in no more, not even by an old session', async () => {
+test('certificates of a CA removed from the trust store are rejected, even on a resumed session', async () => {
   const former = createAuthority()
   const location = place('trusted', authority.certificate + former.certificate)
   const settings = {
@@ -180,7 +180,7 @@ test('an expired certificate and an unusable mechanism affect only their listene
   ])
 })
 
-test('a client changes the stores of one broker, which checks them first and tells no secret', async () => {
+test("a client updates one broker's stores, which the broker validates first without leaking secrets", async () => {
   const [first, second, third] = [storeOf(), storeOf(), storeOf()]
   const {
     clients: [port],
@@ -231,7 +231,7 @@ test('a client changes the stores of one broker, which checks them first and tel
   await expect.poll(() => shownAt(port), patiently).toBe(first.certificate)
 })
 
-test('the port of nodes serves clients with the protocol of the controller listener, and none without one', async () => {
+test("the inter-node port serves clients with the controller listener's protocol, and none without that listener", async () => {
   const keys = {
     'ssl.keystore.location': place('of-controller', storeOf().text),
     'ssl.truststore.certificates': authority.certificate,

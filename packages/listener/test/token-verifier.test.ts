@@ -97,7 +97,7 @@ async function startProvider() {
   return provider
 }
 
-test('a signed token gives its user and its end, within the tolerated skew', async () => {
+test('a signed token yields its user and expiry, within the allowed clock skew', async () => {
   const { verify } = await open(fileWith(keySet('ec', 'rsa')))
   for (const kid of ['ec', 'rsa'])
     expect(await verify(signed({}, kid))).toEqual({ user: 'alice', expiresAtMs: claims.exp * 1000 })
@@ -153,20 +153,20 @@ test.each([
   ['no iat', signed({ iat: undefined }), 'iat of the token is missing'],
   ['no user', signed({ sub: undefined }), 'no user in the claim sub'],
   ['no form', 'a.b', 'is not valid'],
-])('a token with %s is refused', async (_name, token, reason) => {
+])('a token with %s is rejected', async (_name, token, reason) => {
   const { verify } = await open(fileWith(keySet('ec', 'rsa')))
   expect(await verify(token)).toEqual({ reason: expect.stringContaining(reason) })
 })
 
-test('without an expected audience a token for any application is refused', async () => {
+test('without an expected audience, a token with any audience is rejected', async () => {
   const { verify } = await open(fileWith(keySet('ec')), { audiences: [] })
   expect((await verify(signed())).reason).toContain('sasl.oauthbearer.expected.audience')
   expect((await verify(signed({ aud: undefined }))).user).toBe('alice')
 })
 
-test('a file that is no key set stops the start, and is not quoted', async () => {
+test('a file that is not a key set prevents startup, and is not quoted', async () => {
   await expect(open(fileWith('root:secret:0'))).rejects.toThrow(
-    /^the.url: the key set is not JSON; name a readable/,
+    /^the.url: the key set is not JSON; specify a readable/,
   )
 })
 
@@ -185,7 +185,7 @@ test('unknown keys cause one request in 30 s, and that finds a new key', async (
   expect((await verify(signed())).reason).toContain('NO_MATCHING_KEY')
 })
 
-test('while the provider is down known keys work, and other tokens get no verdict', async () => {
+test('while the provider is down, cached keys work, and other tokens are neither accepted nor rejected', async () => {
   const provider = await startProvider()
   const { verify, clock, log } = await open(provider.url, {}, trusting)
   await verify(signed())
@@ -206,7 +206,7 @@ test.each([
   [{ body: keySet('ec').padEnd(2 ** 20 + 1) }, trusting, 'larger than 1 MiB'],
   [{}, new Map(), 'certificate'],
 ])(
-  'keys are not taken from a redirect, a large answer or an unknown server (%#)',
+  'keys are not loaded from a redirect, an oversized response or an untrusted server (%#)',
   async (own, tls, reason) => {
     const provider = Object.assign(await startProvider(), own)
     const { verify, log } = await open(provider.url, {}, tls)
@@ -216,7 +216,7 @@ test.each([
   },
 )
 
-test('an unsigned token needs its end and its scopes, where such tokens are taken', async () => {
+test('where unsigned tokens are accepted, they need an expiry and the required scopes', async () => {
   const { verify } = await open('', {
     kind: 'unsigned',
     skewMs: 0,
@@ -229,7 +229,7 @@ test('an unsigned token needs its end and its scopes, where such tokens are take
     user: 'alice',
     expiresAtMs: claims.exp * 1000 + 500,
   })
-  expect((await verdictOf({ scope: 'b' })).reason).toContain('lacks a scope')
+  expect((await verdictOf({ scope: 'b' })).reason).toContain('is missing a scope')
   expect((await verdictOf({ exp: nowSeconds - 1 })).reason).toContain('expired')
   expect((await verify(signed({ scope: 'a' }))).reason).toContain('not valid')
 })

@@ -24,8 +24,8 @@ test.each([
   ['a.B required a="secret"', 'at its end: expected an option, or the ";"'],
   ['a.B required\n a=123secret;', 'in line 2, column 4: expected a value in quotes'],
   ['a.B required a="x"secret";', 'expected "=" after the name'],
-  ['a.B required; c.D required;', 'this key takes one login module'],
-])('%j is refused with the place of the mistake, and without its text', (text, message) => {
+  ['a.B required; c.D required;', 'this key takes exactly one login module'],
+])('%j is rejected with the position of the error, and without its text', (text, message) => {
   expect(() => optionsOf(text)).toThrow(message)
   expect(() => optionsOf(text)).toThrow(/^key: (?!.*secret)/)
 })
@@ -43,7 +43,7 @@ test('a file has sections of several modules, and system properties in its value
     'sasl_ssl.KafkaServer': [],
   })
   expect(() => parseJaasFile('f', text)).toThrow(/^f: .* line 2.*system property/)
-  expect(() => parseJaasFile('f', 'A {}; A {};')).toThrow('does not have yet')
+  expect(() => parseJaasFile('f', 'A {}; A {};')).toThrow('a unique section name')
   expect(() => parseJaasFile('f', 'A { a.B required; }')).toThrow('";" after the section')
 })
 
@@ -70,7 +70,7 @@ const awkward = fc.oneof(
   fc.string({ unit: 'binary' }),
 )
 
-test('any names and passwords come back from their text', () => {
+test('any names and passwords round-trip', () => {
   const property = fc.property(fc.array(fc.tuple(awkward, awkward)), pairs => {
     const module = { className: 'a.B', options: new Map(pairs) }
     expect(parseJaasConfig('key', formatJaasConfig(module))).toEqual(module)
@@ -78,7 +78,7 @@ test('any names and passwords come back from their text', () => {
   fc.assert(property, { seed: 37, numRuns: 300 })
 })
 
-test('any text is read, or refused as a wrong setting', () => {
+test('any input either parses or throws BAD_CONFIG', () => {
   const property = fc.property(
     fc.constantFrom('', 'a.B required ', 'A { a.B required a='),
     awkward,

@@ -15,7 +15,7 @@ const duke = derOf([
   ['O', 'a/b'],
 ])
 
-// test-cluster/compat/apache-tls.test.ts asks Java for names and rules like these.
+// test-cluster/compat/apache-tls.test.ts compares names and rules like these with Java.
 test.each([
   [
     [
@@ -41,7 +41,7 @@ test.each([
   expect(subjectOf(derOf(subject))).toBe(name)
 })
 
-test('a name can be read back, so no two subjects have the same', () => {
+test('a formatted name can be parsed back, so distinct subjects have distinct names', () => {
   const value = fc.string({ unit: fc.constantFrom(...'aü😀 ,=+\\#"0\r\0'), minLength: 1 })
   const subjects = fc.array(fc.tuple(fc.constantFrom('CN', 'O'), value), {
     minLength: 1,
@@ -60,7 +60,7 @@ test('a name can be read back, so no two subjects have the same', () => {
   fc.assert(property, { seed: 37, numRuns: 100 })
 })
 
-test('a damaged certificate gives a name or a RangeError', () => {
+test('a corrupt certificate yields a name or a RangeError', () => {
   const changes = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { minLength: 1, maxLength: 4 })
   const property = fc.property(changes, fc.nat(4 * duke.length), (bytes, length) => {
     const damaged = Buffer.from(duke)
@@ -89,18 +89,18 @@ test.each([
 })
 
 test.each([
-  ['', /there is no rule/],
+  ['', /there are no rules/],
   ['default', /'default' is not a rule/],
   ['RULE:a/b', /is not a rule/],
   ['RULE:a/b/LU', /is not a rule/],
   ['RULE:(a/b/', /Unterminated group/],
-  ['RULE:a/$/', /names no group/],
+  ['RULE:a/$/', /does not refer to a group/],
   ['RULE:a*+/b/', /possessive \*\+/],
   ['RULE:\\Qa\\E/b/', /\\Q is not supported/],
   ['RULE:(?i)a/b/', /inline flag/],
   ['RULE:[a-z&&[^b]]/b/', /&& within brackets/],
   ['RULE:\\p{Alpha}/b/', /Alpha/],
-])('the rules %j are refused by their key', (rules, why) => {
+])('the rules %j are rejected with their key', (rules, why) => {
   expect(() => rulesOf(rules)).toThrow(why)
   expect(() => rulesOf(rules)).toThrow(/^ssl\.principal\.mapping\.rules: /)
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { settingsOf } from '../src/settings.ts'
 
-test('the key of a listener wins, also if its value is empty', () => {
+test('a listener-prefixed key takes precedence, even if its value is empty', () => {
   const properties = new Map([
     ['ssl.client.auth', 'required'],
     ['listener.name.sasl_ssl.ssl.client.auth', ''],

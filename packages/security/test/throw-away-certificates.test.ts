@@ -27,7 +27,7 @@ test('a server and a client verify each other, also through an intermediate auth
   client.end()
 })
 
-test('a certificate has the subject, the hosts, the usages and the validity that were asked for', () => {
+test('a certificate has the requested subject, hosts, usages and validity', () => {
   const certificate = parsed({
     subject: [
       ['CN', 'ä,b'],
@@ -66,7 +66,7 @@ test('a certificate without an authority is signed by its own key', () => {
   expect(own.verify(own.publicKey)).toBe(true)
 })
 
-test('a host or an attribute that cannot be written is named', () => {
-  expect(() => parsed({ subject: 'a', hosts: ['a b'] })).toThrow('"a b" is no host name')
-  expect(() => parsed({ subject: [['cn', 'a']] })).toThrow('"cn" is no attribute')
+test('a host or attribute that cannot be encoded is named in the error', () => {
+  expect(() => parsed({ subject: 'a', hosts: ['a b'] })).toThrow('"a b" is not a host name')
+  expect(() => parsed({ subject: [['cn', 'a']] })).toThrow('"cn" is not a known name attribute')
 })

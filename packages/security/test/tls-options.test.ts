@@ -118,7 +118,7 @@ test("a key in OpenSSL's old encrypted form opens, too", async () => {
   expect(options.key).toBe(own.key)
 })
 
-test('a PEM text that is cut within a block is never taken for whole', () => {
+test('PEM text truncated within a block is never accepted', () => {
   const property = fc.property(
     fc.integer({ min: 11, max: own.certificate.length - 2 }),
     length => pemBlocksOf(own.key + own.certificate.slice(0, length)) === null,
@@ -135,7 +135,7 @@ test('a PEM file may be in UTF-16 of either byte order', async () => {
   expect(options).toMatchObject({ key: own.key, cert: own.certificate, ca: [root.certificate] })
 })
 
-test('a JKS file is known by its content', async () => {
+test('a JKS file is detected by its content', async () => {
   const { options } = await load({
     ...trusting(jks),
     'ssl.truststore.type': 'PEM',
@@ -162,42 +162,42 @@ test.each([
   [{ 'ssl.keystore.location': 'C:kafkaserver.pem' }, /does not exist; .* backslash/],
   [{ 'ssl.keystore.location': directory }, /is not a file; Docker/],
   [storeOf(''), /is empty/],
-  [storeOf(password), /is none of PEM, PKCS12 and JKS/],
-  [storeOf(own.certificate), /holds no private key/],
-  [storeOf(own.key), /holds no certificate/],
+  [storeOf(password), /is not a PEM, PKCS12 or JKS file/],
+  [storeOf(own.certificate), /contains no private key/],
+  [storeOf(own.key), /contains no certificate/],
   [storeOf(own.key, root.key, own.certificate), /holds 2 private keys/],
-  [storeOf(root.key, own.certificate), /fits none of the certificates/],
-  [storeOf(own.certificate, own.key.slice(0, 100)), /cut short/],
-  [storeOf(own.key, own.certificate.replace(/\n.*\n/, '\n')), /a certificate that is cut short/],
+  [storeOf(root.key, own.certificate), /matches none of the certificates/],
+  [storeOf(own.certificate, own.key.slice(0, 100)), /truncated/],
+  [storeOf(own.key, own.certificate.replace(/\n.*\n/, '\n')), /a certificate that is truncated/],
   [pairOf(issue({ notBefore: inDays(-9), notAfter: inDays(-1) })), /'CN=node' expired at 20/],
   [pairOf(issue({ notBefore: inDays(2) })), /is not valid before/],
   [storeOf(encrypted('pkcs8'), own.certificate), /is encrypted; set ssl.key.password/],
   [
     { ...storeOf(encrypted('pkcs8'), own.certificate), 'ssl.key.password': 'marked' },
-    /^ssl.key.password: it does not open/,
+    /^ssl.key.password: the password is incorrect/,
   ],
   [{ 'ssl.keystore.key': own.key }, /set ssl.keystore.certificate.chain/],
   [{ ...pairOf(own), 'ssl.keystore.key': own.key }, /ssl.keystore.key is set as well/],
-  [trusting(own.key), /^ssl.truststore.location: .* holds no certificate/],
+  [trusting(own.key), /^ssl.truststore.location: .* contains no certificate/],
   [
     { ...trusting(jks), 'ssl.truststore.password': 'marked' },
-    /^ssl.truststore.password: it does not open/,
+    /^ssl.truststore.password: the password is incorrect/,
   ],
-  [trusting(jks.subarray(0, 100)), /^ssl.truststore.location: .* cut short/],
+  [trusting(jks.subarray(0, 100)), /^ssl.truststore.location: .* truncated/],
   [trusting(Buffer.from('cececece00', 'hex')), /JCEKS.*keytool/],
-  [{ 'ssl.enabled.protocols': 'TLSv1.1' }, /^ssl.enabled.protocols: 'TLSv1.1' is not spoken/],
-  [{ 'ssl.enabled.protocols': 'TLSv1.2,TLS1.3' }, /'TLS1.3' is not spoken/],
+  [{ 'ssl.enabled.protocols': 'TLSv1.1' }, /^ssl.enabled.protocols: 'TLSv1.1' is not supported/],
+  [{ 'ssl.enabled.protocols': 'TLSv1.2,TLS1.3' }, /'TLS1.3' is not supported/],
   [{ 'ssl.cipher.suites': 'ALL' }, /^ssl.cipher.suites: ALL is not a cipher suite/],
   [{ 'ssl.cipher.suites': ',' }, /none of these/],
   [
     { 'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256', 'ssl.enabled.protocols': 'TLSv1.2' },
-    /none of these is a suite of TLSv1.2/,
+    /none of these cipher suites works with TLSv1.2/,
   ],
   [{ 'ssl.client.auth': 'true' }, /^ssl.client.auth: 'true' is none of/],
   [{ 'ssl.engine.factory.class': 'a.B' }, /^ssl.engine.factory.class: a.B is Java code/],
   [{ 'ssl.keystore.type': 'PKCS11' }, /^ssl.keystore.type: /],
   [{ 'security.providers': 'a.B' }, /^security.providers: /],
-])('bad settings %# are refused in one line without a secret', async (settings, why) => {
+])('bad settings %# are rejected in one line without a secret', async (settings, why) => {
   const error = await load(settings).catch(thrown => thrown)
   expect(error).toMatchObject({ code: 'BAD_CONFIG', message: expect.stringMatching(why) })
   expect(error.message).not.toMatch(/marked|\n|BEGIN/)
@@ -207,10 +207,10 @@ test.each([
   [/expires at/, pairOf(issue({ notAfter: inDays(29) }))],
   [/no subject alternative name/, pairOf(issue({ hosts: [] }))],
   [/neither store has the issuer/, trusting(root.certificate)],
-  [/any public authority/, { ...pairOf(own), 'ssl.client.auth': 'required' }],
+  [/any public CA/, { ...pairOf(own), 'ssl.client.auth': 'required' }],
   [/^ssl.keystore.password: it has no effect/, { ...pairOf(own), 'ssl.keystore.password': 'x' }],
   [/obsolete: TLSv1$/, { ...pairOf(own), 'ssl.enabled.protocols': 'TLSv1,TLSv1.2' }],
-])('what Kafka starts with is a warning: %s', async (warning, settings) => {
+])('a problem that Kafka starts with is only a warning: %s', async (warning, settings) => {
   expect((await load(settings)).warnings).toEqual([expect.stringMatching(warning)])
 })
 

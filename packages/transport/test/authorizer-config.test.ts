@@ -27,15 +27,15 @@ test.for([
   [{ [everyone]: 'false' }, /no authorizer/],
   [
     { ...secured, 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' },
-    /older Kafka/,
+    /legacy authorizer/,
   ],
   [{ ...secured, 'super.users': '' }, /no super user/],
-  [{ ...secured, 'super.users': 'User:ANONYMOUS' }, /may do everything/],
-  [{ ...secured, 'super.users': 'User:*' }, /matches nobody.*no wildcards/],
-  [{ ...secured, 'super.users': 'User:a,User:b' }, /matches nobody.*semicolons/],
-  [{ ...secured, 'super.users': 'admin' }, /matches nobody.*User:NAME/],
-  [{ ...secured, [everyone]: 'TRUE' }, /open to everybody/],
-  [{ ...secured, [everyone]: 'yes' }, /taken as false/],
+  [{ ...secured, 'super.users': 'User:ANONYMOUS' }, /can perform all operations/],
+  [{ ...secured, 'super.users': 'User:*' }, /matches no principal.*wildcards are not supported/],
+  [{ ...secured, 'super.users': 'User:a,User:b' }, /matches no principal.*semicolons/],
+  [{ ...secured, 'super.users': 'admin' }, /matches no principal.*User:NAME/],
+  [{ ...secured, [everyone]: 'TRUE' }, /accessible to all users/],
+  [{ ...secured, [everyone]: 'yes' }, /treated as false/],
 ] as const)('%j gets one notice: %s', ([overrides, text]) => {
   const notices = loadConfig({ overrides }).notices.map(notice => JSON.stringify(notice))
   expect(notices).toEqual([expect.stringMatching(text)])
@@ -49,7 +49,7 @@ test.for([
   ['another default', { ...both, [everyone]: 'true' }, [/found differ/, /found differ/]],
   ['no authorizer', {}, [/the peer has no/, /this node has no/]],
 ] as const)(
-  'a node meets a peer with %s, and both warn if they differ',
+  'a node connects to a peer with %s, and both warn if they differ',
   async ([, other, reasons]) => {
     onTestFinished(closePeers)
     const digestOf = settings => authorizerDigest(new Map(Object.entries(settings)))
@@ -59,7 +59,9 @@ test.for([
     a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
     a.links.send(2, frame(0))
     await Promise.all(up)
-    const warnings = [...a.log, ...b.log].filter(({ phrase }) => phrase.includes('authorizers'))
+    const warnings = [...a.log, ...b.log].filter(({ phrase }) =>
+      phrase.includes('authorizer configuration differs'),
+    )
     expect(warnings.map(({ fields }) => fields.reason)).toEqual(
       reasons.map(reason => expect.stringMatching(reason)),
     )

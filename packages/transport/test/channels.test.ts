@@ -14,7 +14,9 @@ type Unregistered = ControllerRequests['unregisterBroker']['response']
 type SentCall = { to: NodeId; envelope: Extract<Envelope, { id: number }> }
 const ok: Unregistered = { errorCode: errorCodes.NONE, errorMessage: null }
 
-/** One node's side of its links: what it sends is kept, what it receives is given by the test. */
+/**
+ * One node's side of its links. It records what it sends, and the test supplies what it receives.
+ */
 class Side {
   readonly clock = new SimClock()
   readonly sent: { to: NodeId; envelope: Envelope }[] = []
@@ -99,14 +101,14 @@ beforeEach(() => {
   side = new Side()
 })
 
-test('an answer goes to the request that it belongs to, whatever the order', async () => {
+test('responses are matched to their requests in any order', async () => {
   const [first, second] = [unregister(side), unregister(side)]
   side.answer(1, { errorCode: 2, errorMessage: null })
   side.answer(0, { errorCode: 1, errorMessage: null })
   expect([(await first).errorCode, (await second).errorCode]).toEqual([1, 2])
 })
 
-test('an answer from another peer than the one that was asked is ignored', async () => {
+test('a response from the wrong peer is ignored', async () => {
   const asked = codeOf(unregister(side))
   const { id } = (side.sent[0] as SentCall).envelope
   side.rpc.receive(3, { kind: 'response', id, call: 'unregisterBroker', body: ok })
@@ -125,7 +127,7 @@ test('a request fails with its link, and an unsent one is sent on the next link'
   expect(await waiting).toBe('answered')
 })
 
-test('everything asked of a peer that is gone fails at once', async () => {
+test('all requests to a peer that is gone fail immediately', async () => {
   const toGone = codeOf(unregister(side, 2))
   const toOther = codeOf(unregister(side, 3))
   side.rpc.gone(2)
@@ -134,7 +136,7 @@ test('everything asked of a peer that is gone fails at once', async () => {
   expect(await toOther).toBe('answered')
 })
 
-test('requests of peers are answered on their link, and errors travel by their code', async () => {
+test('peer requests get responses on their link, and errors keep their code', async () => {
   side.rpc.receive(2, { kind: 'request', id: 7, call: 'unregisterBroker', body: { brokerId: 1 } })
   side.rpc.receive(3, { kind: 'request', id: 8, call: 'describeQuorum', body: {} })
   await nextTurn()
@@ -157,7 +159,7 @@ test('a follower fetch waits for its long poll and a margin, no longer', async (
   expect(await fetch).toBe('RPC_TIMEOUT')
 })
 
-test('a refused marker comes back with what the partition has, and a dropped call times out', async () => {
+test("a rejected marker returns the partition's producer state, and a dropped call times out", async () => {
   const channel = new PeerBrokerChannel(side.rpc)
   const request = { brokerId: 1, brokerEpoch: 5, sequence: 1, writes: [] }
   const producer = { producerEpoch: 0, coordinatorEpoch: 4, hasOpenTransaction: true }
@@ -173,14 +175,14 @@ test('a refused marker comes back with what the partition has, and a dropped cal
   expect(await dropped).toBe('RPC_TIMEOUT')
 })
 
-test('the controller of this node is asked without a detour', async () => {
+test('a local controller is called directly', async () => {
   const channel = side.channel(() => Promise.resolve(ok))
   channel.leaderChanged(1)
   expect(await channel.request('unregisterBroker', { brokerId: 9 })).toEqual(ok)
   expect(side.sent).toEqual([])
 })
 
-test('a request waits for a leader to be known, and follows it to the next one at once', async () => {
+test('a request waits for a known leader, and is resent to a new one immediately', async () => {
   const channel = side.channel()
   const asked = channel.request('unregisterBroker', { brokerId: 9 })
   expect(side.sent).toEqual([])
@@ -193,7 +195,7 @@ test('a request waits for a leader to be known, and follows it to the next one a
   expect(await asked).toEqual(ok)
 })
 
-test('a node that is not the controller yet is asked again after a moment', async () => {
+test('a node that is not the controller yet is retried after a backoff', async () => {
   const channel = side.channel()
   channel.leaderChanged(2)
   const asked = channel.request('unregisterBroker', { brokerId: 9 })
@@ -205,7 +207,7 @@ test('a node that is not the controller yet is asked again after a moment', asyn
   expect(await asked).toEqual(ok)
 })
 
-test('finding its work done is success for a repeated request, and an error for a first one', async () => {
+test('an already applied change is success for a retried request, and an error for a first attempt', async () => {
   const channel = side.channel()
   const gone = { errorCode: errorCodes.VOTER_NOT_FOUND, errorMessage: 'no voter' }
   const remove = () =>
@@ -248,7 +250,7 @@ test('a request that got NOT_CONTROLLER does not count as repeated', async () =>
   expect(await removed).toEqual(gone)
 })
 
-test('without an answer in time the last reason is given, and nothing is sent afterwards', async () => {
+test('a timeout reports the last error, and nothing is sent afterwards', async () => {
   const channel = side.channel()
   const unknown = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 100))
   side.clock.advance(100)
@@ -278,13 +280,13 @@ test('a stop fails pending requests, and a halt leaves them unsettled', async ()
   expect(told).toBe(false)
 })
 
-test('an answer to a request from before a restart does not match a new request', async () => {
+test('a response to a request from before a restart does not match a new request', async () => {
   const before = new Side(1)
   void unregister(before)
   const { envelope } = before.sent[0] as SentCall
   const now = new Side(2)
   const asked = unregister(now)
-  // The peer answers late, over the link that it has now.
+  // The peer responds late, over its current link.
   const late: Envelope = { kind: 'response', id: envelope.id, call: envelope.call, body: ok }
   now.rpc.receive(2, decodeEnvelope(concatBytes(encodeEnvelope(late))))
   now.answer(0, { errorCode: 7, errorMessage: null })
@@ -301,7 +303,7 @@ function move(lane: string, seconds: number): void {
 }
 
 test.each(['records incoming', 'broker outgoing'])(
-  'a fetch waits while %s moves, and for replica.socket.timeout.ms when it stands',
+  'a fetch waits while %s progresses, and for replica.socket.timeout.ms when it stalls',
   async lane => {
     const fetch = codeOf(fetchFrom2())
     move(lane, 100)
@@ -312,7 +314,7 @@ test.each(['records incoming', 'broker outgoing'])(
   },
 )
 
-test('a lost fetch times out as early as ever while other frames move', async () => {
+test('a lost fetch times out on schedule while other frames progress', async () => {
   const lost = codeOf(fetchFrom2())
   move('records outgoing', 3)
   expect(await stateOf(lost)).toBe('RPC_TIMEOUT')
@@ -323,7 +325,7 @@ test('a lost fetch times out as early as ever while other frames move', async ()
   expect(await stateOf(overtaken)).toBe('RPC_TIMEOUT')
 })
 
-test('a request to the controller outlasts its time while it moves', async () => {
+test("a controller request's timeout is extended while it is being transferred", async () => {
   const channel = side.channel()
   channel.leaderChanged(2)
   const asked = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 1500))

@@ -7,7 +7,7 @@ import { frameBytesMax } from '../src/rpc/frame-assembler.ts'
 import { LaneFraming } from '../src/rpc/lane-framing.ts'
 
 const mebibyte = 1024 * 1024
-/** A frame begins like an envelope, and its second byte names it. */
+/** A frame starts like an envelope, and its second byte identifies it. */
 function frameOf(name, sizeBytes) {
   const frame = new Uint8Array(sizeBytes)
   frame.set([0x22, name])
@@ -62,7 +62,7 @@ test.each([
   },
 )
 
-test('frames arrive whole, and in their order within each lane', () => {
+test('frames arrive intact, and in order within each lane', () => {
   const { clock, a, b } = link(10_000)
   const random = new Prng(1)
   const sent = Array.from({ length: 60 }, (_, name) => {
@@ -97,7 +97,7 @@ test('on a fast link under load a frame is one message, and receipts are rare', 
   expect(b.messageCount).toBeLessThanOrEqual(10)
 })
 
-test('both ends see that a frame moves, and when it is over', () => {
+test("both ends see a frame's progress and completion", () => {
   const { clock, a, b } = link(1_000)
   const states = () => [
     a.framing.transfer('quorum', 'outgoing'),
@@ -115,13 +115,13 @@ test('both ends see that a frame moves, and when it is over', () => {
   expect(states().map(({ isUnfinished }) => isUnfinished)).toEqual([false, false])
 })
 
-test('records of any size are taken, other frames and queues have limits, and each refusal has a reason', () => {
+test('records of any size are accepted, other frames and queues have limits, and each rejection has a reason', () => {
   const ports = { clock: new SimClock(), write: () => {}, quorumFrameMoved: () => {} }
   const huge = Array.from({ length: 130 }).fill(new Uint8Array(mebibyte))
   const framing = new LaneFraming(ports)
-  expect(framing.send(huge, 'controller')).toMatch(/may have/)
+  expect(framing.send(huge, 'controller')).toMatch(/exceeds the limit/)
   expect([framing.send(huge, 'records'), framing.send(huge, 'records')]).toEqual([null, null])
-  expect(framing.send(frameOf(1, 10), 'records')).toMatch(/wait for the link/)
+  expect(framing.send(frameOf(1, 10), 'records')).toMatch(/already queued for the link/)
   expect(framing.send(frameOf(1, 10), 'quorum')).toBeNull()
   expect(new ChunkFraming(ports).send(huge, 'records')).toMatch(/upgrade it/)
 

@@ -52,7 +52,7 @@ function open(port) {
 
 const closed = socket => new Promise(resolve => socket.resume().once('close', resolve))
 
-/** Passes connections on to a port, and keeps what the dialling side has sent on each. */
+/** Proxies connections to a port, and records what the dialing side sends on each. */
 async function tap(port) {
   const sent = []
   const tapped = await listen(socket => {
@@ -72,7 +72,7 @@ async function offerOf(socket) {
   return (await readMessage(socket, messages.offer)).message
 }
 
-test('a recorded link is refused when it is played again, and holds no secret', async () => {
+test('a recorded handshake is rejected on replay, and contains no secret', async () => {
   const [a, b] = [await node(1, secret), await node(2, secret)]
   const tapped = await tap(b.port)
   expect(await dial(a, b, tapped.port)).toBe('linked')
@@ -82,11 +82,11 @@ test('a recorded link is refused when it is played again, and holds no secret', 
   a.links.close()
   await gone
   await Promise.all(recorded.map(bytes => closed(open(b.port).end(bytes))))
-  expect(refusalsOf(b)).toEqual(['it has another node.link.secret'])
+  expect(refusalsOf(b)).toEqual(['it has a different node.link.secret'])
   expect(b.frames).toHaveLength(1)
 })
 
-test("a peer that sends a node's nonce and proof back is refused", async () => {
+test("a peer that reflects a node's nonce and proof is rejected", async () => {
   const port = await listen(async socket => {
     const { nonce, methods } = await offerOf(socket)
     socket.write(frameOf(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }))
@@ -104,7 +104,8 @@ test.for([
 ])(
   'an acceptor of version 0 must prove the inter-broker password: user %s',
   async ([user, outcome]) => {
-    // This acceptor follows docs/security/inter-node-authentication.md, so it also pins the key derivation.
+    // This acceptor follows docs/security/inter-node-authentication.md, so it also pins the key
+    // derivation.
     const port = await listen(async socket => {
       const offer = await offerOf(socket)
       const choice = frameOf(messages.choice, {
@@ -135,16 +136,18 @@ test.for([
   },
 )
 
-test('a dial that is led back to its node, or on to a third, opens nothing', async () => {
+test('a dial that is redirected to its own node, or to a third, opens no link', async () => {
   const [a, third] = [await node(1, secret), await node(3, secret)]
-  expect(await dial(a, { nodeId: 2, port: a.port })).toMatch(/node id 1 is used by another process/)
+  expect(await dial(a, { nodeId: 2, port: a.port })).toMatch(
+    /node id 1 is also used by another process/,
+  )
   expect(await dial(await node(1, secret), { nodeId: 2, port: third.port })).toMatch(
     /node 3 is not node 2/,
   )
   expect([...a.seen, ...third.seen].filter(event => event.startsWith('reachable'))).toEqual([])
 })
 
-test('an offer from which TLS was struck on the way is refused', async () => {
+test('an offer from which TLS was stripped in transit is rejected', async () => {
   const both = { ...secret, ...stores('node') }
   const b = await node(2, both)
   const port = await listen(async socket => {
@@ -158,10 +161,10 @@ test('an offer from which TLS was struck on the way is refused', async () => {
     )
     socket.pipe(onward).pipe(socket)
   })
-  expect(await dial(await node(1, both), b, port)).toMatch(/another node.link.secret/)
+  expect(await dial(await node(1, both), b, port)).toMatch(/a different node.link.secret/)
 })
 
-test('a proof is of no use to a proxy that ends TLS', async () => {
+test('a proof is useless to a proxy that terminates TLS', async () => {
   const both = { ...secret, ...stores('node') }
   const b = await node(2, both)
   const { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert } = stores('proxy')
@@ -175,10 +178,10 @@ test('a proof is of no use to a proxy that ends TLS', async () => {
     for (const end of [front, back]) end.on('error', () => {})
     front.pipe(back).pipe(front)
   })
-  expect(await dial(await node(1, both), b, port)).toMatch(/another node.link.secret/)
+  expect(await dial(await node(1, both), b, port)).toMatch(/a different node.link.secret/)
 })
 
-test('a peer that shows no certificate is refused', async () => {
+test('a peer that presents no certificate is rejected', async () => {
   const b = await node(2, tls)
   const socket = open(b.port)
   const offer = {
@@ -193,14 +196,14 @@ test('a peer that shows no certificate is refused', async () => {
   const secured = connectTls({ socket, rejectUnauthorized: false })
   secured.write(frameOf(messages.proofs, { proofs: [], scram: [] }))
   expect((await readMessage(secured, messages.result)).message.refusal).toMatch(
-    /shown no certificate/,
+    /presented no certificate/,
   )
 })
 
 test.for([
   ['both', {}],
   ['servers only', { usages: ['server'] }],
-])('a certificate for %s that has expired since the start is refused', async ([, options]) => {
+])('a certificate for %s that has expired since startup is rejected', async ([, options]) => {
   const brief = stores('node', { ...options, notAfter: new Date(Date.now() - 60_000) })
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 120_000 })
   const a = await node(1, { ...tls, ...brief }).finally(() => vi.useRealTimers())
@@ -208,7 +211,7 @@ test.for([
   expect(a.links.warnings()).toEqual([expect.stringMatching(/^New inter-node links will fail/)])
 })
 
-test('only an authenticated peer is believed to be of another cluster', async () => {
+test('only an authenticated peer is trusted to report another cluster id', async () => {
   const a = await node(1, secret)
   const refusal = 'cluster id x\u001b[2J'
   const port = await listen(socket =>
@@ -222,7 +225,7 @@ test('only an authenticated peer is believed to be of another cluster', async ()
   expect(a.seen).toContain('other cluster 2')
 })
 
-test('whatever follows the preface, the connection is closed and the node goes on', async () => {
+test('any garbage after the preface closes the connection, and the node keeps running', async () => {
   const b = await node(2, { ...secret, ...stores('node') })
   const framed = fc
     .uint8Array({ maxLength: 60 })
@@ -249,7 +252,7 @@ test('whatever follows the preface, the connection is closed and the node goes o
   expect(await dial(await node(1, secret), b)).toBe('linked')
 })
 
-test('strangers that stall lose their places to a node, and fill no log (bound: unauthenticated inter-node connections)', async () => {
+test('stalled unauthenticated connections are evicted for a node, and do not flood the log (bound: unauthenticated inter-node connections)', async () => {
   const b = await node(2, secret)
   const offerAs = nodeId =>
     frameOf(messages.offer, {
@@ -301,7 +304,7 @@ test('with TLS nothing of a link is readable, large frames cross, and the window
   ])
 })
 
-/** Links a node in virtual time to a peer through a port that the test can then give to another. */
+/** Connects a node in virtual time to a peer through a port that the test can later reassign. */
 async function linkThatBreaks(settings) {
   const clock = new SimClock()
   const [a, b] = [await node(1, settings, { clock }), await node(2, settings)]
@@ -317,7 +320,7 @@ async function linkThatBreaks(settings) {
   return { clock, a, breakAnd }
 }
 
-test('a secured peer whose port closes every connection is gone at once', async () => {
+test('a secured peer whose port closes every connection is gone immediately', async () => {
   const { a, breakAnd } = await linkThatBreaks(tls)
   const gone = a.next('gone 2')
   breakAnd(socket => socket.destroy())
@@ -325,7 +328,7 @@ test('a secured peer whose port closes every connection is gone at once', async 
   expect(refusalsOf(a)).toEqual([])
 })
 
-test('a secured peer has 200 ms for its first answer, and the time of a dial for its handshake', async () => {
+test('a secured peer has 200 ms for its first response, and the dial timeout for its handshake', async () => {
   const silent = await linkThatBreaks(tls)
   await new Promise(resolve => silent.breakAnd(resolve))
   silent.clock.advance(201)
@@ -345,7 +348,7 @@ test('a secured peer has 200 ms for its first answer, and the time of a dial for
   expect(a.seen).toContain('gone 2')
 })
 
-test('a peer that is refused is not gone, and is named as unreachable with the reason', async () => {
+test('a rejected peer is not gone, and is reported as unreachable with the reason', async () => {
   const { clock, a, breakAnd } = await linkThatBreaks(secret)
   const changed = await node(2, { 'node.link.secret': 'a secret of another day' })
   const refused = a.next('link refused')
@@ -356,11 +359,11 @@ test('a peer that is refused is not gone, and is named as unreachable with the r
   await named
   expect(a.seen).not.toContain('gone 2')
   expect(a.links.unreachable()).toMatchObject([
-    { nodeId: 2, reason: expect.stringMatching(/another node.link.secret/) },
+    { nodeId: 2, reason: expect.stringMatching(/a different node.link.secret/) },
   ])
 })
 
-test('accept links with every kind of peer, and names the links that are in plaintext', async () => {
+test('accept mode connects to every kind of peer, and reports plaintext links', async () => {
   const a = await node(1, { ...tls, ...accept, ...authorizer })
   expect(await dial(a, await node(2, {}))).toBe('linked')
   expect(await dial(await node(3, {}), a)).toBe('linked')
@@ -369,15 +372,15 @@ test('accept links with every kind of peer, and names the links that are in plai
   expect(await dial(a, await node(6, { ...tls, ...accept, ...stores('alice') }))).toBe('linked')
   expect(a.links.warnings()).toEqual([
     'The link to node 2 is in plaintext: that node has no secured links.',
-    'The link to node 3 is in plaintext: that node has dialled so.',
+    'The link to node 3 is in plaintext: that node connected without authentication.',
     expect.stringMatching(/^The link to node 6 is in plaintext: .*User:CN=alice/),
-    expect.stringMatching(/^node.link.security=accept lets anybody act as a node/),
+    expect.stringMatching(/^node.link.security=accept lets anyone act as a node/),
   ])
 })
 
 const directory = scratchDirectory()
 
-test('a new key store counts for new links, one that is cut short does not, and old links go on', async () => {
+test('a new key store applies to new links, a truncated one does not, and existing links stay open', async () => {
   const file = join(directory, 'keys.pem')
   const pemOf = made => made['ssl.keystore.key'] + made['ssl.keystore.certificate.chain']
   const { 'ssl.keystore.key': _key, 'ssl.keystore.certificate.chain': _chain, ...trust } = tls
@@ -389,7 +392,7 @@ test('a new key store counts for new links, one that is cut short does not, and 
   writeFileSync(file, pemOf(stores('new')).slice(0, 400))
   await a.guard.reload()
   expect(a.links.warnings()).toEqual([
-    expect.stringMatching(/^New links get the former keys: ssl.keystore.location/),
+    expect.stringMatching(/^New links still use the previous credentials: ssl.keystore.location/),
   ])
   expect(await dial(a, await node(3, naming('old')))).toBe('linked')
   writeFileSync(file, pemOf(stores('new')))
@@ -402,7 +405,7 @@ test('a new key store counts for new links, one that is cut short does not, and 
   await arrived
 })
 
-test('a key store that is set for the listener while the node runs counts for new links', async () => {
+test('a dynamically configured key store applies to new links', async () => {
   const a = await node(1, tls)
   const renewed = Object.entries(stores('renewed')).filter(([key]) => key.includes('keystore'))
   a.guard.follow(new Map(renewed.map(([key, value]) => [`listener.name.inner.${key}`, value])))
@@ -423,7 +426,7 @@ test('every line of the file of secrets is accepted, also one that was added whi
   expect(await dial(a, await node(3, secret))).toBe('linked')
 })
 
-test('a broker with a new disk takes its cluster only from a caller that is authenticated', async () => {
+test('a broker with a new disk adopts a cluster id only from an authenticated peer', async () => {
   const free = createServer().listen(0, '127.0.0.1')
   await once(free, 'listening')
   const address = { host: '127.0.0.1', port: free.address().port }
@@ -438,7 +441,7 @@ test('a broker with a new disk takes its cluster only from a caller that is auth
   })
   const [theirs, ours] = ['AAAAAAAAAAAAAAAAAAAAAQ', '4L6g3nShT-eMCtK--X86sw']
   expect(await dial(await node(1, {}, { clusterId: theirs }), { nodeId: 2, ...address })).toMatch(
-    /dials in plaintext/,
+    /connected in plaintext/,
   )
   const member = await node(1, secret, { clusterId: ours })
   member.links.suggest([{ nodeId: 2, ...address }])

@@ -142,7 +142,7 @@ test.for([
   expect([...a.links.warnings(), ...b.links.warnings()]).toEqual([])
 })
 
-test('a broker logs in to a controller by a JAAS file, with a mechanism that it does not serve', async () => {
+test('a broker authenticates to a controller from a JAAS file, with a mechanism that it does not serve', async () => {
   const file = join(scratch, 'jaas.conf')
   const modules = 'org.apache.kafka.common.security'
   writeFileSync(
@@ -193,7 +193,7 @@ test.for([
     { ...ssl, ...supers },
     stores('alice'),
     two,
-    /User:CN=alice, which does not count as a node; add it to super.users/,
+    /User:CN=alice, which is not a node principal; add it to super.users/,
   ],
   [
     "a client's certificate, where ACLs allow much",
@@ -249,14 +249,14 @@ test.for([
     sasl,
     login('one', { one: 'other' }),
     login('one', users),
-    /user one is not known as a node with that password/,
+    /user one is not a node user, or its password is wrong/,
   ],
   [
     "a client's password",
     { ...sasl, ...supers },
     login('alice', users),
     login('two', users),
-    /user alice is not known as a node/,
+    /user alice is not a node user/,
   ],
   [
     'the right password, and no certificate of a node',
@@ -270,7 +270,7 @@ test.for([
     {},
     { 'node.link.secret': 'a secret of another cluster' },
     secret,
-    /another node.link.secret/,
+    /a different node.link.secret/,
   ],
   [
     'other protocols',
@@ -279,18 +279,23 @@ test.for([
     { ...ssl, ...two },
     /offers 'inter-broker password', and 'inter-broker TLS\+certificate' is needed/,
   ],
-  ['no security', {}, {}, { ...ssl, ...two }, /dials in plaintext.*node.link.security=accept/],
-])('a peer with %s is refused, and both sides say why', async ([, both, first, second, reason]) => {
-  const [a, b] = [await node(1, { ...both, ...first }), await node(2, { ...both, ...second })]
-  expect(await dial(a, b)).toMatch(reason)
-  expect(b.log.find(({ phrase }) => phrase === 'link refused')?.fields).toEqual({
-    peer: 1,
-    remoteAddress: '127.0.0.1',
-    reason: expect.stringMatching(reason),
-  })
-  expect([...a.seen, ...b.seen].filter(event => /^(reachable|frame|gone)/.test(event))).toEqual([])
-  expect(JSON.stringify([a.log, b.log])).not.toMatch(/word-|a secret of|PRIVATE KEY/)
-})
+  ['no security', {}, {}, { ...ssl, ...two }, /connected in plaintext.*node.link.security=accept/],
+])(
+  'a peer with %s is rejected, and both sides report why',
+  async ([, both, first, second, reason]) => {
+    const [a, b] = [await node(1, { ...both, ...first }), await node(2, { ...both, ...second })]
+    expect(await dial(a, b)).toMatch(reason)
+    expect(b.log.find(({ phrase }) => phrase === 'link refused')?.fields).toEqual({
+      peer: 1,
+      remoteAddress: '127.0.0.1',
+      reason: expect.stringMatching(reason),
+    })
+    expect([...a.seen, ...b.seen].filter(event => /^(reachable|frame|gone)/.test(event))).toEqual(
+      [],
+    )
+    expect(JSON.stringify([a.log, b.log])).not.toMatch(/word-|a secret of|PRIVATE KEY/)
+  },
+)
 
 test.for([
   ["a client's certificate", { ...ssl, ...supers }, one, stores('alice'), /User:CN=alice/],
@@ -299,7 +304,7 @@ test.for([
     protocols('SSL', 'SSL'),
     one,
     stores('two', { hosts: ['two'] }),
-    /not for the host 127.0.0.1/,
+    /not valid for the host 127.0.0.1/,
   ],
   [
     'a certificate of another authority, before a password is proved to it',
@@ -315,20 +320,23 @@ test.for([
     {},
     /peer's links are not secured.*'inter-broker TLS\+certificate'/,
   ],
-])('a node does not link with what answers with %s', async ([, both, first, second, reason]) => {
-  const [a, b] = [await node(1, { ...both, ...first }), await node(2, { ...both, ...second })]
-  expect(await dial(a, b)).toMatch(reason)
-  expect(b.seen).not.toContain('reachable 1')
-})
+])(
+  'a node does not connect to a peer that responds with %s',
+  async ([, both, first, second, reason]) => {
+    const [a, b] = [await node(1, { ...both, ...first }), await node(2, { ...both, ...second })]
+    expect(await dial(a, b)).toMatch(reason)
+    expect(b.seen).not.toContain('reachable 1')
+  },
+)
 
-test('a broker dials a controller without keys in plaintext, as its file asks, and says so', async () => {
+test('a broker dials a controller without credentials in plaintext, as configured, and reports it', async () => {
   const controller = await node(1, { ...ssl, ...controllerOnly })
   const broker = await node(brokerOnly, { ...ssl, ...one })
   expect(await dial(broker, controller)).toBe('linked')
   expect(broker.links.warnings()).toEqual([
     'The link to node 1 is in plaintext: that node has no secured links.',
   ])
-  expect(await dial(await node(2, {}), broker)).toMatch(/dials in plaintext/)
+  expect(await dial(await node(2, {}), broker)).toMatch(/connected in plaintext/)
 })
 
 test.for([
@@ -353,7 +361,7 @@ async function linesAtStart(config) {
   return lines
 }
 
-test('plaintext between nodes is worth one warning if clients are secured, and none if nothing is', async () => {
+test('plaintext links cause one warning if clients are secured, and none if nothing is', async () => {
   expect(await linesAtStart(configOf(1, {}))).toEqual([])
   for (const settings of [
     { ...protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), ...one },
@@ -371,7 +379,7 @@ test('plaintext between nodes is worth one warning if clients are secured, and n
     ])
 })
 
-test('a node warns if clients could go round its ACLs as nodes', async () => {
+test('a node warns if clients could bypass its ACLs by acting as nodes', async () => {
   const open = { ...ssl, ...one, ...authorizer, 'super.users': 'User:ANONYMOUS' }
   expect(await linesAtStart(configOf(1, open))).toContain('warn clients may count as nodes')
   expect(await linesAtStart(configOf(1, { ...open, ...supers }))).toEqual([
@@ -405,11 +413,11 @@ test.for([
   ],
   [
     { 'node.link.principals': 'broker' },
-    /node.link.principals: 'broker' is not the principal of a node/,
+    /node.link.principals: 'broker' is not a valid node principal/,
   ],
-  [ssl, /listener INNER asks for TLS between nodes.*ssl.keystore.location/],
-  [scram, /listener INNER asks for SASL between nodes.*no username and password/],
-])('protection that cannot be given stops the start: %o', async ([settings, message]) => {
+  [ssl, /listener INNER requires TLS between nodes.*ssl.keystore.location/],
+  [scram, /listener INNER requires SASL between nodes.*no username and password/],
+])('security that cannot be provided prevents startup: %o', async ([settings, message]) => {
   await expect((async () => linesAtStart(configOf(1, settings)))()).rejects.toThrow(message)
 })
 
@@ -422,9 +430,9 @@ test.for([
   [
     'a secured node that names no quorum',
     () => loadConfig({ overrides: { ...one, listeners: 'SSL://:0,PLAINTEXT://127.0.0.1:0' } }),
-    /has no keys for links/,
+    /has no inter-node credentials/,
   ],
-])('%s starts, and takes no links', async ([, config, reason]) => {
+])('%s starts, and accepts no links', async ([, config, reason]) => {
   const lone = {
     ...(await peer(1, { guard: logEvent => openLinkGuard(config(), logEvent) })),
     nodeId: 1,

@@ -50,7 +50,7 @@ test('frames travel both ways, in order, on the link that the first sender diall
   await answered
 })
 
-test('a peer with a detour is dialled there, whatever it says', async () => {
+test('a peer with an address override is dialed there, whatever it advertises', async () => {
   const b = await peer(2)
   const detours = [{ nodeId: 2, host: '127.0.0.1', port: b.port }]
   const a = await peer(1, { detours })
@@ -60,7 +60,7 @@ test('a peer with a detour is dialled there, whatever it says', async () => {
   await up
 })
 
-test('frames larger than a message and than the kernel’s buffers cross each other, and arrive whole', async () => {
+test('frames larger than a message and the kernel buffers cross in both directions, and arrive intact', async () => {
   const [a, b] = await linkedPair()
   const large = systemRandom().bytes(5 * 1024 * 1024 + 17)
   large[0] = 0x12
@@ -72,7 +72,7 @@ test('frames larger than a message and than the kernel’s buffers cross each ot
   for (const { frames } of [a, b]) expect(Buffer.compare(frames[0] as Uint8Array, large)).toBe(0)
 })
 
-test('a link gives back the buffers that it has sent, and passes on those that it has received', async () => {
+test('a link frees the buffers that it has sent, and passes on ownership of those that it has received', async () => {
   const [a, b] = await linkedPair()
   for (const [from, to, toId, fromId] of [
     [a, b, 2, 1],
@@ -98,7 +98,7 @@ test('a link gives back the buffers that it has sent, and passes on those that i
 
 // Retried because detection must take less than a second of wall-clock time.
 test(
-  'a peer whose stream breaks and whose port refuses is gone within the dial, not within a time-out',
+  'a peer whose stream breaks and whose port refuses connections is gone without waiting for a timeout',
   { retry: 1 },
   async () => {
     const [a, b] = await linkedPair()
@@ -111,11 +111,11 @@ test(
   },
 )
 
-test('a peer that vanishes without answering a dial is gone after 200 ms', async () => {
+test('a peer that disappears without responding to a dial is gone after 200 ms', async () => {
   const [a, b] = await linkedPair()
   const gone = a.next('gone 2')
   b.links.close()
-  // The port goes to a server that accepts connections and says nothing, like a black hole.
+  // The port now belongs to a server that accepts connections and never responds.
   const hole = createServer(() => {}).listen(b.port, '127.0.0.1')
   await gone
   hole.close()
@@ -145,7 +145,7 @@ test('a peer that was never reached does not count as gone: there was no stream 
   expect(a.seen.filter(event => event.startsWith('gone'))).toEqual([])
 })
 
-test('a node that knows only an address learns which node is there, and dials it again later', async () => {
+test('a node that knows only an address discovers which node is there, and redials it later', async () => {
   const [a, b] = [await peer(1), await peer(2)]
   const up = [a.next('reachable 2'), b.next('reachable 1')]
   a.links.seek([
@@ -175,7 +175,7 @@ test('a node that finds another cluster at its bootstrap server logs that once',
   expect(a.seen.filter(event => event.startsWith('reachable'))).toEqual([])
 })
 
-test('a node of another cluster is refused, and both sides say so once', async () => {
+test('a node of another cluster is rejected, and both sides log it once', async () => {
   const [a, b] = [await peer(1), await peer(2, { clusterId: 'cluster-b' })]
   const told = [a.next('link refused'), b.next('link refused')]
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
@@ -187,7 +187,7 @@ test('a node of another cluster is refused, and both sides say so once', async (
   expect(a.links.send(2, frame(1))).toBe(false)
 })
 
-test('a node that is not the one that was dialled is refused', async () => {
+test('a node that is not the one that was dialed is rejected', async () => {
   const [a, b] = [await peer(1), await peer(3)]
   const told = [a.next('link refused'), b.next('link refused')]
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
@@ -234,7 +234,7 @@ test('a node of version 0.1.0, which has one stream for both directions, is link
   )
   const transport = await GrpcTransport.load()
   const dialled = transport.dial('127.0.0.1', oldPort)
-  // The link outlasts the refusal of its second stream, which comes within the first rounds.
+  // The link survives the rejection of its second stream, which happens within the first rounds.
   for (let round = 0; round < 50; round++) {
     dialled.write([Buffer.from([round])])
     expect(await new Promise(echoed => dialled.onMessage(echoed))).toEqual(Buffer.from([round]))
@@ -272,7 +272,7 @@ test('a stream whose other half never comes is closed', async () => {
   session.destroy()
 })
 
-test('an empty host listens on every interface, as Kafka means it', async () => {
+test('an empty host listens on every interface, as in Kafka', async () => {
   const transport = await GrpcTransport.load()
   const accepted = Promise.withResolvers<void>()
   const port = await transport.listen(
@@ -349,7 +349,7 @@ const fastClock = {
   wakeAt: (deadlineMs, wake) => systemClock.wakeAt(deadlineMs / 20, wake),
 }
 
-/** A name server whose answers the test gives. */
+/** A name server that the test controls. */
 function nameServer() {
   const asked = []
   const lookUp = host => new Promise((resolve, reject) => asked.push({ host, resolve, reject }))
@@ -357,7 +357,7 @@ function nameServer() {
 }
 
 test.each(['peer', 'bootstrap server'])(
-  'a %s is dialled when its name has resolved, however long the one look-up takes',
+  'a %s is dialed when its name has resolved, however long the single lookup takes',
   async kind => {
     const { asked, lookUp } = nameServer()
     let aheadMs = 0
@@ -388,7 +388,7 @@ test.each(['peer', 'bootstrap server'])(
   },
 )
 
-test('a peer is dialled at its last address while the name server is silent, and followed to a new one', async () => {
+test('a peer is dialed at its last address while DNS is unresponsive, and later at its new one', async () => {
   const { asked, lookUp } = nameServer()
   const [a, b] = [await peer(1, { lookUp }), await peer(2)]
   a.links.learn({ nodeId: 2, host: 'two.test', port: b.port })
@@ -408,7 +408,7 @@ test('a peer is dialled at its last address while the name server is silent, and
   await a.next('reachable 2')
 })
 
-test('a member that stays out of reach is named with the reason, once, and a stranger is forgotten', async () => {
+test('an unreachable member is logged once with the reason, and a non-member is forgotten', async () => {
   const lookUp = () => Promise.reject(Object.assign(new Error('no'), { code: 'ENOTFOUND' }))
   const a = await peer(1, { lookUp, clock: fastClock })
   for (const nodeId of [2, 9]) {

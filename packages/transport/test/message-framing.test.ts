@@ -2,14 +2,14 @@ import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { frameMessages, Gathered, MessageReader } from '../src/grpc/message-framing.ts'
 
-test('a message stands behind a zero and its length, as gRPC has it', () => {
+test('a message is prefixed with a zero flag and its length, as in gRPC', () => {
   const message = new Gathered([Buffer.from('ab'), Buffer.from('c')])
   expect(frameMessages([message, new Gathered([])]).toString('hex')).toBe(
     '00000000036162630000000000',
   )
 })
 
-test('messages come out as they went in, wherever the stream is cut', () => {
+test('messages round-trip wherever the stream is split', () => {
   for (let seed = 0; seed < 300; seed++) {
     const random = new Prng(seed)
     const sent = Array.from({ length: random.between(1, 6) }, () =>
@@ -27,10 +27,12 @@ test('messages come out as they went in, wherever the stream is cut', () => {
   }
 })
 
-test('a message above the limit is refused at its prefix, and so is a compressed one', () => {
+test('an oversized or compressed message is rejected at its prefix', () => {
   const read = hex => new MessageReader(256).add(Buffer.from(hex, 'hex'))
   expect(read('0000000100')).toEqual([])
-  expect(() => read('0000000101')).toThrow('a message has 257 bytes, and may have 256')
+  expect(() => read('0000000101')).toThrow(
+    'a message has 257 bytes, which exceeds the limit of 256',
+  )
   expect(() => read('00ffffffff')).toThrow('a message has 4294967295 bytes')
   expect(() => read('01')).toThrow('compressed')
 })

@@ -17,7 +17,7 @@ import { cutFrame, FrameAssembler, pieceBytesMax } from '../src/rpc/frame-assemb
 import { quorumMessages } from '../src/rpc/quorum-wire-codec.ts'
 import { decodeFrame, encodePieces, readInt } from '../src/rpc/wire.ts'
 
-/** Bytes stand as `{ $bytes: hex }` in JSON. */
+/** Bytes are represented as `{ $bytes: hex }` in JSON. */
 const withBytes = (_key: string, value: unknown): unknown =>
   typeof value === 'object' && value !== null && '$bytes' in value
     ? new Uint8Array(Buffer.from(String(value.$bytes), 'hex'))
@@ -140,7 +140,7 @@ function randomEnvelopes(prng: Prng): Envelope[] {
   return envelopes
 }
 
-test('envelopes of every content come back as they went, and protobufjs writes the same bytes', () => {
+test('envelopes of every type round-trip, and protobufjs writes the same bytes', () => {
   const prng = new Prng(7)
   for (let round = 0; round < 20; round++) {
     for (const envelope of randomEnvelopes(prng)) {
@@ -152,7 +152,7 @@ test('envelopes of every content come back as they went, and protobufjs writes t
   }
 })
 
-test('cut, changed and foreign bytes are RPC_INVALID or a value, never another error and never a hang', () => {
+test('truncated, modified and random bytes yield RPC_INVALID or a value, never another error or a hang', () => {
   const prng = new Prng(13)
   for (const envelope of randomEnvelopes(prng)) {
     const whole = concatBytes(encodeEnvelope(envelope))
@@ -173,13 +173,13 @@ function outcomeOf(bytes: Uint8Array): string {
   }
 }
 
-test('numbers that a safe integer cannot hold are refused', () => {
+test('numbers beyond the safe integer range are rejected', () => {
   const huge = { quorum: { beginQuorumEpoch: { epoch: '9223372036854775807' } } }
   const bytes = reflected.encode(reflected.fromObject(huge)).finish()
   expect(() => decodeEnvelope(bytes)).toThrow(ClusterError)
 })
 
-test('a frame is cut into pieces and put together, and a lie about its size is refused', () => {
+test('a frame is split and reassembled, and a wrong size is rejected', () => {
   const frame = new Prng(3).bytes(3 * pieceBytesMax + 5)
   frame[0] = 0x1a
   // The frame may be given as one piece, or as pieces that begin and end anywhere.
@@ -206,7 +206,7 @@ test('a frame is cut into pieces and put together, and a lie about its size is r
   expect(() => new FrameAssembler().add(endless)).toThrow(ClusterError)
 })
 
-test('records travel as the pieces they were, and lengths around them are those that protobufjs writes', () => {
+test('record buffers are not copied, and the length prefixes match protobufjs', () => {
   const prng = new Prng(17)
   for (const sizes of [
     [0],
@@ -251,7 +251,7 @@ test('records travel as the pieces they were, and lengths around them are those 
 
 const withoutRecords = (result: object): object => ({ ...result, records: null })
 
-test('integers up to the safe ones are the zigzag varints of protobuf', () => {
+test('safe integers encode as protobuf zigzag varints', () => {
   const values = [0, 1, -1, 63, 64, -64, -65, 2 ** 27 - 1, 2 ** 27, -(2 ** 27), -(2 ** 27) - 1]
   for (let power = 28; power < 53; power++) values.push(2 ** power, -(2 ** power), 2 ** power - 1)
   for (const value of [...values, Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER]) {

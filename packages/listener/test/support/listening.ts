@@ -53,7 +53,7 @@ export async function listening(
   return { listener, log, failures, port, dial: () => new Client(port) }
 }
 
-/** The limits on connections of a node with these properties, whose metadata are `image()`. */
+/** The connection limits of a node with these properties and the metadata `image()`. */
 export function limitedBy(properties: Record<string, string>, image = () => emptyImage) {
   const listeners = ['PLAINTEXT', 'INSIDE'].map(name => ({ name, host: '127.0.0.1', port: 0 }))
   const config = { nodeId: 1, properties: new Map(Object.entries(properties)), listeners }

@@ -26,7 +26,7 @@ interface Options extends Partial<TlsListenersOptions> {
   readonly maxConnections?: number
 }
 
-/** A listener with the name OUT that answers each request with the principal of its connection. */
+/** A listener named OUT that responds to each request with the principal of its connection. */
 export async function tlsListening(settings: Record<string, string> = {}, options: Options = {}) {
   const lines: Record<string, unknown>[] = []
   const protocols = new Map([['OUT', options.protocol ?? 'SSL']])

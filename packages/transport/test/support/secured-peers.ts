@@ -8,7 +8,10 @@ export const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 }
 
-/** Returns the keys of a PEM key store with a new certificate, and of a trust store with the authority. */
+/**
+ * Returns the keys of a PEM key store with a new certificate, and of a trust store with the
+ * authority.
+ */
 export function stores(subject, options = {}, issuer = authority) {
   const { key, certificate } = issueCertificate(issuer ?? undefined, {
     subject,
@@ -28,7 +31,10 @@ export const protocols = (interBroker, controller = 'PLAINTEXT', clients = 'PLAI
   'listener.security.protocol.map': `INNER:${interBroker},CONTROLLER:${controller},CLIENT:${clients}`,
 })
 
-/** Returns the keys with which a broker logs in as `user` at the listener, and which list `users` there. */
+/**
+ * Returns the settings with which a broker authenticates as `user` on the listener, and accepts
+ * `users` there.
+ */
 export function login(user, users, listener = 'inner') {
   const listed = Object.entries(users).map(([name, password]) => `user_${name}="${password}"`)
   const own = user === null ? '' : `username="${user}" password="${users[user]}"`
@@ -40,7 +46,10 @@ export function login(user, users, listener = 'inner') {
   }
 }
 
-/** Returns the configuration of a node of three voters, or with the id 4 or more of a node that is only a broker. */
+/**
+ * Returns the configuration of a node of three voters, or with the id 4 or more of a node that is
+ * only a broker.
+ */
 export const configOf = (nodeId, { environment, ...settings }) =>
   loadConfig({
     environment,
@@ -64,7 +73,10 @@ export async function node(nodeId, settings, options = {}) {
   return { ...opened, nodeId, guard }
 }
 
-/** Lets `from` dial, and resolves with `linked` once a frame has gone each way, or with the reason of the refusal. */
+/**
+ * Lets `from` dial. Resolves with `linked` once a frame has gone each way, or with the rejection
+ * reason.
+ */
 export async function dial(from, to, port = to.port): Promise<string> {
   const outcome = Promise.race([from.next(`reachable ${to.nodeId}`), from.next('link refused')])
   from.links.learn({ nodeId: to.nodeId, host: '127.0.0.1', port })
