@@ -12,16 +12,16 @@ import { controllerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'
 
 /** Limits on open connections and on the connection creation rate. Infinity means unlimited. */
-export interface Limit {
+export interface ConnectionLimit {
   readonly count: number
   readonly perSecond: number
 }
 
 export interface ConnectionRules {
-  readonly broker: Limit
-  ofListener(name: string): Limit
+  readonly broker: ConnectionLimit
+  ofListener(name: string): ConnectionLimit
   /** The default for addresses without an entry in the two maps. */
-  readonly anyIp: Limit
+  readonly anyIp: ConnectionLimit
   readonly countByIp: ReadonlyMap<string, number>
   readonly rateByIp: ReadonlyMap<string, number>
   /**
@@ -47,7 +47,7 @@ export function connectionRules(
   imageNow: () => Image,
   logEvent: LogEvent,
 ): () => ConnectionRules {
-  warnOfOtherListeners(config, logEvent)
+  warnAboutUnknownListeners(config, logEvent)
   let seen = imageNow()
   let rules = rulesOf(seen, config, logEvent, null)
   return () => {
@@ -60,7 +60,7 @@ export function connectionRules(
   }
 }
 
-function warnOfOtherListeners({ properties, listeners }: Config, logEvent: LogEvent): void {
+function warnAboutUnknownListeners({ properties, listeners }: Config, logEvent: LogEvent): void {
   const names = [...listeners.map(({ name }) => name), ...controllerNames(properties)]
   const keys = [...properties.keys()].filter(
     key =>
@@ -79,12 +79,12 @@ interface Rules extends ConnectionRules {
   readonly addresses: Map<string, readonly string[]>
 }
 
-function rulesOf(image: Image, config: Config, logEvent: LogEvent, former: Rules | null): Rules {
+function rulesOf(image: Image, config: Config, logEvent: LogEvent, previous: Rules | null): Rules {
   const { nodeId, properties, listeners } = config
   const text = (key: string): string => effectiveBrokerConfig(image, properties, nodeId, key) ?? ''
   const limit = (key: string): number =>
     Number(text(key)) >= intMax ? Infinity : Number(text(key))
-  const limitOf = (prefix: string): Limit => ({
+  const limitOf = (prefix: string): ConnectionLimit => ({
     count: limit(`${prefix}max.connections`),
     perSecond: limit(`${prefix}max.connection.creation.rate`),
   })
@@ -96,7 +96,7 @@ function rulesOf(image: Image, config: Config, logEvent: LogEvent, former: Rules
         addresses.set(host, found)
         for (const address of found) values.set(plainAddress(address), value)
       }
-      const known = isIP(host) === 0 ? former?.addresses.get(host) : [host]
+      const known = isIP(host) === 0 ? previous?.addresses.get(host) : [host]
       if (known !== undefined) take(known)
       else void lookUp(host, logEvent).then(found => found !== null && take(found))
     }
@@ -108,7 +108,7 @@ function rulesOf(image: Image, config: Config, logEvent: LogEvent, former: Rules
     if (entity.ip !== undefined && rate !== undefined) rates.set(entity.ip, rate)
   }
   const named = [...rates].filter((entry): entry is [string, number] => entry[0] !== null)
-  const byListener = new Map<string, Limit>()
+  const byListener = new Map<string, ConnectionLimit>()
   const reserved = text('inter.broker.listener.name').trim().toUpperCase()
   return {
     addresses,

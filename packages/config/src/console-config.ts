@@ -25,12 +25,12 @@ export interface ConsoleConfig {
   readonly schemaDir: string | null
 }
 
-type Place = Pick<
+type ConsoleContext = Pick<
   ServerConfig,
   'properties' | 'listeners' | 'securityProtocols' | 'sasl' | 'links' | 'httpListener'
 >
 
-const mechanismsOf = ({ sasl }: Place, listenerName: string | null) =>
+const mechanismsOf = ({ sasl }: ConsoleContext, listenerName: string | null) =>
   passwordMechanisms.filter(name =>
     sasl.get(listenerName ?? '')?.mechanisms.some(each => each.name === name),
   )
@@ -38,7 +38,7 @@ const mechanismsOf = ({ sasl }: Place, listenerName: string | null) =>
 /**
  * Prefers other listeners to the inter-broker one, because the console shows commands for clients.
  */
-function listenerOf(place: Place, named: string, isForUsers: boolean): string | null {
+function listenerOf(place: ConsoleContext, named: string, usesKafkaUsers: boolean): string | null {
   const { listeners, links, properties } = place
   const names = listeners
     .map(({ name }) => name)
@@ -47,7 +47,7 @@ function listenerOf(place: Place, named: string, isForUsers: boolean): string | 
     throw badConfig(
       `console.listener.name: ${named} is not one of this node's client listeners (${names.join(', ')})`,
     )
-  if (named !== '' || !isForUsers) return named || (names[0] ?? null)
+  if (named !== '' || !usesKafkaUsers) return named || (names[0] ?? null)
   // A password alone must not grant access through a listener that also requires a certificate.
   const wantsCertificate = (name: string): boolean =>
     properties.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`)?.trim().toLowerCase() ===
@@ -61,7 +61,10 @@ function registryUrlOf(text: string): string | null {
 }
 
 /** Returns null if the console is disabled on this node. Throws BAD_CONFIG. */
-export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): ConsoleConfig | null {
+export function consoleConfigOf(
+  place: ConsoleContext,
+  notices: ConfigNotice[] = [],
+): ConsoleConfig | null {
   const { properties, links, listeners, securityProtocols } = place
   const settings = new Settings(properties)
   const text = (key: string): string => properties.get(key)?.trim() ?? ''
@@ -79,17 +82,21 @@ export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): Con
   const [user, password] = [text('console.user'), text('console.password')]
   if ((user === '') !== (password === ''))
     throw badConfig('console.user and console.password must be set together; set both or neither')
-  const isForUsers =
+  const usesKafkaUsers =
     links.authorizer !== null ||
     listeners.some(({ name }) => usesSasl(securityProtocols.get(name) ?? 'PLAINTEXT'))
-  if (isForUsers)
+  if (usesKafkaUsers)
     withoutEffect(
       ['console.user', 'console.password'],
       'with SASL or ACLs, console users log in with their Kafka credentials',
     )
-  const listenerName = listenerOf(place, text('console.listener.name').toUpperCase(), isForUsers)
+  const listenerName = listenerOf(
+    place,
+    text('console.listener.name').toUpperCase(),
+    usesKafkaUsers,
+  )
   // A controller does not know how the brokers' listeners are secured.
-  const hasKey = !isForUsers && (listenerName !== null || !links.isAnythingSecured)
+  const hasKey = !usesKafkaUsers && (listenerName !== null || !links.isAnythingSecured)
   const hasToken = text('http.token') !== '' || text('http.token.file') !== ''
   const hasTls = listeners.some(({ name }) => securityProtocols.get(name) === 'SSL')
   const trustsLoopback = settings.boolean('http.trust.loopback')

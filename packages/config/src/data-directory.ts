@@ -44,13 +44,13 @@ export function claimDirectory(
     nodeId: own.nodeId,
     directoryId: stored?.get('directory.id') ?? newUuid(),
   }
-  const isWhole = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
-  if (!isWhole) writeIdentity(directory, identity, role)
+  const isComplete = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
+  if (!isComplete) writeIdentity(directory, identity, role)
   return identity
 }
 
 /** Every directory that Kafka has formatted for KRaft contains at least one of these. */
-const signsOfKafka = ['__cluster_metadata-0', 'bootstrap.checkpoint']
+const kafkaMarkerFiles = ['__cluster_metadata-0', 'bootstrap.checkpoint']
 
 /**
  * Throws WRONG_DIRECTORY for an Apache Kafka data directory, before modifying anything. The segment
@@ -58,7 +58,7 @@ const signsOfKafka = ['__cluster_metadata-0', 'bootstrap.checkpoint']
  * would appear to be deleted, and their directories would become strays.
  */
 export function refuseKafkasData(directory: string): void {
-  const sign = signsOfKafka.find(name => fs.existsSync(join(directory, name)))
+  const sign = kafkaMarkerFiles.find(name => fs.existsSync(join(directory, name)))
   const hasBrokerId =
     sign === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
   if (sign === undefined && hasBrokerId !== true) return
@@ -102,23 +102,23 @@ function checkOwner(
   stored: ReadonlyMap<string, string>,
   own: { readonly clusterId: string | null; readonly nodeId: NodeId },
 ): void {
-  const refuse = (what: string): never => {
+  const reject = (what: string): never => {
     throw new ClusterError('WRONG_DIRECTORY', `${path}: ${what}; give this node its own log.dirs`)
   }
   if (stored.get('version') !== '1') {
-    refuse(
+    reject(
       `expected version 1, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
     )
   }
   if (stored.get('node.id') !== String(own.nodeId)) {
-    refuse(
+    reject(
       `the data belongs to node ${stored.get('node.id') ?? '?'}, but this is node ${own.nodeId}`,
     )
   }
   const clusterId = stored.get('cluster.id')
-  if (clusterId === undefined) refuse('cluster.id is missing')
+  if (clusterId === undefined) reject('cluster.id is missing')
   if (own.clusterId !== null && clusterId !== own.clusterId) {
-    refuse(
+    reject(
       `the data belongs to cluster ${clusterId ?? '?'}, but this node is configured for ${own.clusterId}`,
     )
   }

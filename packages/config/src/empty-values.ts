@@ -20,7 +20,7 @@ const directoryKeys: ReadonlySet<string> = new Set(['log.dir', 'log.dirs'])
  * compose files often contain `${NAME:-}`. Such a key is therefore removed from `given` with a
  * warning, as is an empty key that has one of the image's `defaults`.
  */
-export function settleEmptyValues(
+export function dropInvalidEmptyValues(
   given: Map<string, string>,
   defaults: Readonly<Record<string, string>>,
 ): ConfigNotice[] {

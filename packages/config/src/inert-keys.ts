@@ -13,7 +13,7 @@ export const saslKey =
  * A key belongs here or in `tuning` only if ignoring it cannot grant access, delete data or change
  * the meaning of another key. Otherwise implement it, or reject it in ignored-security.ts.
  */
-const promised: Readonly<Record<string, string>> = {
+const unsupportedFeatures: Readonly<Record<string, string>> = {
   'alter.log.dirs.replication.quota.': 'a node has one log directory',
   'compression.lz4.level': 'LZ4 uses its default level',
   'controlled.shutdown.enable': 'shutdown is always controlled',
@@ -112,16 +112,16 @@ export function fallbackBehaviorOf(key: string, value = ''): string | null {
     return 'consumers fetch from the leader'
   if (isListenerConnectionLimit(key)) return null
   const name = withoutListener(key)
-  return Object.entries(promised).find(([entry]) => covers(entry, name))?.[1] ?? null
+  return Object.entries(unsupportedFeatures).find(([entry]) => covers(entry, name))?.[1] ?? null
 }
 
 /**
- * Returns `promised` for the key of an unsupported feature, `tuning` for that of a component that
- * does not exist, and null if the key has an effect or is not Kafka's. For a few keys the result
- * depends on the value.
+ * Returns `unsupported` for the key of an unsupported feature, `tuning` for that of a component
+ * that does not exist, and null if the key has an effect or is not Kafka's. For a few keys the
+ * result depends on the value.
  */
-export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null {
-  if (fallbackBehaviorOf(key, value) !== null) return 'promised'
+export function inertKind(key: string, value = ''): 'unsupported' | 'tuning' | null {
+  if (fallbackBehaviorOf(key, value) !== null) return 'unsupported'
   const name = withoutListener(key)
   return tuning.some(entry => covers(entry, name)) ? 'tuning' : null
 }

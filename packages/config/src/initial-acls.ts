@@ -81,7 +81,7 @@ function unquoted(word: string): string {
 
 function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
   const words = rule.map(word => (isQuoted(word) ? unquoted(word) : word))
-  const refuse = (why: string): never => {
+  const reject = (why: string): never => {
     throw badConfig(`${key}: '${words.join(' ')}': ${why}`)
   }
   const codeOf = (codes: Codes, word: string): number => {
@@ -90,9 +90,9 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
       name => name.toLowerCase() === word.replaceAll(/[-_]/g, '').toLowerCase(),
     )
     const valid = names.map(name => aclCodeName(codes, codes[name] ?? 0)).join(', ')
-    return codes[found ?? ''] ?? refuse(`'${word}' is not one of ${valid}`)
+    return codes[found ?? ''] ?? reject(`'${word}' is not one of ${valid}`)
   }
-  if (words.length < 4 || words.length > 5) refuse(`write a rule as ${form}`)
+  if (words.length < 4 || words.length > 5) reject(`write a rule as ${form}`)
   const [permission = '', principal = '', operations = '', resource = '', host = '*'] = words
   const [, type = '', pattern = '', name] =
     /^([^:]*)(?::(?:(literal|prefixed):)?(.*))?$/is.exec(resource) ?? []
@@ -106,21 +106,21 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
     permissionType: codeOf(aclPermissions, permission),
   }
   if (/.\*$/s.test(common.resourceName) && resourceType === resourceTypes.topic) {
-    refuse('* is only valid as the entire name; write a prefix as Topic:PREFIXED:NAME')
+    reject('* is only valid as the entire name; write a prefix as Topic:PREFIXED:NAME')
   }
   const acls = operations.split(',').map(operation => {
     const acl = { ...common, operation: codeOf(aclOperations, operation) }
     if (!canMatchHost(acl))
-      refuse('the host must be an IP address or *; names and subnets match no client')
+      reject('the host must be an IP address or *; names and subnets match no client')
     const problem = aclProblem(acl)
-    return problem === null ? acl : refuse(problem)
+    return problem === null ? acl : reject(problem)
   })
   const problem =
     principalMismatch(principal, isQuoted(rule[1])) ??
     resourceMismatch(common, isQuoted(rule[3])) ??
     (/^[0.:]+$/.test(host) ? 'no client has this address; write * for all hosts' : null)
   if (problem === null) return acls
-  if (common.permissionType === aclPermissions.deny) refuse(problem)
+  if (common.permissionType === aclPermissions.deny) reject(problem)
   const fields = { key, rule: words.join(' '), problem }
   notices.push({ level: 'warn', phrase: unmatchedAllow, fields })
   return acls

@@ -1,6 +1,6 @@
 import type { InitialSecurity } from '@trimaran/metadata'
 import { parseInitialAcls } from './initial-acls.ts'
-import { addScramOf, keptCredentials, parseCredential, parseCredentials } from './initial-users.ts'
+import { addScramOf, savedCredentials, parseCredential, parseCredentials } from './initial-users.ts'
 import { badConfig } from './notices.ts'
 
 /**
@@ -44,7 +44,7 @@ export function withKeptCredentials<
   C extends { readonly dataDirectory: string; readonly initialSecurity: InitialSecurity },
 >(config: C): C {
   const { credentials, acls } = config.initialSecurity
-  const kept = keptCredentials(config.dataDirectory)
+  const kept = savedCredentials(config.dataDirectory)
   return { ...config, initialSecurity: { credentials: [...kept, ...credentials], acls } }
 }
 

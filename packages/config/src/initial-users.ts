@@ -23,7 +23,7 @@ import { systemRandom } from '@trimaran/runtime/random'
 import { badConfig } from './notices.ts'
 
 export type InitialCredential = InitialSecurity['credentials'][number]
-type Refuse = (why: string) => never
+type Reject = (why: string) => never
 
 const example = 'SCRAM-SHA-512=[name=admin,password=secret]'
 const knownParts = [
@@ -60,48 +60,48 @@ export const addScramOf = (formatArguments: string): string[] =>
 
 /** Throws BAD_CONFIG. PBKDF2 blocks for a few milliseconds, so call this only at startup. */
 export function parseCredential(source: string, text: string): InitialCredential {
-  const refuse: Refuse = why => {
+  const reject: Reject = why => {
     throw badConfig(`${source}: ${why}`)
   }
   const [, name, inner = ''] = /^([\w-]+)=\[(.*)\]$/s.exec(text.trim()) ?? []
-  if (name === undefined) refuse(`write it as ${example}`)
+  if (name === undefined) reject(`write it as ${example}`)
   if (!Object.hasOwn(scramMechanisms, name))
-    refuse('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
+    reject('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
   const mechanism = name as ScramMechanism
-  const parts = partsOf(inner, refuse)
+  const parts = partsOf(inner, reject)
   const iterations = Number(parts.get('iterations') ?? scramIterationsMin)
   if (
     !Number.isInteger(iterations) ||
     iterations < scramIterationsMin ||
     iterations > scramIterationsMax
   ) {
-    refuse(`'iterations' must be between ${scramIterationsMin} and ${scramIterationsMax}`)
+    reject(`'iterations' must be between ${scramIterationsMin} and ${scramIterationsMax}`)
   }
   const credential = {
-    name: parts.get('name') ?? refuse("'name' is missing"),
+    name: parts.get('name') ?? reject("'name' is missing"),
     mechanism: scramMechanisms[mechanism],
     iterations,
-    ...keysOf(mechanism, iterations, parts, refuse),
+    ...keysOf(mechanism, iterations, parts, reject),
   }
   const problem = credentialProblem(credential)
-  return problem === null ? credential : refuse(problem)
+  return problem === null ? credential : reject(problem)
 }
 
 /**
  * As in Kafka, there is no escaping. A quoted value ends at the first double quote that is followed
  * by a comma or the end of the text.
  */
-function partsOf(text: string, refuse: Refuse): ReadonlyMap<string, string> {
+function partsOf(text: string, reject: Reject): ReadonlyMap<string, string> {
   const parts = new Map<string, string>()
   const part = /\s*(\w+)=(?:"(.*?)"|([^,]*))(?:,|$)/sy
   while (part.lastIndex < text.length) {
     const [, key = '', quoted, bare = ''] = part.exec(text) ?? []
     if (!knownParts.includes(key)) {
-      refuse(
+      reject(
         `part ${parts.size + 1} is not one of ${knownParts.join('=, ')}=; put a value with a comma in double quotes`,
       )
     }
-    if (parts.has(key)) refuse(`'${key}' is given twice`)
+    if (parts.has(key)) reject(`'${key}' is given twice`)
     parts.set(key, quoted ?? bare)
   }
   return parts
@@ -111,25 +111,25 @@ function keysOf(
   mechanism: ScramMechanism,
   iterations: number,
   parts: ReadonlyMap<string, string>,
-  refuse: Refuse,
+  reject: Reject,
 ): Pick<InitialCredential, 'salt' | 'storedKey' | 'serverKey'> {
   const algorithm = scramAlgorithms[mechanism]
   const bytesOf = (key: string): Uint8Array => {
     const text =
-      parts.get(key) ?? refuse(`'${key}' is missing; it is needed unless 'password' is given`)
-    if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) refuse(`'${key}' is not base64`)
+      parts.get(key) ?? reject(`'${key}' is missing; it is needed unless 'password' is given`)
+    if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) reject(`'${key}' is not base64`)
     return Buffer.from(text, 'base64')
   }
   const keyOf = (key: string): Uint8Array => {
     const bytes = bytesOf(key)
     return bytes.length === keyBytes[algorithm]
       ? bytes
-      : refuse(`'${key}' must be ${keyBytes[algorithm]} bytes long for ${mechanism}`)
+      : reject(`'${key}' must be ${keyBytes[algorithm]} bytes long for ${mechanism}`)
   }
   const password = parts.get('password')
-  if (password === '') refuse("'password' is empty")
+  if (password === '') reject("'password' is empty")
   if (['password', 'saltedpassword', 'storedkey'].filter(key => parts.has(key)).length !== 1) {
-    refuse("specify exactly one of 'password' and 'saltedpassword'")
+    reject("specify exactly one of 'password' and 'saltedpassword'")
   }
   const salt =
     password !== undefined && !parts.has('salt') ? randomBytes(saltBytes) : bytesOf('salt')
@@ -158,14 +158,14 @@ export function credentialTextOf(
   name: string,
   password: string,
 ): string {
-  const refuse: Refuse = why => {
+  const reject: Reject = why => {
     throw badConfig(`user ${name}: ${why}`)
   }
   if (/",|\][\s;,]/.test(name))
-    refuse(
+    reject(
       'the name contains characters that --add-scram cannot express; add the user with kafka-configs',
     )
-  const keys = keysOf(mechanism, scramIterationsMin, new Map([['password', password]]), refuse)
+  const keys = keysOf(mechanism, scramIterationsMin, new Map([['password', password]]), reject)
   return credentialText({
     name,
     mechanism: scramMechanisms[mechanism],
@@ -185,7 +185,7 @@ export function keepCredentials(
   writeFileSync(join(dataDirectory, fileName), text, { mode: 0o600 })
 }
 
-export function keptCredentials(dataDirectory: string): InitialCredential[] {
+export function savedCredentials(dataDirectory: string): InitialCredential[] {
   const file = join(dataDirectory, fileName)
   return existsSync(file) ? parseCredentials(file, readFileSync(file, 'utf8')) : []
 }

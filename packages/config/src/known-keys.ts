@@ -11,7 +11,7 @@ import { fallbackBehaviorOf, inertKind } from './inert-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
 /** Legacy keys of older Kafka releases and images that are still supported. */
-const olderKeys: ReadonlySet<string> = new Set([
+const legacyKeys: ReadonlySet<string> = new Set([
   'advertised.host.name',
   'advertised.port',
   'host.name',
@@ -31,7 +31,7 @@ export const refusedKeys: readonly string[] = [
 export type KeyKind = 'known' | 'zookeeper' | 'client' | 'unknown'
 
 export function kindOfKey(key: string): KeyKind {
-  if (olderKeys.has(key) || isProviderKey(key) || settingDef(key) !== undefined) return 'known'
+  if (legacyKeys.has(key) || isProviderKey(key) || settingDef(key) !== undefined) return 'known'
   if (key.startsWith('zookeeper.')) return 'zookeeper'
   // Kafka passes unknown keys to its plugins, so a file may contain client settings with these
   // prefixes.
@@ -44,7 +44,7 @@ export function kindOfKey(key: string): KeyKind {
  * hold one.
  */
 export const isPublic = (key: string): boolean =>
-  olderKeys.has(key) || settingDef(key)?.sensitive === false
+  legacyKeys.has(key) || settingDef(key)?.sensitive === false
 
 /**
  * Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these
@@ -58,8 +58,8 @@ const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.l
  */
 export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
   const notices: ConfigNotice[] = []
-  const inert = { promised: [] as string[], tuning: [] as string[] }
-  const ofOthers: string[] = []
+  const inert = { unsupported: [] as string[], tuning: [] as string[] }
+  const clientKeys: string[] = []
   for (const [key, text] of given) {
     if (refusedKeys.includes(key) && text !== '') {
       throw badConfig(
@@ -86,7 +86,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
     const inertAs = isDefault ? null : inertKind(key, text.trim())
     if (inertAs !== null) inert[inertAs].push(key)
     const kind = kindOfKey(key)
-    if (kind === 'client') ofOthers.push(key)
+    if (kind === 'client') clientKeys.push(key)
     if (kind === 'unknown' && key !== 'cluster.id') {
       const nearest = nearestKey(key)
       notices.push({
@@ -103,19 +103,21 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
       fields: { problem },
     })
   }
-  if (inert.promised.length > 0) {
+  if (inert.unsupported.length > 0) {
     const phrase = 'configuration keys without effect: the feature is not supported'
-    const instead = [...new Set(inert.promised.map(key => fallbackBehaviorOf(key, given.get(key))))]
-    notices.push({ level: 'warn', phrase, fields: { keys: inert.promised, instead } })
+    const instead = [
+      ...new Set(inert.unsupported.map(key => fallbackBehaviorOf(key, given.get(key)))),
+    ]
+    notices.push({ level: 'warn', phrase, fields: { keys: inert.unsupported, instead } })
   }
   if (inert.tuning.length > 0) {
     const phrase =
       'configuration keys without effect: they tune components that Trimaran does not have'
     notices.push({ level: 'info', phrase, fields: { keys: inert.tuning } })
   }
-  if (ofOthers.length > 0) {
+  if (clientKeys.length > 0) {
     const phrase = 'configuration keys without effect: they are for clients or plugins'
-    notices.push({ level: 'info', phrase, fields: { keys: ofOthers } })
+    notices.push({ level: 'info', phrase, fields: { keys: clientKeys } })
   }
   return notices
 }

@@ -62,13 +62,13 @@ export interface LinkPlan {
   } | null
 }
 
-interface Place extends NodeAddresses {
+interface NodeTopology extends NodeAddresses {
   readonly isSoleVoter: boolean
   readonly controllers: readonly HostPort[]
-  readonly meeting: MeetingConfig | null
+  readonly discovery: MeetingConfig | null
 }
 
-export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): LinkPlan {
+export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopology): LinkPlan {
   const text = (key: string): string => given.get(key)?.trim() ?? ''
   const modeText = text('node.link.security') || 'auto'
   const mode = modes.find(known => known === modeText.toLowerCase())
@@ -94,7 +94,7 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
     ({ protocol }) => protocol !== 'PLAINTEXT',
   )
   const isImplied = isListenerSecured || hasSecret(given, 'node.link.secret')
-  const isAsked = mode === 'auto' ? isImplied : mode !== 'none'
+  const isEnabled = mode === 'auto' ? isImplied : mode !== 'none'
   const authorizer = {
     superUsers: itemsOf(text('super.users'), ';'),
     allowsEveryone: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
@@ -104,8 +104,8 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
     mode,
     interBroker,
     controller,
-    isAsked,
-    isAnythingSecured: isAsked || isImplied || place.isSecured || hasAuthorizer,
+    isAsked: isEnabled,
+    isAnythingSecured: isEnabled || isImplied || place.isSecured || hasAuthorizer,
     peers: peersOf(place),
     controllerHosts: place.controllers.map(({ host }) => host),
     hasSecretFallback: secretFallbackOf(given, isListenerSecured || mode !== 'auto'),
@@ -158,10 +158,10 @@ function usesUnsignedTokens(given: ReadonlyMap<string, string>, listener: NodeLi
   )
 }
 
-function peersOf({ isSoleVoter, meeting }: Place): LinkPlan['peers'] {
-  if (meeting === null) return isSoleVoter ? 'unknown' : 'some'
-  if (meeting.ensemble === null) return 'none'
-  return meeting.signOfOthers === null ? 'unknown' : 'some'
+function peersOf({ isSoleVoter, discovery }: NodeTopology): LinkPlan['peers'] {
+  if (discovery === null) return isSoleVoter ? 'unknown' : 'some'
+  if (discovery.ensemble === null) return 'none'
+  return discovery.signOfOthers === null ? 'unknown' : 'some'
 }
 
 function principalsOf(text: string): readonly Principal[] | null {

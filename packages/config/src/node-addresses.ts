@@ -26,7 +26,7 @@ export interface NodeAddresses extends ListenerProtocols {
   readonly nodeAdvertised: HostPort
 }
 
-interface Place {
+interface NodeTopology {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean }
   readonly voters: readonly VoterAddress[] | null
@@ -37,11 +37,11 @@ interface Place {
 
 export function addressesOf(
   given: ReadonlyMap<string, string>,
-  place: Place,
+  place: NodeTopology,
   notices: ConfigNotice[],
 ): NodeAddresses {
   const isBare = !given.has('listeners') && !given.has('advertised.listeners')
-  const all = parseListeners('listeners', given.get('listeners') ?? olderListener(given))
+  const all = parseListeners('listeners', given.get('listeners') ?? legacyListener(given))
   const names = controllerNames(given)
   const isClients = ({ name }: NamedAddress): boolean => !names.includes(name)
   const listeners = place.roles.broker ? all.filter(isClients) : []
@@ -74,7 +74,10 @@ export function addressesOf(
   return { ...protocols, listeners, advertised, nodeListener, nodeAdvertised: { host, port } }
 }
 
-function loopbackNotices({ host, extraHost = host }: BindAddress, place: Place): ConfigNotice[] {
+function loopbackNotices(
+  { host, extraHost = host }: BindAddress,
+  place: NodeTopology,
+): ConfigNotice[] {
   const otherVoters = (place.voters ?? []).filter(({ nodeId }) => nodeId !== place.nodeId)
   const remote = [...otherVoters, ...place.joins].find(peer => !isLoopbackHost(peer.host))
   if (remote === undefined || ![host, extraHost].every(isLoopbackHost)) return []
@@ -106,7 +109,7 @@ function requireOwnPort(
   )
 }
 
-function olderPort(text: string): number {
+function legacyPort(text: string): number {
   const port = Number(text)
   if (Number.isInteger(port) && port >= 0 && port <= 65_535) return port
   throw badConfig(`advertised.port: '${text}' is not a port; use a number up to 65535`)
@@ -123,7 +126,7 @@ function freeNodePort(listeners: readonly NamedAddress[]): number {
 }
 
 /** `host.name` and `port` predate Kafka 0.9, but still appear in config files. */
-const olderListener = (given: ReadonlyMap<string, string>): string =>
+const legacyListener = (given: ReadonlyMap<string, string>): string =>
   `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
 
 function advertisedOf(
@@ -141,7 +144,7 @@ function advertisedOf(
     return listeners.map(listener => ({
       name: listener.name,
       host: host ?? reachable(listener.host) ?? ownHost,
-      port: port === undefined ? listener.port : olderPort(port),
+      port: port === undefined ? listener.port : legacyPort(port),
     }))
   }
   const advertised = parseListeners('advertised.listeners', text).filter(isClients)
@@ -174,7 +177,7 @@ const reachable = (host: string): string | null => (isEveryInterface(host) ? nul
  * The first build of 0.1.0 listened on 9092 regardless of KAFKA_ADVERTISED_LISTENERS, and existing
  * compose files map a port to it. The node therefore also listens on 9092 if that port is free.
  */
-export function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
+export function withLegacyDefaultPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
   const hasPort = listeners.some(({ port }) => port === defaultBrokerPort)
   const plain = listeners.find(({ name }) => name === 'PLAINTEXT')
   if (hasPort || plain === undefined) return listeners

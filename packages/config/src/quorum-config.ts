@@ -92,8 +92,8 @@ function ownAddress(given: ReadonlyMap<string, string>): {
   readonly host: string | null
   readonly port: number
 } {
-  const told = optionalAddress(given, 'node.advertised.listener')
-  if (told !== null) return told
+  const configured = optionalAddress(given, 'node.advertised.listener')
+  if (configured !== null) return configured
   const advertised = controllerListener(given, 'advertised.listeners')
   const listener = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
   const host = advertised?.host ?? listener?.host ?? ''

@@ -154,14 +154,18 @@ function readJaasFile(environment: Environment): JaasFile {
   return parseJaasFile(path, textOfFile(bytes), systemProperties)
 }
 
-type Login = readonly [name: string, password: string]
-type BitnamiUsers = Readonly<Record<'clients' | 'broker' | 'controller', readonly Login[]>>
+type UserPassword = readonly [name: string, password: string]
+type BitnamiUsers = Readonly<Record<'clients' | 'broker' | 'controller', readonly UserPassword[]>>
 
 /**
  * Bitnami's image has a well-known default password. Here a user without a password is rejected.
  */
 function bitnamiUsers(environment: Environment): BitnamiUsers {
-  const logins = (usersName: string, passwordsName: string, defaultUser: string): Login[] => {
+  const logins = (
+    usersName: string,
+    passwordsName: string,
+    defaultUser: string,
+  ): UserPassword[] => {
     const valuesOf = (name: string): readonly string[] =>
       itemsOf(environment[name] ?? '', name.endsWith('S') ? /[,;\s]/ : /\n/)
     const [named, passwords] = [valuesOf(usersName), valuesOf(passwordsName)]

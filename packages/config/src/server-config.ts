@@ -8,7 +8,7 @@ import { isProviderKey, redactResolved } from '@trimaran/security/config-provide
 import { authorizerNotices } from './authorizer-notices.ts'
 import { consoleConfigOf } from './console-config.ts'
 import type { ListenerLimits } from './listener-limits.ts'
-import { settleEmptyValues } from './empty-values.ts'
+import { dropInvalidEmptyValues } from './empty-values.ts'
 import type { Environment } from './environment.ts'
 import { checkIgnoredSecurity } from './ignored-security.ts'
 import { initialAclNotices } from './initial-acls.ts'
@@ -23,11 +23,11 @@ import type { BindAddress } from '@trimaran/runtime/addresses'
 import { type MemoryBudgets, memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { fitToMemory } from './fit-to-memory.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
-import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
+import { addressesOf, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
-import { type MeetingConfig, meetingOf, zookeeperNotices } from './zookeeper.ts'
+import { type MeetingConfig, discoveryConfigOf, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
 import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
@@ -143,8 +143,10 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const place = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
-  const meeting = isAlone ? meetingOf(given, place, withoutLoneDefaults(properties, given)) : null
-  const zookeeper = zookeeperNotices(given, meeting)
+  const discovery = isAlone
+    ? discoveryConfigOf(given, place, withoutSingleNodeDefaults(properties, given))
+    : null
+  const zookeeper = zookeeperNotices(given, discovery)
   const httpListener = httpAddressOf(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
@@ -154,16 +156,16 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
     isClusterIdGiven: givenClusterId !== null,
     voters: ownVoters,
     bootstrapServers: joins,
-    meeting,
+    meeting: discovery,
     sharedListenerName: null,
     ...addresses,
     listeners:
       isDerived && !addresses.isSecured
-        ? withReleasedPort(addresses.listeners)
+        ? withLegacyDefaultPort(addresses.listeners)
         : addresses.listeners,
     links: linkPlanOf(given, {
       ...addresses,
-      meeting,
+      discovery,
       isSoleVoter: isOnly,
       controllers: [...ownVoters, ...joins],
     }),
@@ -196,7 +198,7 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
 function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   const { fromEnvironment } = merged
   const given = new Map(merged.resolved)
-  const ofEmpty = settleEmptyValues(given, defaults)
+  const ofEmpty = dropInvalidEmptyValues(given, defaults)
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   const givenId = applyOrdinal(given, nodeIdOf(given))
@@ -281,7 +283,7 @@ function rolesOf(
  * A single node cannot host several replicas of the internal topics. Kafka's single-node sample
  * config also sets these to 1.
  */
-const loneKeys = [
+const singleNodeKeys = [
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
   'transaction.state.log.min.isr',
@@ -291,16 +293,18 @@ function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): M
   const properties = new Map(
     [...given].filter(([key]) => settingDef(key) !== undefined || isProviderKey(key)),
   )
-  if (isOnly) for (const key of loneKeys) if (!properties.has(key)) properties.set(key, '1')
+  if (isOnly) for (const key of singleNodeKeys) if (!properties.has(key)) properties.set(key, '1')
   return properties
 }
 
-const withoutLoneDefaults = (
+const withoutSingleNodeDefaults = (
   properties: ReadonlyMap<string, string>,
   given: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> =>
   new Map(
-    [...properties].filter(([key]) => !loneKeys.includes(key) || (given.get(key) ?? '') !== ''),
+    [...properties].filter(
+      ([key]) => !singleNodeKeys.includes(key) || (given.get(key) ?? '') !== '',
+    ),
   )
 
 export function directoriesOf(

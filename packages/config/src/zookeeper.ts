@@ -52,7 +52,7 @@ export interface MeetingConfig {
   readonly properties: ReadonlyMap<string, string>
 }
 
-interface Place extends NodeAddresses {
+interface NodeContext extends NodeAddresses {
   readonly nodeId: NodeId
   readonly isIdGiven: boolean
   /** The settings come from the environment of a container. */
@@ -80,15 +80,15 @@ const defaultZookeeperPort = 2181
 const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 
-export function meetingOf(
+export function discoveryConfigOf(
   given: ReadonlyMap<string, string>,
-  place: Place,
+  place: NodeContext,
   properties: ReadonlyMap<string, string>,
 ): MeetingConfig {
   const { nodeId, isIdGiven, isContainer } = place
   const connect = given.get('zookeeper.connect') ?? ''
   const countKey = countKeys.find(each => Number(given.get(each)) > 1)
-  const signOfId = nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
+  const idHint = nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
   return {
     connect,
     ensemble: ensembleOf(given),
@@ -96,10 +96,10 @@ export function meetingOf(
       timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
     isContainer,
-    signOfOthers: countKey === undefined ? signOfId : `${countKey}=${given.get(countKey)}`,
-    mayHaveLoneNeighbour: countKey === undefined && signOfId !== null,
+    signOfOthers: countKey === undefined ? idHint : `${countKey}=${given.get(countKey)}`,
+    mayHaveLoneNeighbour: countKey === undefined && idHint !== null,
     votersLine: votersLine(given, place),
-    ...betweenBrokers(given, place),
+    ...interBrokerAddresses(given, place),
     properties,
   }
 }
@@ -131,7 +131,7 @@ export function parseEnsemble(connect: string): EnsembleAddress | null {
  * their compose files publish no other port. Nodes therefore share that listener unless a separate
  * inter-node port is configured.
  */
-function betweenBrokers(
+function interBrokerAddresses(
   given: ReadonlyMap<string, string>,
   { listeners, advertised: alone, nodeAdvertised }: NodeAddresses,
 ): Pick<MeetingConfig, 'sharedListener' | 'nodeAdvertised' | 'advertised'> {
@@ -145,14 +145,23 @@ function betweenBrokers(
   )
   const advertised = isNamed ? alone : alone.map(each => ({ ...each, host: hostname() }))
   const served = advertised.filter(({ name }) => listeners.some(each => each.name === name))
-  const told = served.find(({ name }) => name === wanted) ?? served[0]
-  const sharedListener = listeners.find(({ name }) => name === told?.name)
+  const interBroker = served.find(({ name }) => name === wanted) ?? served[0]
+  const sharedListener = listeners.find(({ name }) => name === interBroker?.name)
   const hasOwnPort =
     ['node.listener', 'node.advertised.listener'].some(isGiven) ||
     controllerListener(given, 'listeners') !== null
-  if (hasOwnPort || told === undefined || sharedListener === undefined || told.port === 0)
+  if (
+    hasOwnPort ||
+    interBroker === undefined ||
+    sharedListener === undefined ||
+    interBroker.port === 0
+  )
     return { sharedListener: null, nodeAdvertised, advertised }
-  return { sharedListener, nodeAdvertised: { host: told.host, port: told.port }, advertised }
+  return {
+    sharedListener,
+    nodeAdvertised: { host: interBroker.host, port: interBroker.port },
+    advertised,
+  }
 }
 
 /** The discovery state that is stored in the broker's data directory. */
@@ -181,9 +190,9 @@ export function storedMeeting(place: {
 /** Returns a notice about ZooKeeper keys that have no effect. */
 export function zookeeperNotices(
   given: ReadonlyMap<string, string>,
-  meeting: MeetingConfig | null,
+  discovery: MeetingConfig | null,
 ): readonly ConfigNotice[] {
-  const used = meeting?.ensemble == null ? [] : ['zookeeper.connect', ...timeoutKeys]
+  const used = discovery?.ensemble == null ? [] : ['zookeeper.connect', ...timeoutKeys]
   const ignored = [...given]
     .filter(([key, text]) => key.startsWith('zookeeper.') && text !== '' && !used.includes(key))
     .map(([key]) => key)
@@ -194,13 +203,13 @@ export function zookeeperNotices(
       { level: 'info', phrase: 'ZooKeeper is used only for broker discovery', fields: removable },
     ]
   const phrase = 'ZooKeeper is not used: metadata is stored in the controller quorum'
-  if (meeting === null || meeting.connect === '')
+  if (discovery === null || discovery.connect === '')
     return [{ level: 'info', phrase, fields: removable }]
-  const hint = `'${meeting.connect}' is not host:port,…/path, so this node cannot discover other brokers`
+  const hint = `'${discovery.connect}' is not host:port,…/path, so this node cannot discover other brokers`
   return [{ level: 'warn', phrase, fields: { ignored, hint } }]
 }
 
-function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
+function votersLine(given: ReadonlyMap<string, string>, place: NodeContext): string {
   const { nodeId, isContainer } = place
   const count = Math.max(fewestNodes, ...countKeys.map(key => Number(given.get(key) ?? 0)))
   const first = nodeId === 0 ? 0 : 1
@@ -221,7 +230,7 @@ function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
  * Returns the host name at which other brokers can reach this one, avoiding a container's generated
  * name.
  */
-function ownName({ advertised }: Place): string {
+function ownName({ advertised }: NodeContext): string {
   const machine = hostname()
   if (!isGeneratedHost(machine)) return machine
   const named = advertised.find(

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { apis } from '@trimaran/protocol'
-import type { BacklogPace } from './backlog-pace.ts'
+import type { BacklogThrottle } from './backlog-pace.ts'
 import type { ByteBudget } from './byte-budget.ts'
 import type { FirstFetches } from './first-fetches.ts'
 import { Reservation, type ResponseBudget } from './response-budget.ts'
@@ -11,10 +11,10 @@ const inFlightMax = 64
  * In-flight requests that every connection is guaranteed: the Kafka clients' default for
  * max.in.flight.requests.per.connection.
  */
-const ownInFlight = 5
+const guaranteedInFlight = 5
 /**
- * Node-wide limit on in-flight requests beyond each connection's `ownInFlight`. Requests queue in
- * the logs and in replication, and a longer queue delays every response
+ * Node-wide limit on in-flight requests beyond each connection's `guaranteedInFlight`. Requests
+ * queue in the logs and in replication, and a longer queue delays every response
  * (docs/internals/performance.md).
  */
 const pipelinedMax = 16
@@ -53,7 +53,7 @@ const progressBytes = 64 * 1024
  * The connection that is privileged to finish its frame (see `ByteBudget`) loses the privilege if
  * it sends nothing for this long.
  */
-const privilegedSilenceMs = 50
+const privilegedIdleMs = 50
 /**
  * Produce responses are always small, and Produce is the only request that clients pipeline for
  * speed.
@@ -93,7 +93,7 @@ const neverWaitingKeys: ReadonlySet<number> = new Set(
 export interface SharedLimits {
   readonly requests: ByteBudget
   readonly responses: ResponseBudget
-  readonly pace: BacklogPace
+  readonly pace: BacklogThrottle
   readonly firstFetches: FirstFetches
   /** In-flight requests beyond each connection's guaranteed number. */
   pipelinedCount: number
@@ -121,11 +121,11 @@ export class Admission {
   readonly #socket: Socket
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
-  readonly #askAgain: () => void
+  readonly #recheck: () => void
   /** This client's bytes in the request budget: buffered and in flight. */
   #heldBytes = 0
-  /** The part of `heldBytes` that belongs to complete frames. */
-  #wholeBytes = 0
+  /** The part of `#heldBytes` that belongs to complete frames. */
+  #completeBytes = 0
   #inFlightBytes = 0
   /** Bytes of responses that are queued behind earlier ones. */
   #unwrittenBytes = 0
@@ -135,7 +135,7 @@ export class Admission {
   /** When the current wait for more of the frame started; null while the socket is paused. */
   #sendsSinceMs: number | null = null
   /** Time without progress that accumulated before the socket was last paused. */
-  #silentMs = 0
+  #stalledMs = 0
   #sentBytes = 0
   #privilegeTimer: NodeJS.Timeout | null = null
   #hasLeft = false
@@ -148,14 +148,14 @@ export class Admission {
   /** Set while the client is being delayed. */
   #pause: NodeJS.Timeout | null = null
   /** The client has been delayed and is still backlogged. */
-  #isPaced = false
+  #isThrottled = false
 
   /** `recheck` is called when memory becomes available, and when the client's delay ends. */
-  constructor(socket: Socket, shared: SharedLimits, nowMs: () => number, askAgain: () => void) {
+  constructor(socket: Socket, shared: SharedLimits, nowMs: () => number, recheck: () => void) {
     this.#socket = socket
     this.#shared = shared
     this.#nowMs = nowMs
-    this.#askAgain = askAgain
+    this.#recheck = recheck
     this.#readMs = nowMs()
     this.recordRoom = new Reservation(shared.responses)
   }
@@ -175,7 +175,8 @@ export class Admission {
     if (isSlowReader && (holdsUpRequests || !responses.hasRoomForRecords))
       return `the client has not read its response in ${unreadStallMs} ms while other clients wait for memory`
     const isSlowSender =
-      this.#sendsSinceMs !== null && this.#silentMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
+      this.#sendsSinceMs !== null &&
+      this.#stalledMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
     if (isSlowSender && holdsUpRequests)
       return `the client has made no progress sending its request in ${unfinishedStallMs} ms while other clients wait for memory`
     return null
@@ -190,14 +191,14 @@ export class Admission {
 
   /** Records a completely received frame. `byteCount` includes its size field. */
   finished(byteCount: number): void {
-    this.#wholeBytes += byteCount
+    this.#completeBytes += byteCount
     this.#shared.requests.finished(this, byteCount)
     this.#progressed()
   }
 
   #progressed(): void {
     this.#sentBytes = 0
-    this.#silentMs = 0
+    this.#stalledMs = 0
     this.#sendsSinceMs = null
   }
 
@@ -219,23 +220,23 @@ export class Admission {
    * Resumes reading, or pauses until the request budget has capacity. `isWaiting` means that a
    * complete frame awaits admission.
    */
-  readOn(isWaiting: boolean): void {
+  readIfAllowed(isWaiting: boolean): void {
     const { requests } = this.#shared
     const isSmall = this.#heldBytes < ownRequestBytes
     if (!isSmall && !requests.mayRead(this)) {
       // Pause first, because `wait` may call back synchronously.
       this.#stopReading()
-      requests.wait(this, this.#askAgain)
+      requests.wait(this, this.#recheck)
       return
     }
     this.#socket.resume()
-    const isAmidFrame = !isWaiting && this.#heldBytes > this.#wholeBytes
+    const isAmidFrame = !isWaiting && this.#heldBytes > this.#completeBytes
     if (isAmidFrame) this.#sendsSinceMs ??= this.#nowMs()
     // A client without a large partial frame may be idle for a long time, so it must not keep the
     // privilege.
     if (isSmall || !isAmidFrame) requests.leave(this)
     else if (requests.isPrivileged(this)) {
-      this.#privilegeTimer ??= setTimeout(() => requests.passOn(this), privilegedSilenceMs).unref()
+      this.#privilegeTimer ??= setTimeout(() => requests.passOn(this), privilegedIdleMs).unref()
       this.#privilegeTimer.refresh()
     }
   }
@@ -248,7 +249,7 @@ export class Admission {
 
   #stopReading(): void {
     this.#socket.pause()
-    if (this.#sendsSinceMs !== null) this.#silentMs += this.#nowMs() - this.#sendsSinceMs
+    if (this.#sendsSinceMs !== null) this.#stalledMs += this.#nowMs() - this.#sendsSinceMs
     this.#sendsSinceMs = null
   }
 
@@ -261,7 +262,8 @@ export class Admission {
     const { responses, pipelinedCount } = this.#shared
     if (
       inFlight.length >= inFlightMax ||
-      (inFlight.length >= ownInFlight && (this.#isPaced || pipelinedCount >= pipelinedMax))
+      (inFlight.length >= guaranteedInFlight &&
+        (this.#isThrottled || pipelinedCount >= pipelinedMax))
     ) {
       this.#backlogged()
       return false
@@ -278,7 +280,7 @@ export class Admission {
     // Under memory pressure, a client must read its pending responses before it gets more.
     if (!responses.hasRoomForRecords && this.#socket.writableNeedDrain) return false
     if (responses.hasRoom || neverWaitingKeys.has(apiKey)) return true
-    responses.wait(this, this.#askAgain)
+    responses.wait(this, this.#recheck)
     return false
   }
 
@@ -288,31 +290,31 @@ export class Admission {
     if (this.#mayFetch) return false
     firstFetches.wait(this, () => {
       this.#mayFetch = true
-      this.#askAgain()
+      this.#recheck()
     })
     return true
   }
 
   /**
    * Called when the client is at its in-flight limit and another request is waiting. If that
-   * persists, its requests are delayed and it is limited to `ownInFlight`.
+   * persists, its requests are delayed and it is limited to `guaranteedInFlight`.
    */
   #backlogged(): void {
     const nowMs = this.#nowMs()
     this.#backlogSinceMs ??= nowMs
     if (nowMs - this.#backlogSinceMs < backlogMs) return
     const waitMs = this.#shared.pace.waitMs()
-    this.#isPaced = waitMs > 0
-    if (!this.#isPaced) return
+    this.#isThrottled = waitMs > 0
+    if (!this.#isThrottled) return
     this.#pause = setTimeout(() => {
       this.#pause = null
-      this.#askAgain()
+      this.#recheck()
     }, waitMs)
   }
   /** Called when the client has no complete request waiting. */
   caughtUp(): void {
     this.#backlogSinceMs = null
-    this.#isPaced = false
+    this.#isThrottled = false
   }
 
   /**
@@ -322,7 +324,7 @@ export class Admission {
   begin(request: RequestInFlight, inFlightCount: number, nowMs: number): void {
     if (this.#backlogSinceMs === null) this.#shared.pace.servesOthers(nowMs)
     this.#inFlightBytes += request.heldBytes
-    request.isPipelined = inFlightCount >= ownInFlight
+    request.isPipelined = inFlightCount >= guaranteedInFlight
     if (request.isPipelined) this.#shared.pipelinedCount++
   }
 
@@ -335,7 +337,7 @@ export class Admission {
     if (isFetch(request.apiKey)) this.recordRoom.keep(0)
     this.#inFlightBytes -= request.heldBytes
     this.#heldBytes -= request.heldBytes
-    this.#wholeBytes -= request.heldBytes
+    this.#completeBytes -= request.heldBytes
     this.#shared.requests.release(request.heldBytes, request.heldBytes)
   }
 
@@ -350,7 +352,7 @@ export class Admission {
     firstFetches.leave(this)
     requests.leave(this)
     const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes
-    requests.release(this.#heldBytes - keptBytes, this.#wholeBytes - keptBytes)
+    requests.release(this.#heldBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.leave(this)
     this.recordRoom.close()

@@ -12,12 +12,12 @@ interface Bounds {
  * leader whose clients are waiting.
  */
 const boundsAlone: Bounds = { busyShare: 0.5, waitMaxMs: 20 }
-const boundsBesideOthers: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
+const boundsWithOthers: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
 /**
  * Minimum interval between adjustments of the delay. Event loop utilization is too noisy over a
  * shorter one.
  */
-const judgeEveryMs = 20
+const adjustIntervalMs = 20
 /**
  * The delay resets when no backlogged client has queried it for this long. Other clients count as
  * inactive after the same time.
@@ -35,10 +35,10 @@ const shrinkFactor = 0.8
  * The delay grows while the event loop is busy, and decays to zero otherwise, so a single client on
  * a machine with spare capacity gets the node's full throughput.
  */
-export class BacklogPace {
+export class BacklogThrottle {
   readonly #nowMs: () => number
   readonly #busyShare: () => number
-  #judgedMs: number
+  #adjustedMs: number
   #othersMs = Number.NEGATIVE_INFINITY
   #waitMs = 0
 
@@ -46,11 +46,11 @@ export class BacklogPace {
   constructor(nowMs: () => number, busyShare: () => number) {
     this.#nowMs = nowMs
     this.#busyShare = busyShare
-    this.#judgedMs = nowMs()
+    this.#adjustedMs = nowMs()
   }
 
   /** Returns the current delay; 0 if no client is being delayed. */
-  get presentWaitMs(): number {
+  get currentWaitMs(): number {
     return this.#isForgotten(this.#nowMs()) ? 0 : this.#waitMs
   }
 
@@ -61,21 +61,21 @@ export class BacklogPace {
   /** Returns the delay for a backlogged client's next request; 0 if there is none. */
   waitMs(): number {
     const nowMs = this.#nowMs()
-    if (nowMs - this.#judgedMs >= judgeEveryMs) {
+    if (nowMs - this.#adjustedMs >= adjustIntervalMs) {
       if (this.#isForgotten(nowMs)) this.#waitMs = 0
-      this.#judgedMs = nowMs
-      this.#judge(nowMs - this.#othersMs > forgottenAfterMs ? boundsAlone : boundsBesideOthers)
+      this.#adjustedMs = nowMs
+      this.#adjust(nowMs - this.#othersMs > forgottenAfterMs ? boundsAlone : boundsWithOthers)
     }
     return this.#waitMs
   }
 
-  #judge({ busyShare, waitMaxMs }: Bounds): void {
+  #adjust({ busyShare, waitMaxMs }: Bounds): void {
     const isBusy = this.#busyShare() > busyShare
     if (isBusy) this.#waitMs = Math.min(Math.max(this.#waitMs * growthFactor, waitMinMs), waitMaxMs)
     else this.#waitMs = this.#waitMs * shrinkFactor < waitMinMs ? 0 : this.#waitMs * shrinkFactor
   }
 
   #isForgotten(nowMs: number): boolean {
-    return nowMs - this.#judgedMs > forgottenAfterMs
+    return nowMs - this.#adjustedMs > forgottenAfterMs
   }
 }

@@ -19,7 +19,7 @@ export class ByteBudget {
   readonly #limitBytes: number
   readonly #waiting = new Map<object, () => void>()
   #heldBytes = 0
-  #wholeBytes = 0
+  #completeBytes = 0
   #privileged: object | null = null
   #isAdmitting = false
 
@@ -36,7 +36,7 @@ export class ByteBudget {
   }
 
   get #unfinishedBytes(): number {
-    return this.#heldBytes - this.#wholeBytes
+    return this.#heldBytes - this.#completeBytes
   }
 
   get hasWaiters(): boolean {
@@ -67,14 +67,14 @@ export class ByteBudget {
 
   /** Records that `count` of the held bytes now form a complete frame of `client`. */
   finished(client: object, count: number): void {
-    this.#wholeBytes += count
+    this.#completeBytes += count
     if (this.#privileged === client) this.#privileged = null
   }
 
-  /** Releases `count` bytes, of which `wholeCount` belong to complete frames. */
-  release(count: number, wholeCount: number): void {
+  /** Releases `count` bytes, of which `completeCount` belong to complete frames. */
+  release(count: number, completeCount: number): void {
     this.#heldBytes -= count
-    this.#wholeBytes -= wholeCount
+    this.#completeBytes -= completeCount
     this.#admit()
   }
 
@@ -98,7 +98,7 @@ export class ByteBudget {
   unblock(): void {
     const [first] = this.#waiting
     if (first === undefined || this.#privileged !== null) return
-    if (this.#wholeBytes >= this.#limitBytes) return
+    if (this.#completeBytes >= this.#limitBytes) return
     this.#privileged = first[0]
     this.#waiting.delete(first[0])
     first[1]()
@@ -116,7 +116,7 @@ export class ByteBudget {
       if (!this.hasRoom) {
         const isFull = this.#heldBytes >= this.#limitBytes
         if (this.#privileged !== null) break
-        if (isFull && this.#wholeBytes >= this.#limitBytes * parkedShare) break
+        if (isFull && this.#completeBytes >= this.#limitBytes * parkedShare) break
         this.#privileged = client
       }
       this.#waiting.delete(client)

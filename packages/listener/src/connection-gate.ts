@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net'
 import { type LogEvent, TokenBucket, TokenBuckets } from '@trimaran/common'
 import { plainAddress } from '@trimaran/runtime/addresses'
-import type { ConnectionRules, Limit } from '@trimaran/config/connection-rules'
+import type { ConnectionRules, ConnectionLimit } from '@trimaran/config/connection-rules'
 
-const noLimit: Limit = { count: Infinity, perSecond: Infinity }
+const noLimit: ConnectionLimit = { count: Infinity, perSecond: Infinity }
 export const noRules: ConnectionRules = {
   broker: noLimit,
   ofListener: () => noLimit,
@@ -69,12 +69,12 @@ export class ConnectionGate {
     // `close` follows every error.
     socket.on('error', () => {})
     const reached = this.#reachedCount(rules, listenerName, ip)
-    if (reached !== null) return this.#refuse(socket, ip, reached)
+    if (reached !== null) return this.#reject(socket, ip, reached)
     const overMs = this.#overIpRateMs(rules, ip)
-    if (overMs > 0) return this.#refuse(socket, ip, 'connection_creation_rate', overMs)
-    const mustWait = this.#waiting.has(listenerName) || this.#takeTurn(rules, listenerName) > 0
+    if (overMs > 0) return this.#reject(socket, ip, 'connection_creation_rate', overMs)
+    const mustWait = this.#waiting.has(listenerName) || this.#acquireRate(rules, listenerName) > 0
     if (mustWait && this.#held.size >= waitingMax)
-      return this.#refuse(socket, ip, 'max.connection.creation.rate')
+      return this.#reject(socket, ip, 'max.connection.creation.rate')
     this.#change(listenerName, ip, 1)
     socket.once('close', () => this.#change(listenerName, ip, -1))
     return mustWait ? this.#wait(socket, listenerName, serve) : serve()
@@ -124,7 +124,7 @@ export class ConnectionGate {
    * Returns how long the listener's next connection must wait. If that is 0, the connection has
    * been counted.
    */
-  #takeTurn(rules: ConnectionRules, listenerName: string): number {
+  #acquireRate(rules: ConnectionRules, listenerName: string): number {
     const nowMs = this.#nowMs()
     const rates = [
       ['', listenerName === rules.reservedListener ? Infinity : rules.broker.perSecond],
@@ -166,7 +166,7 @@ export class ConnectionGate {
     for (const [listenerName, queue] of Array.from(this.#waiting)) {
       const before = queue.size
       for (const [socket, serve] of queue) {
-        const waitMs = socket.destroyed ? 0 : this.#takeTurn(rules, listenerName)
+        const waitMs = socket.destroyed ? 0 : this.#acquireRate(rules, listenerName)
         if (waitMs > 0) {
           nextMs = Math.min(nextMs, waitMs)
           break
@@ -186,7 +186,7 @@ export class ConnectionGate {
     socket.once('close', () => this.#held.delete(socket))
   }
 
-  #refuse(socket: Socket, ip: string, limit: string, afterMs = 0): void {
+  #reject(socket: Socket, ip: string, limit: string, afterMs = 0): void {
     // Delayed closes use at most half of the wait slots, so that one address cannot crowd out the
     // others.
     if (afterMs === 0 || this.#held.size >= waitingMax / 2) socket.destroy()

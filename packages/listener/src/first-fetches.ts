@@ -14,7 +14,7 @@ export class FirstFetches {
   readonly #waiting = new Map<object, () => void>()
   #isTicking = false
   #hasAccepted = false
-  #turnCount = 0
+  #iterationCount = 0
 
   get mustWait(): boolean {
     return this.#isTicking
@@ -40,8 +40,8 @@ export class FirstFetches {
     const isBusy = this.#hasAccepted
     this.#hasAccepted = false
     const [first] = this.#waiting
-    if (first !== undefined && (!isBusy || ++this.#turnCount >= acceptsPerFetch)) {
-      this.#turnCount = 0
+    if (first !== undefined && (!isBusy || ++this.#iterationCount >= acceptsPerFetch)) {
+      this.#iterationCount = 0
       this.#waiting.delete(first[0])
       first[1]()
     }

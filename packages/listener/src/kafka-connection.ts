@@ -17,7 +17,7 @@ import {
 } from '@trimaran/common'
 import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
-import { Login, type LoginRules, waitsForSasl } from './login.ts'
+import { ConnectionAuthenticator, type AuthenticationRules, waitsForSasl } from './login.ts'
 import type { RareLines } from './rare-lines.ts'
 import { Mute } from './mute.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
@@ -26,7 +26,7 @@ import type { ConnectionLimits } from '@trimaran/config/listener-limits'
  * Maximum frames per connection per event loop iteration, so that a burst of small requests does
  * not block the loop.
  */
-const framesPerTurn = 64
+const framesPerIteration = 64
 /**
  * Bytes to read ahead while earlier requests are in flight; enough for a few hundred small
  * requests. A paused socket never reports a reset, so without read-ahead a dead client would hold
@@ -75,7 +75,7 @@ export class KafkaConnection {
   readonly #frames: FrameReader
   readonly #admission: Admission
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
-  #login: Login | null = null
+  #authenticator: ConnectionAuthenticator | null = null
   readonly #mute: Mute
   readonly #slots: Slot[] = []
   /** Buffers whose write has failed. */
@@ -86,7 +86,7 @@ export class KafkaConnection {
   #waitsSinceMs: number | null = null
   readonly #openedMs: number
   #lastActiveMs: number
-  #turnPending = false
+  #isYielding = false
   #uncorkPending = false
   /**
    * When the client sent FIN; null if it has not. Requests sent before the FIN are still handled.
@@ -96,19 +96,24 @@ export class KafkaConnection {
   #closing = false
   #ended = false
 
-  constructor(socket: Socket, context: ClosableContext, host: ConnectionHost, login?: LoginRules) {
+  constructor(
+    socket: Socket,
+    context: ClosableContext,
+    host: ConnectionHost,
+    login?: AuthenticationRules,
+  ) {
     this.#socket = socket
     this.context = context
     this.#host = host
     this.#frames = new FrameReader(host.limits.requestMaxBytes)
     this.#openedMs = host.nowMs()
     this.#lastActiveMs = this.#openedMs
-    this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#work())
+    this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#processFrames())
     this.#mute = new Mute(context, () => this.#afterMute())
     context.recordRoom = this.#admission.recordRoom
     if (login !== undefined) {
-      this.#login = new Login(socket, context, host, login, {
-        succeeded: rest => this.#loggedIn(rest),
+      this.#authenticator = new ConnectionAuthenticator(socket, context, host, login, {
+        succeeded: rest => this.#authenticated(rest),
         failed: () => this.finish(),
       })
     }
@@ -116,18 +121,18 @@ export class KafkaConnection {
     socket.on('data', chunk => this.#received(chunk))
     socket.on('drain', () => {
       this.#admission.countUnread()
-      this.#work()
+      this.#processFrames()
     })
     socket.on('end', () => this.#halfClosed())
     socket.on('error', err =>
-      this.#host.logEvent('debug', 'connection failed', { ...this.#names(), err }),
+      this.#host.logEvent('debug', 'connection failed', { ...this.#logFields(), err }),
     )
-    socket.on('close', () => this.#gone())
+    socket.on('close', () => this.#onClosed())
   }
 
   /** Returns whether the connection has exceeded one of its timeouts and should be closed. */
   isStalled(): boolean {
-    if (this.#login?.isOverdue() === true) return true
+    if (this.#authenticator?.isOverdue() === true) return true
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
     const nowMs = this.#host.nowMs()
     const isBusy = this.#slots.length > 0
@@ -162,33 +167,33 @@ export class KafkaConnection {
   #received(chunk: Buffer): void {
     if (this.#closing) return
     this.#lastActiveMs = this.#host.nowMs()
-    if (this.#login !== null) {
-      this.#login.received(chunk)
+    if (this.#authenticator !== null) {
+      this.#authenticator.received(chunk)
       return
     }
     this.#frames.add(chunk)
     this.#admission.received(chunk.length)
-    this.#work()
+    this.#processFrames()
   }
 
-  #loggedIn(rest: readonly Buffer[]): void {
-    this.#login = null
+  #authenticated(rest: readonly Buffer[]): void {
+    this.#authenticator = null
     if (rest.length > 0) this.#received(Buffer.concat(rest))
-    else this.#work()
+    else this.#processFrames()
   }
 
   /** Handles as many complete frames as the limits allow, then pauses or resumes the socket. */
-  #work(): void {
-    if (this.#turnPending || this.#closing || this.#login !== null) return
+  #processFrames(): void {
+    if (this.#isYielding || this.#closing || this.#authenticator !== null) return
     let isFull = false
     for (let handled = 0; !isFull; handled++) {
-      if (handled === framesPerTurn) {
-        this.#nextTurn()
+      if (handled === framesPerIteration) {
+        this.#yieldToEventLoop()
         return
       }
       // No frames are assembled while muted, so a muted client holds little of the shared request
       // memory.
-      if (this.#mute.holds()) {
+      if (this.#mute.isMuted()) {
         isFull = this.#next !== null || this.#frames.bufferedBytes > 0
         break
       }
@@ -208,7 +213,7 @@ export class KafkaConnection {
     if (this.#closing) return
     if (!isFull && this.#inputEndedMs !== null) this.finish()
     else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#admission.holdBack()
-    else this.#admission.readOn(isFull)
+    else this.#admission.readIfAllowed(isFull)
   }
 
   /**
@@ -218,7 +223,7 @@ export class KafkaConnection {
   #afterMute(): void {
     this.#lastActiveMs = this.#host.nowMs()
     if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
-    this.#work()
+    this.#processFrames()
   }
 
   #peek(): Uint8Array | null {
@@ -284,7 +289,7 @@ export class KafkaConnection {
     if (this.context.closed) return
     this.#lastActiveMs = this.#host.nowMs()
     this.#flush()
-    this.#work()
+    this.#processFrames()
   }
 
   #flush(): void {
@@ -312,7 +317,7 @@ export class KafkaConnection {
     const isAlone = response.length === 1 && this.#slots.length === 1
     if (!isAlone && this.#socket.writableCorked === 0) this.#socket.cork()
     for (const part of response) {
-      if (isOwned(part)) this.#socket.write(part, error => this.#giveBack(part, error))
+      if (isOwned(part)) this.#socket.write(part, error => this.#freeAfterWrite(part, error))
       else this.#socket.write(part)
     }
   }
@@ -321,7 +326,7 @@ export class KafkaConnection {
    * Frees a buffer after it was written. After a failed write, the kernel may read it until the
    * socket is closed.
    */
-  #giveBack(part: Uint8Array, error: Error | null | undefined): void {
+  #freeAfterWrite(part: Uint8Array, error: Error | null | undefined): void {
     if (error === null || error === undefined || this.context.closed) free(part)
     else this.#unsent.push(part)
   }
@@ -345,24 +350,24 @@ export class KafkaConnection {
     else setImmediate(uncork)
   }
 
-  #nextTurn(): void {
-    this.#turnPending = true
+  #yieldToEventLoop(): void {
+    this.#isYielding = true
     this.#socket.pause()
     setImmediate(() => {
-      this.#turnPending = false
-      this.#work()
+      this.#isYielding = false
+      this.#processFrames()
     })
   }
 
   /** The client has sent FIN. As in Kafka, its earlier requests still get responses. */
   #halfClosed(): void {
     this.#inputEndedMs = this.#host.nowMs()
-    this.#login?.inputEnded()
-    this.#work()
+    this.#authenticator?.inputEnded()
+    this.#processFrames()
   }
 
   #logClose(reason: string): void {
-    const [phrase, fields] = ['connection closed by this broker', { ...this.#names(), reason }]
+    const [phrase, fields] = ['connection closed by this broker', { ...this.#logFields(), reason }]
     if (reason === tlsOnPlaintext) {
       const hint =
         "set the client's security.protocol to PLAINTEXT or SASL_PLAINTEXT, or connect to a TLS listener"
@@ -392,7 +397,7 @@ export class KafkaConnection {
     this.#socket.once('close', () => clearTimeout(linger))
   }
 
-  #gone(): void {
+  #onClosed(): void {
     this.#closing = true
     this.#admission.leave(this.context.pendingProduce)
     this.#mute.stop()
@@ -402,7 +407,7 @@ export class KafkaConnection {
     this.#host.closed(this)
   }
 
-  #names(): Record<string, unknown> {
+  #logFields(): Record<string, unknown> {
     const { listenerName, remoteAddress } = this.context
     return { listener: listenerName, remoteAddress }
   }

@@ -10,7 +10,7 @@ import {
 import type { ConnectionContext, OpenConnection } from '@trimaran/broker'
 import type { NamedAddress } from '@trimaran/config/listeners'
 import { plainAddress } from '@trimaran/runtime/addresses'
-import { BacklogPace } from './backlog-pace.ts'
+import { BacklogThrottle } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
 import { ConnectionGate, noRules } from './connection-gate.ts'
 import type { ConnectionRules } from '@trimaran/config/connection-rules'
@@ -90,7 +90,7 @@ export class KafkaListener {
       shared: {
         requests: new ByteBudget(limits.queuedMaxBytes),
         responses: new ResponseBudget(limits.unreadMaxBytes),
-        pace: new BacklogPace(nowMs, busyShare),
+        pace: new BacklogThrottle(nowMs, busyShare),
         firstFetches: new FirstFetches(),
         pipelinedCount: 0,
       },
@@ -149,7 +149,7 @@ export class KafkaListener {
   }
 
   get backlogWaitMs(): number {
-    return this.#host.shared.pace.presentWaitMs
+    return this.#host.shared.pace.currentWaitMs
   }
 
   /**
@@ -233,7 +233,7 @@ export class KafkaListener {
     const ip = plainAddress(socket.remoteAddress ?? '')
     const protocol = this.#options.securityProtocols?.get(listenerName)
     const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
-    if (usesTls(context.securityProtocol)) this.#shakeHands(socket, context)
+    if (usesTls(context.securityProtocol)) this.#startTlsHandshake(socket, context)
     else this.#serve(socket, context)
   }
 
@@ -244,7 +244,7 @@ export class KafkaListener {
     this.#connections.add(new KafkaConnection(socket, context, this.#host, login))
   }
 
-  #shakeHands(socket: Socket, context: ClosableContext): void {
+  #startTlsHandshake(socket: Socket, context: ClosableContext): void {
     const { tls } = this
     assert(tls !== null, 'a TLS listener has no certificate')
     this.#handshakes.add(socket)

@@ -1,4 +1,4 @@
-export interface LoginPoolUser {
+export interface PreAuthPoolUser {
   /** The pool has reclaimed this connection's memory, so the connection must drop its buffers. */
   evicted(): void
 }
@@ -8,9 +8,9 @@ export interface LoginPoolUser {
  * client holds a few hundred bytes briefly, so nothing waits when the pool is full: the connection
  * that has held memory longest is evicted.
  */
-export class LoginPool {
+export class PreAuthMemoryPool {
   readonly #limitBytes: number
-  readonly #held = new Map<LoginPoolUser, number>()
+  readonly #held = new Map<PreAuthPoolUser, number>()
   #heldBytes = 0
 
   constructor(limitBytes: number) {
@@ -21,7 +21,7 @@ export class LoginPool {
     return this.#heldBytes
   }
 
-  hold(user: LoginPoolUser, count: number): void {
+  hold(user: PreAuthPoolUser, count: number): void {
     this.#held.set(user, (this.#held.get(user) ?? 0) + count)
     this.#heldBytes += count
     for (const oldest of this.#held.keys()) {
@@ -31,7 +31,7 @@ export class LoginPool {
     }
   }
 
-  release(user: LoginPoolUser): void {
+  release(user: PreAuthPoolUser): void {
     this.#heldBytes -= this.#held.get(user) ?? 0
     this.#held.delete(user)
   }

@@ -3,13 +3,13 @@ import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { apis, FrameReader, FramingError } from '@trimaran/protocol'
 import type { RequestInFlight } from './admission.ts'
 import type { ConnectionHost } from './kafka-connection.ts'
-import type { LoginPool } from './login-pool.ts'
+import type { PreAuthMemoryPool } from './login-pool.ts'
 
 /** Approximate per-chunk memory overhead. It matters if an attacker sends one byte at a time. */
 const chunkOverheadBytes = 256
 
-export interface LoginRules {
-  readonly pool: LoginPool
+export interface AuthenticationRules {
+  readonly pool: PreAuthMemoryPool
   /** The value of `sasl.server.max.receive.size`. */
   readonly frameBytesMax: number
   readonly loginMaxMs: number
@@ -17,7 +17,7 @@ export interface LoginRules {
   closed(reason: string): void
 }
 
-export interface LoginOutcomes {
+export interface AuthenticationCallbacks {
   /** `rest` is the input that followed the client's last SASL message. */
   succeeded(rest: readonly Buffer[]): void
   /** The connection must be closed once pending writes are flushed. */
@@ -28,12 +28,12 @@ export interface LoginOutcomes {
  * Drives a connection until its client has authenticated. It handles one frame at a time, and does
  * not use the budgets of authenticated connections.
  */
-export class Login {
+export class ConnectionAuthenticator {
   readonly #socket: Socket
   readonly #context: ConnectionContext
   readonly #host: ConnectionHost
-  readonly #rules: LoginRules
-  readonly #outcomes: LoginOutcomes
+  readonly #rules: AuthenticationRules
+  readonly #outcomes: AuthenticationCallbacks
   readonly #frames: FrameReader
   readonly #sinceMs: number
   #state: 'reading' | 'handling' | 'over' = 'reading'
@@ -43,8 +43,8 @@ export class Login {
     socket: Socket,
     context: ConnectionContext,
     host: ConnectionHost,
-    rules: LoginRules,
-    outcomes: LoginOutcomes,
+    rules: AuthenticationRules,
+    outcomes: AuthenticationCallbacks,
   ) {
     this.#socket = socket
     this.#context = context
@@ -69,12 +69,12 @@ export class Login {
     if (this.#state === 'over') return
     this.#frames.add(chunk)
     this.#rules.pool.hold(this, chunk.length + chunkOverheadBytes)
-    this.#work()
+    this.#processFrames()
   }
 
   inputEnded(): void {
     this.#hasInputEnded = true
-    this.#work()
+    this.#processFrames()
   }
 
   evicted(): void {
@@ -83,7 +83,7 @@ export class Login {
     this.#socket.destroy()
   }
 
-  #work(): void {
+  #processFrames(): void {
     if (this.#state !== 'reading') return
     let frame
     try {
@@ -101,7 +101,7 @@ export class Login {
   #handle(frame: Uint8Array): void {
     this.#state = 'handling'
     this.#host.handle(this.#context, frame).then(
-      response => this.#answer(response ?? []),
+      response => this.#respond(response ?? []),
       (error: unknown) => {
         if (error instanceof CloseConnection) return this.#fail(error.message)
         this.#host.failed(error)
@@ -110,14 +110,14 @@ export class Login {
     )
   }
 
-  #answer(response: readonly Uint8Array[]): void {
+  #respond(response: readonly Uint8Array[]): void {
     if (this.#state === 'over') return
     this.#socket.write(Buffer.concat(response))
     if (this.#context.sasl?.hasFailed === true) this.#fail(null)
     else if (this.#context.principal !== null) this.#outcomes.succeeded(this.#end())
     else {
       this.#state = 'reading'
-      this.#work()
+      this.#processFrames()
     }
   }
 

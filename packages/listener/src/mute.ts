@@ -6,16 +6,16 @@ const checkMs = 1_000
 /** Delays the requests of a connection whose client has exceeded a quota. */
 export class Mute {
   readonly #context: ConnectionContext
-  readonly #askAgain: () => void
+  readonly #recheck: () => void
   #timer: NodeJS.Timeout | null = null
 
-  constructor(context: ConnectionContext, askAgain: () => void) {
+  constructor(context: ConnectionContext, recheck: () => void) {
     this.#context = context
-    this.#askAgain = askAgain
+    this.#recheck = recheck
   }
 
   /** Returns whether the connection is muted. If so, the callback is scheduled to check again. */
-  holds(): boolean {
+  isMuted(): boolean {
     const context = this.#context
     if (context.mutedForMs === undefined) return false
     const leftMs = context.mutedForMs()
@@ -27,7 +27,7 @@ export class Mute {
     this.#timer ??= setTimeout(
       () => {
         this.#timer = null
-        this.#askAgain()
+        this.#recheck()
       },
       Math.min(Math.ceil(leftMs), checkMs),
     )

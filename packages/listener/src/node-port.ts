@@ -17,8 +17,8 @@ export const securedPreface = 'TRMN'
  * it sends nothing for this long, or if it is the oldest when too many connections are still
  * unclassified.
  */
-const silentMaxMs = 5_000
-const silentMax = 256
+const classifyTimeoutMs = 5_000
+const unclassifiedMax = 256
 /** On close, how long the last frames to other nodes have to be flushed. */
 const lastFramesMs = 250
 
@@ -40,8 +40,8 @@ export class NodePort {
    * Connections that have sent nothing yet, oldest first. Calling the function classifies one as a
    * Kafka client.
    */
-  readonly #silent = new Map<Socket, () => void>()
-  readonly #ofGrpc = new Set<Socket>()
+  readonly #unclassified = new Map<Socket, () => void>()
+  readonly #grpcSockets = new Set<Socket>()
 
   constructor(options: NodePortOptions) {
     this.#options = options
@@ -67,8 +67,8 @@ export class NodePort {
    */
   close(): void {
     this.#ports.close()
-    for (const socket of this.#silent.keys()) socket.destroy()
-    if (this.#ofGrpc.size > 0) setTimeout(destroyAll, lastFramesMs, this.#ofGrpc).unref()
+    for (const socket of this.#unclassified.keys()) socket.destroy()
+    if (this.#grpcSockets.size > 0) setTimeout(destroyAll, lastFramesMs, this.#grpcSockets).unref()
   }
 
   /**
@@ -77,33 +77,37 @@ export class NodePort {
    */
   accept(socket: Socket): void {
     const settled = (): void => {
-      this.#silent.delete(socket)
-      socket.off('readable', look).off('timeout', isClient).off('end', leave).off('close', settled)
+      this.#unclassified.delete(socket)
+      socket
+        .off('readable', peek)
+        .off('timeout', treatAsClient)
+        .off('end', leave)
+        .off('close', settled)
       socket.setTimeout(0)
     }
-    const look = (): void => {
+    const peek = (): void => {
       const beginning = socket.read(http2Preface.length) as Buffer | null
       if (beginning === null) return
       socket.unshift(beginning)
-      if (![http2Preface, securedPreface].includes(beginning.toString('latin1'))) isClient()
+      if (![http2Preface, securedPreface].includes(beginning.toString('latin1'))) treatAsClient()
       else {
         settled()
         this.#giveToGrpc(socket)
       }
     }
-    const isClient = (): void => {
+    const treatAsClient = (): void => {
       settled()
       this.#options.clients(socket)
     }
     const leave = (): void => void socket.destroy()
-    this.#silent.set(socket, isClient)
+    this.#unclassified.set(socket, treatAsClient)
     // `close` follows every error. An error can also occur just after the socket has been handed
     // off.
     socket.on('error', () => {})
-    socket.on('readable', look).on('timeout', isClient).on('end', leave).on('close', settled)
-    socket.setTimeout(silentMaxMs)
-    const [holdOldest] = this.#silent.values()
-    if (this.#silent.size > silentMax) holdOldest?.()
+    socket.on('readable', peek).on('timeout', treatAsClient).on('end', leave).on('close', settled)
+    socket.setTimeout(classifyTimeoutMs)
+    const [holdOldest] = this.#unclassified.values()
+    if (this.#unclassified.size > unclassifiedMax) holdOldest?.()
   }
 
   /**
@@ -112,8 +116,8 @@ export class NodePort {
    */
   #giveToGrpc(socket: Socket): void {
     socket.allowHalfOpen = false
-    this.#ofGrpc.add(socket)
-    socket.on('close', () => this.#ofGrpc.delete(socket))
+    this.#grpcSockets.add(socket)
+    socket.on('close', () => this.#grpcSockets.delete(socket))
     this.#options.grpc(socket)
   }
 }

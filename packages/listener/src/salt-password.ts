@@ -5,7 +5,7 @@ import type { SaltPassword } from '@trimaran/broker'
 const keyBytes = { sha256: 32, sha512: 64 }
 
 /** Runs one PBKDF2 at a time, because disk I/O shares the libuv thread pool. */
-export function saltPasswordsInTurn(): SaltPassword {
+export function sequentialPasswordSalter(): SaltPassword {
   let last: Promise<unknown> = Promise.resolve()
   return (algorithm, password, salt, iterations) => {
     const run = () => promisify(pbkdf2)(password, salt, iterations, keyBytes[algorithm], algorithm)

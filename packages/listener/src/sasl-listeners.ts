@@ -15,17 +15,17 @@ import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { Settings } from '@trimaran/metadata'
 import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { saltPasswordsInTurn } from './salt-password.ts'
+import { sequentialPasswordSalter } from './salt-password.ts'
 import type { OpenTokenVerifier } from './token-verifier.ts'
-import type { LoginRules } from './login.ts'
-import { LoginPool } from './login-pool.ts'
+import type { AuthenticationRules } from './login.ts'
+import { PreAuthMemoryPool } from './login-pool.ts'
 import { RareLines } from './rare-lines.ts'
 
 /**
  * Authentication takes a few round trips. Without a timeout, unauthenticated clients could hold
  * connection slots for `connections.max.idle.ms`.
  */
-const defaultLoginMaxMs = 10_000
+const defaultAuthTimeoutMs = 10_000
 /**
  * Enough for sixteen frames at the default size limit, or for thousands of ordinary
  * authentications.
@@ -61,8 +61,8 @@ export class SaslListeners {
   readonly #options: SaslListenersOptions
   readonly #listeners = new Map<string, SaslListener>()
   readonly #counts = new Map<string, number>()
-  readonly #lines: RareLines
-  readonly #pool: LoginPool
+  readonly #logger: RareLines
+  readonly #pool: PreAuthMemoryPool
   readonly #tokens: DelegationTokens | null
   readonly #verifiers = new Map<string, OpenTokenVerifier>()
 
@@ -90,11 +90,12 @@ export class SaslListeners {
   private constructor(options: SaslListenersOptions) {
     const { config, clock, logEvent } = options
     this.#options = options
-    this.#lines = new RareLines(logEvent, () => clock.monotonicMs())
+    this.#logger = new RareLines(logEvent, () => clock.monotonicMs())
     const frameSizes = [...config.sasl.values()].map(({ receiveBytesMax }) => receiveBytesMax)
-    this.#pool = new LoginPool(Math.max(poolBytesMin, 2 * Math.max(...frameSizes)))
+    this.#pool = new PreAuthMemoryPool(Math.max(poolBytesMin, 2 * Math.max(...frameSizes)))
     const secretKey = new Settings(config.properties).text('delegation.token.secret.key') ?? ''
-    this.#tokens = secretKey === '' ? null : new DelegationTokens(secretKey, saltPasswordsInTurn())
+    this.#tokens =
+      secretKey === '' ? null : new DelegationTokens(secretKey, sequentialPasswordSalter())
   }
 
   get heldBytes(): number {
@@ -104,10 +105,10 @@ export class SaslListeners {
   /**
    * Creates the SASL session of a new connection, and returns the limits for its authentication.
    */
-  begin(context: ConnectionContext): LoginRules {
+  begin(context: ConnectionContext): AuthenticationRules {
     const { listenerName, remoteAddress } = context
     const listener = must(this.#listeners.get(listenerName), 'a listener with SASL has mechanisms')
-    const { loginMaxMs = defaultLoginMaxMs } = this.#options
+    const { loginMaxMs = defaultAuthTimeoutMs } = this.#options
     context.sasl = new SaslSession(listener, context)
     return {
       pool: this.#pool,
@@ -115,7 +116,7 @@ export class SaslListeners {
       // A failed OAUTHBEARER exchange has two responses, and each is delayed.
       loginMaxMs: loginMaxMs + 2 * listener.failureDelayMs,
       closed: reason =>
-        this.#lines.warn('connection closed before authentication completed', listenerName, {
+        this.#logger.warn('connection closed before authentication completed', listenerName, {
           remoteAddress,
           reason,
         }),
@@ -175,7 +176,7 @@ export class SaslListeners {
     const key = `${listener} ${event}`
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1)
     if (reason !== undefined)
-      this.#lines.warn('authentication failed', listener, { remoteAddress, reason })
+      this.#logger.warn('authentication failed', listener, { remoteAddress, reason })
     else if (event === 'authenticated')
       this.#options.logEvent('debug', 'client authenticated', {
         listener,

@@ -57,7 +57,7 @@ export class TlsHandshakes {
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: clientAuth === 'required',
     })
-    this.#server.on('secureConnection', socket => this.#judge(socket))
+    this.#server.on('secureConnection', socket => this.#verifyClient(socket))
     this.#server.on('tlsClientError', (error, socket) => this.#failed(error, socket))
   }
 
@@ -89,10 +89,10 @@ export class TlsHandshakes {
       done(secured)
     }
     const closed = (): void => end(null)
-    const look = (): void => {
+    const peek = (): void => {
       const beginning = socket.read() as Buffer | null
       if (beginning === null) return
-      socket.off('readable', look)
+      socket.off('readable', peek)
       if (beginning[0] !== handshakeRecord) {
         const hint = "set the client's security.protocol to SSL or SASL_SSL"
         refuse('rejected a plaintext client on a TLS listener', { hint })
@@ -107,13 +107,13 @@ export class TlsHandshakes {
     socket
       .on('error', () => {})
       .on('close', closed)
-      .on('readable', look)
+      .on('readable', peek)
     // The inter-node port may have peeked at the first bytes already, and `readable` does not fire
     // for them again.
-    look()
+    peek()
   }
 
-  #judge(socket: TLSSocket): void {
+  #verifyClient(socket: TLSSocket): void {
     const handshake = this.#handshakeOf(socket)
     if (handshake === undefined) return void socket.destroy()
     const { rules } = this.#options
@@ -121,7 +121,7 @@ export class TlsHandshakes {
     const certificate = socket.getPeerX509Certificate()
     let principal: Principal | null = anonymous
     if (certificate !== undefined) {
-      if (!socket.authorized) return refuseCertificate(handshake, socket)
+      if (!socket.authorized) return rejectCertificate(handshake, socket)
       try {
         if (rules !== null) principal = principalOfCertificate(certificate.raw, rules)
       } catch (error) {
@@ -145,7 +145,7 @@ export class TlsHandshakes {
 
   #failed(error: Error & { code?: string; reason?: string }, socket: TLSSocket): void {
     const handshake = this.#handshakeOf(socket)
-    if (handshake !== undefined && socket.authorizationError) refuseCertificate(handshake, socket)
+    if (handshake !== undefined && socket.authorizationError) rejectCertificate(handshake, socket)
     else
       handshake?.refuse('TLS handshake failed', {
         reason: error.reason ?? error.message,
@@ -166,7 +166,7 @@ export class TlsHandshakes {
   }
 }
 
-function refuseCertificate(handshake: Handshake, socket: TLSSocket): void {
+function rejectCertificate(handshake: Handshake, socket: TLSSocket): void {
   const hint =
     "the certificate must be currently valid, allow client authentication, and have an issuer in this listener's trust store"
   handshake.refuse('client certificate rejected', {

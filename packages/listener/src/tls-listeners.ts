@@ -28,7 +28,7 @@ const defaultHandshakeMaxMs = 10_000
  * The files are polled and compared by content, because a file watcher misses the symlink swap that
  * Kubernetes uses.
  */
-const defaultLookIntervalMs = 10_000
+const defaultPollIntervalMs = 10_000
 const expiryLineIntervalMs = 24 * 60 * 60 * 1000
 
 type Properties = ReadonlyMap<string, string>
@@ -43,7 +43,7 @@ export interface TlsListenersOptions {
   readonly lookIntervalMs?: number
 }
 
-interface Served {
+interface ListenerState {
   readonly handshakes: TlsHandshakes
   /** The dynamic store configs that it was loaded with, serialized for comparison. */
   readonly stores: string
@@ -57,8 +57,8 @@ interface Served {
  */
 export class TlsListeners {
   readonly #options: TlsListenersOptions
-  readonly #lines: RareLines
-  readonly #served = new Map<string, Served>()
+  readonly #logger: RareLines
+  readonly #served = new Map<string, ListenerState>()
   readonly #timers: NodeJS.Timeout[] = []
   #dynamic: Properties = new Map()
   /** Loads run sequentially, so that an older one never replaces a newer one. */
@@ -78,7 +78,7 @@ export class TlsListeners {
     listeners.#timers.push(
       setInterval(
         () => listeners.#refreshSoon(),
-        options.lookIntervalMs ?? defaultLookIntervalMs,
+        options.lookIntervalMs ?? defaultPollIntervalMs,
       ).unref(),
       setInterval(() => listeners.#warnOfExpiry(), expiryLineIntervalMs).unref(),
     )
@@ -87,7 +87,7 @@ export class TlsListeners {
 
   private constructor(options: TlsListenersOptions) {
     this.#options = options
-    this.#lines = new RareLines(options.logEvent, () => systemClock.monotonicMs())
+    this.#logger = new RareLines(options.logEvent, () => systemClock.monotonicMs())
   }
 
   accept(socket: Socket, listenerName: string, done: HandshakeDone): void {
@@ -104,7 +104,7 @@ export class TlsListeners {
 
   /** See CheckStores. As in Kafka, setting the same file name again reloads the file. */
   check(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       try {
         for (const name of listenerNames) {
           const served = this.#served.get(name)
@@ -132,7 +132,7 @@ export class TlsListeners {
     for (const timer of this.#timers) clearInterval(timer)
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work)
     this.#last = result
     return result
@@ -141,7 +141,7 @@ export class TlsListeners {
   #refreshSoon(): void {
     if (this.#isRefreshDue) return
     this.#isRefreshDue = true
-    void this.#inTurn(() => {
+    void this.#enqueue(() => {
       this.#isRefreshDue = false
       return this.#refresh()
     })
@@ -218,7 +218,7 @@ export class TlsListeners {
       material,
       rules,
       deadlineMs,
-      lines: this.#lines,
+      lines: this.#logger,
     })
     this.#served.set(listenerName, { handshakes, stores, problem: null })
   }

@@ -6,7 +6,7 @@ import type { Store, StorePasswords } from './key-stores.ts'
 import { badSetting } from './settings.ts'
 import { digestOf } from './store-files.ts'
 
-export interface JavaStoreOrder {
+export interface JavaStoreRequest {
   readonly format: 'JKS' | 'PKCS12'
   readonly bytes: Uint8Array
   readonly storePassword: string
@@ -57,7 +57,7 @@ export async function openJavaStore(
 function formatOf(
   { source, name }: Pick<Store, 'source' | 'name'>,
   bytes: Buffer,
-): JavaStoreOrder['format'] {
+): JavaStoreRequest['format'] {
   const beginning = bytes.toString('hex', 0, 12)
   if (beginning.startsWith('feedfeed')) return 'JKS'
   // PKCS12 is an ASN.1 sequence that starts with its version, 3.
@@ -65,16 +65,16 @@ function formatOf(
   if (beginning.startsWith('cececece'))
     throw badSetting(source, `${name} is a JCEKS file; ${conversion}`)
   if (bytes.length === 0) throw badSetting(source, `${name} is empty; copy it again`)
-  const way = "to convert a DER certificate to PEM, use 'openssl x509 -inform DER'"
-  throw badSetting(source, `${name} is not a PEM, PKCS12 or JKS file; ${way}`)
+  const hint = "to convert a DER certificate to PEM, use 'openssl x509 -inform DER'"
+  throw badSetting(source, `${name} is not a PEM, PKCS12 or JKS file; ${hint}`)
 }
 
-async function inThread(order: JavaStoreOrder): Promise<JavaStoreResult> {
-  const id = digestOf(Buffer.from(JSON.stringify({ ...order, bytes: digestOf(order.bytes) })))
+async function inThread(request: JavaStoreRequest): Promise<JavaStoreResult> {
+  const id = digestOf(Buffer.from(JSON.stringify({ ...request, bytes: digestOf(request.bytes) })))
   const known = opened.get(id)
   if (known !== undefined) return known
   const thread = new Worker(new URL(beside(import.meta, 'key-store-thread')), {
-    workerData: order,
+    workerData: request,
     execArgv: [],
   })
   const [result] = (await once(thread, 'message')) as [JavaStoreResult]

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { parentPort, workerData } from 'node:worker_threads'
 import jks from 'jks-js'
 import forge from 'node-forge'
-import type { JavaStoreOrder, JavaStoreResult } from './java-key-stores.ts'
+import type { JavaStoreRequest, JavaStoreResult } from './java-key-stores.ts'
 import { openPkcs12 } from './pkcs12.ts'
 
 const jksKeyProtector = '1.3.6.1.4.1.42.2.17.1.1'
@@ -36,7 +36,7 @@ function decryptJksKey(encryptedKeyInfo: Buffer, password: string): Buffer | nul
   return digestOf(key).equals(bytes.subarray(-sha1Bytes)) ? key : null
 }
 
-function openJks({ bytes, storePassword, keyPassword }: JavaStoreOrder): JavaStoreResult {
+function openJks({ bytes, storePassword, keyPassword }: JavaStoreRequest): JavaStoreResult {
   const [keys, certificates]: [Buffer[], Buffer[]] = [[], []]
   for (const entry of jks.parseJks(Buffer.from(bytes), storePassword)) {
     if ('cert' in entry) certificates.push(entry.cert.value)
@@ -53,13 +53,13 @@ function openJks({ bytes, storePassword, keyPassword }: JavaStoreOrder): JavaSto
   return { keys, certificates }
 }
 
-function open(order: JavaStoreOrder): JavaStoreResult {
+function open(request: JavaStoreRequest): JavaStoreResult {
   try {
-    return order.format === 'JKS' ? openJks(order) : openPkcs12(order)
+    return request.format === 'JKS' ? openJks(request) : openPkcs12(request)
   } catch (error) {
     if (/password/i.test(String(error))) return { problem: 'store password' }
     return { problem: /unsupported/i.test(String(error)) ? 'algorithm' : 'corrupt' }
   }
 }
 
-parentPort?.postMessage(open(workerData as JavaStoreOrder), [])
+parentPort?.postMessage(open(workerData as JavaStoreRequest), [])

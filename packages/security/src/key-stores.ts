@@ -124,10 +124,10 @@ function storeOfPem(
   passwords: StorePasswords,
 ): Store {
   const { source, name } = place
-  const damaged = (what: string): Error =>
+  const corrupt = (what: string): Error =>
     badSetting(source, `${name} has ${what} that is truncated or corrupt; copy it again`)
   const blocks = pemBlocksOf(text)
-  if (blocks === null) throw damaged('a PEM block')
+  if (blocks === null) throw corrupt('a PEM block')
   const password = passwords.key ?? passwords.store
   const keys: KeyObject[] = []
   const certificates: X509Certificate[] = []
@@ -140,15 +140,15 @@ function storeOfPem(
         keys.push(createPrivateKey({ key: block.text, passphrase: password?.value ?? '' }))
       }
     } catch {
-      if (!isEncrypted) throw damaged(isKey ? 'a private key' : 'a certificate')
+      if (!isEncrypted) throw corrupt(isKey ? 'a private key' : 'a certificate')
       if (password === undefined) {
         throw badSetting(source, `the private key in ${name} is encrypted; set ssl.key.password`)
       }
-      const way =
+      const hint =
         "correct it, or, if the key uses a legacy cipher, re-encrypt it with 'openssl pkcs8 -topk8'"
       throw badSetting(
         password,
-        `the password is incorrect for the private key of ${source.key}; ${way}`,
+        `the password is incorrect for the private key of ${source.key}; ${hint}`,
       )
     }
   }

@@ -4,7 +4,7 @@
  */
 import { createHmac, pbkdf2Sync } from 'node:crypto'
 import forge from 'node-forge'
-import type { JavaStoreOrder, JavaStoreResult } from './java-key-stores.ts'
+import type { JavaStoreRequest, JavaStoreResult } from './java-key-stores.ts'
 
 type Asn1 = forge.asn1.Asn1
 
@@ -138,7 +138,11 @@ const isTrusted = (bag: Asn1): boolean =>
     .some(attribute => [oids.trustedUsage, oids.localKeyId].includes(typeOf(attribute)))
 
 /** Skips the entries that TLS does not use, such as secret keys. */
-export function openPkcs12({ bytes, storePassword, keyPassword }: JavaStoreOrder): JavaStoreResult {
+export function openPkcs12({
+  bytes,
+  storePassword,
+  keyPassword,
+}: JavaStoreRequest): JavaStoreResult {
   const file = parse(Buffer.from(bytes).toString('latin1'))
   if (typeOf(at(file, 1)) !== oids.data) return { problem: 'algorithm' }
   const contents = bytesOf(at(file, 1, 1))

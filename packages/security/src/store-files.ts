@@ -22,15 +22,15 @@ function problemOf(path: string, code: string): string {
   return advice[code] ?? `cannot be read (${code})`
 }
 
-const kept = new Map<string, Buffer>()
+const cached = new Map<string, Buffer>()
 
 /** Caches the contents of a file that the process will no longer have permission to read. */
-export const keepStoreFile = (path: string, bytes: Buffer): void => void kept.set(path, bytes)
+export const keepStoreFile = (path: string, bytes: Buffer): void => void cached.set(path, bytes)
 
 /** Reads the file that the setting names. Throws BAD_CONFIG. */
 export async function readStoreFile(location: Setting): Promise<Buffer> {
   const path = location.value
-  const bytes = kept.get(path)
+  const bytes = cached.get(path)
   if (bytes !== undefined) return bytes
   const fail = ({ code = 'unknown error' }: NodeJS.ErrnoException): never => {
     throw badSetting(location, `${printable(path)} ${problemOf(path, code)}`)
@@ -73,5 +73,5 @@ export const digestOf = (bytes: Uint8Array): string =>
   createHash('sha256').update(bytes).digest('hex')
 
 /** Returns the digest of the file's current contents, or the empty string if it cannot be read. */
-export const presentDigestOf = (path: string): Promise<string> =>
+export const currentDigestOf = (path: string): Promise<string> =>
   readStoreFile({ key: '', value: path }).then(digestOf, () => '')

@@ -9,7 +9,7 @@ import {
 import { type ClientAuth, clientAuthOf } from './client-auth.ts'
 import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
 import { badSetting, filled, type Settings } from './settings.ts'
-import { digestOf, presentDigestOf, readStoreFile } from './store-files.ts'
+import { digestOf, currentDigestOf, readStoreFile } from './store-files.ts'
 import { versionsAndSuitesOf } from './tls-versions.ts'
 
 export interface TlsMaterial {
@@ -65,7 +65,7 @@ export async function loadTls(
       return bytes
     },
   }
-  refuseJavaClasses(settings)
+  rejectJavaClasses(settings)
   const clientAuth = clientAuthOf(settings)
   const verifiesHostNames = verifiesHostNamesOf(settings)
   const trust = await loadTrustStore(reader)
@@ -89,8 +89,8 @@ export async function loadTls(
   const store = await loadKeyStore(reader)
   if (store === null) {
     if (side === 'client') return { ...common, options, certificate: null }
-    const way = 'set it to a PEM, PKCS12 or JKS file with the private key and the certificate'
-    throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${way}`)
+    const hint = 'set it to a PEM, PKCS12 or JKS file with the private key and the certificate'
+    throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${hint}`)
   }
   const identity = identityOf(store)
   const problem = validityProblemOf(identity.certificate, Date.now())
@@ -105,19 +105,19 @@ export async function loadTls(
     createSecureContext(whole)
   } catch (error) {
     const { reason = 'no reason given' } = error as { reason?: string }
-    const way = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
-    throw badSetting(store.source, `OpenSSL rejected ${store.name} (${reason}); ${way}`)
+    const hint = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
+    throw badSetting(store.source, `OpenSSL rejected ${store.name} (${reason}); ${hint}`)
   }
   return { ...common, options: whole, certificate: identity.certificate }
 }
 
 /** Returns whether any file's contents have changed since it was read. */
 export async function haveFilesChanged({ files }: Pick<TlsMaterial, 'files'>): Promise<boolean> {
-  for (const [path, digest] of files) if ((await presentDigestOf(path)) !== digest) return true
+  for (const [path, digest] of files) if ((await currentDigestOf(path)) !== digest) return true
   return false
 }
 
-function refuseJavaClasses(settings: Settings): void {
+function rejectJavaClasses(settings: Settings): void {
   for (const [key, own] of Object.entries(ownClasses)) {
     const setting = filled(settings(key))
     if (setting === undefined || setting.value === own) continue

@@ -1,7 +1,7 @@
 import type { Clock, HostPort, LogEvent } from '@trimaran/common'
 import type { Dialer, DialEvents } from './dialer.ts'
 import { authority } from './grpc-transport.ts'
-import type { LinkTroubles } from './link-troubles.ts'
+import type { LinkHealth } from './link-troubles.ts'
 import { isSameAddress } from './relocation/copy-guard.ts'
 
 const unlinkedIntervalMs = 500
@@ -10,7 +10,7 @@ const linkedIntervalMs = 2_000
 interface SeekerPorts {
   readonly clock: Clock
   readonly logEvent: LogEvent
-  readonly troubles: LinkTroubles
+  readonly health: LinkHealth
   readonly dialer: (failed: DialEvents['failed']) => Dialer
   readonly linkedAddresses: () => readonly HostPort[]
 }
@@ -22,7 +22,7 @@ interface SeekerPorts {
  */
 export class BootstrapSeeker {
   readonly #ports: SeekerPorts
-  #sought: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
+  #targets: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
   #cancelRound: (() => void) | null = null
   #wasLinked = false
   #loggedRefusal: string | null = null
@@ -32,23 +32,23 @@ export class BootstrapSeeker {
   }
 
   get servers(): readonly HostPort[] {
-    return this.#sought.map(({ server }) => server)
+    return this.#targets.map(({ server }) => server)
   }
 
   /** Cancels all dials to the previous servers. */
   setServers(servers: readonly HostPort[]): void {
     this.#cancelRound?.()
     this.#cancelRound = null
-    for (const { dialer } of this.#sought) dialer.stop()
-    this.#sought = servers.map(server => ({
+    for (const { dialer } of this.#targets) dialer.stop()
+    this.#targets = servers.map(server => ({
       server,
       dialer: this.#ports.dialer((reason, refusal) => this.#failed(server, reason, refusal)),
     }))
   }
 
   seek(): void {
-    if (this.#sought.length === 0) return
-    const { clock, troubles, linkedAddresses } = this.#ports
+    if (this.#targets.length === 0) return
+    const { clock, health: troubles, linkedAddresses } = this.#ports
     const linked = linkedAddresses()
     const isLinked = linked.length > 0
     const hasLostLastLink = this.#wasLinked && !isLinked
@@ -61,14 +61,14 @@ export class BootstrapSeeker {
       this.#cancelRound = null
       this.seek()
     })
-    for (const { server, dialer } of this.#sought)
+    for (const { server, dialer } of this.#targets)
       if (!linked.some(address => isSameAddress(address, server))) dialer.dial(server)
   }
 
   /** Called when a host name resolves for the first time, or to different addresses. */
   resolved(host: string): void {
     if (this.#cancelRound === null || this.#ports.linkedAddresses().length > 0) return
-    for (const { server, dialer } of this.#sought) {
+    for (const { server, dialer } of this.#targets) {
       if (server.host !== host) continue
       dialer.stop()
       dialer.dial(server)
@@ -76,7 +76,7 @@ export class BootstrapSeeker {
   }
 
   #failed({ host, port }: HostPort, reason: string, refusal: string | null): void {
-    const { troubles, linkedAddresses, logEvent } = this.#ports
+    const { health: troubles, linkedAddresses, logEvent } = this.#ports
     const server = authority(host, port)
     if (linkedAddresses().length === 0) troubles.dialFailed(null, server, reason)
     if (refusal === null || refusal === redundantLink || refusal === this.#loggedRefusal) return

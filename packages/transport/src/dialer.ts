@@ -46,7 +46,7 @@ export class Dialer {
    * Selects the address. It advances on failure, so the next dial starts with the address that last
    * worked.
    */
-  #turn = 0
+  #addressIndex = 0
 
   constructor(ports: DialerPorts, events: DialEvents) {
     this.#ports = ports
@@ -80,11 +80,11 @@ export class Dialer {
 
   #try(target: HostPort, addresses: readonly string[], triesLeft: number): void {
     const { clock, open, names } = this.#ports
-    const address = addresses[this.#turn % addresses.length] as string
+    const address = addresses[this.#addressIndex % addresses.length] as string
     const stream = open(address, target)
-    const fail = (reason: string, refusal: string | null, goesOn: boolean): void => {
-      this.#turn++
-      if (goesOn && triesLeft > 1 && refusal === null)
+    const fail = (reason: string, refusal: string | null, tryNext: boolean): void => {
+      this.#addressIndex++
+      if (tryNext && triesLeft > 1 && refusal === null)
         return this.#try(target, addresses, triesLeft - 1)
       const trouble = names.troubleOf(target.host)
       const text = address === target.host ? reason : `${reason} at ${address}`
@@ -109,7 +109,7 @@ export class Dialer {
       this.#forget(attempt)
       this.stop()
       const objection = adopt()
-      if (objection === null) this.#turn = addresses.indexOf(address)
+      if (objection === null) this.#addressIndex = addresses.indexOf(address)
       else {
         stream.destroy()
         fail(objection, objection, false)

@@ -8,7 +8,7 @@ import { HostNames } from '@trimaran/runtime/host-names'
 import { LinkAuthorizer } from './link-security/link-authorizer.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
-import { LinkTroubles } from './link-troubles.ts'
+import { LinkHealth } from './link-troubles.ts'
 import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
 import { AddressGossip } from './relocation/address-gossip.ts'
 import { type CopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
@@ -45,7 +45,7 @@ const redialBackoffMaxMs = 200
  * The redial backoff after a peer explicitly rejected the link: it belongs to another cluster, has
  * another node id, or is still connected to a previous process of this node.
  */
-const refusedBackoffMs = 500
+const rejectedBackoffMs = 500
 /**
  * If nothing was sent to a peer for this long, it is redialed only if it is a cluster member, and
  * less often.
@@ -69,7 +69,7 @@ export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions
   readonly #transport: GrpcTransport
   readonly #names: HostNames
-  readonly #troubles: LinkTroubles
+  readonly #health: LinkHealth
   readonly #authorizer: LinkAuthorizer
   readonly #seeker: BootstrapSeeker
   readonly #copyGuard: CopyGuard | null
@@ -96,7 +96,7 @@ export class GrpcLinks implements PeerLinks {
     const vet = (claim: Claim): string | null => {
       const objection = objectionTo(claim, options)
       if (objection !== null && links !== undefined)
-        links.#refused(links.#peer(claim.nodeId), objection)
+        links.#onRejected(links.#peer(claim.nodeId), objection)
       return objection
     }
     const { clients, logEvent } = options
@@ -121,7 +121,7 @@ export class GrpcLinks implements PeerLinks {
     this.#transport = transport
     this.#port = port
     this.#names = new HostNames(options.clock, host => this.#resolved(host), options.lookUp)
-    this.#troubles = new LinkTroubles(options)
+    this.#health = new LinkHealth(options)
     this.#authorizer = new LinkAuthorizer(options)
     this.#copyGuard = copyGuard
     this.#gossip =
@@ -129,7 +129,7 @@ export class GrpcLinks implements PeerLinks {
       new AddressGossip(copyGuard, (to, peers) => void this.send(to, this.#hello(to, peers)))
     this.#seeker = new BootstrapSeeker({
       ...options,
-      troubles: this.#troubles,
+      health: this.#health,
       dialer: failed => this.#serverDialer(failed),
       linkedAddresses: () =>
         [...this.#peers.values()].flatMap(({ links, address }) =>
@@ -160,12 +160,13 @@ export class GrpcLinks implements PeerLinks {
     }
     this.#seeker.seek()
     if (this.#peers.size === 0) this.#names.refresh(this.#options.advertised.host)
-    this.#tellLookUps()
+    this.#reportPendingLookups()
   }
 
-  learn(told: PeerAddress): void {
-    if (told.nodeId === this.#options.nodeId) return
-    const address = this.#options.detours?.find(({ nodeId }) => nodeId === told.nodeId) ?? told
+  learn(reported: PeerAddress): void {
+    if (reported.nodeId === this.#options.nodeId) return
+    const address =
+      this.#options.detours?.find(({ nodeId }) => nodeId === reported.nodeId) ?? reported
     const peer = this.#peer(address.nodeId)
     const known = peer.address
     if (known !== null && isSameAddress(known, address)) return
@@ -215,7 +216,7 @@ export class GrpcLinks implements PeerLinks {
     if (this.#closed) return false
     const link = this.reach(to) ? this.#peer(to).links[0] : undefined
     if (link === undefined) {
-      this.#troubles.droppedWithoutLink(to)
+      this.#health.droppedWithoutLink(to)
       return false
     }
     if (!this.#authorizer.authorize(to, link, frame, 'outgoing')) return false
@@ -223,7 +224,7 @@ export class GrpcLinks implements PeerLinks {
       link.stream.queuedBytes > waitingBytesMax
         ? 'the peer is not reading from the link'
         : link.framing.send(frame, lane)
-    if (refusal !== null) this.#troubles.dropped(to, totalLength(frame), refusal)
+    if (refusal !== null) this.#health.dropped(to, totalLength(frame), refusal)
     return refusal === null
   }
 
@@ -242,14 +243,14 @@ export class GrpcLinks implements PeerLinks {
   }
 
   unreachable(): readonly UnreachablePeer[] {
-    return this.#troubles.unreachable()
+    return this.#health.unreachable()
   }
 
   warnings(): readonly string[] {
     const isPlain = ({ links: [link] }: Peer): boolean => link?.grant.isAuthenticated === false
     const plainPeers = [...this.#peers.values()].filter(isPlain).map(({ nodeId }) => nodeId)
     return [
-      ...this.#troubles.warnings(),
+      ...this.#health.warnings(),
       ...this.#authorizer.warnings(),
       ...(this.guard?.warnings(plainPeers) ?? []),
     ]
@@ -266,7 +267,7 @@ export class GrpcLinks implements PeerLinks {
     this.#cancelLookingUp()
     for (const peer of this.#peers.values()) {
       peer.cancelRedial?.()
-      peer.cancelJudgement()
+      peer.cancelGoneTimer()
       peer.dialer.stop()
       for (const { stream } of peer.links) stream.destroy()
     }
@@ -282,7 +283,7 @@ export class GrpcLinks implements PeerLinks {
         address: null,
         links: [],
         dialer: this.#peerDialer(nodeId),
-        cancelJudgement: () => {},
+        cancelGoneTimer: () => {},
         suspect: false,
         failedDialCount: 0,
         backoffMs: redialBackoffMinMs,
@@ -330,7 +331,7 @@ export class GrpcLinks implements PeerLinks {
         mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
         // The 200 ms limit applies to the first response, not the whole handshake. If the dial
         // fails later, the peer is reported as gone then.
-        answered: () => this.#peers.get(toNodeId)?.cancelJudgement(),
+        answered: () => this.#peers.get(toNodeId)?.cancelGoneTimer(),
       })
     return new Dialer(
       { clock, open, names: this.#names },
@@ -346,7 +347,7 @@ export class GrpcLinks implements PeerLinks {
 
   #peerDialer(nodeId: NodeId): Dialer {
     const greeted = (stream: LinkStream, hello: Hello): string | null => {
-      const objection = this.#objection(hello, nodeId)
+      const objection = this.#rejectionReason(hello, nodeId)
       if (objection === null) this.#established(this.#peer(nodeId), stream, hello)
       return objection
     }
@@ -386,7 +387,7 @@ export class GrpcLinks implements PeerLinks {
    * Periodically reports the startup host names that have not resolved yet to the receiver, until
    * all have.
    */
-  #tellLookUps(): void {
+  #reportPendingLookups(): void {
     const { clock, nodeId, advertised } = this.#options
     const own = [advertised, ...this.#seeker.servers]
     const waiting = [...own.map(address => ({ nodeId, address })), ...this.#peers.values()]
@@ -394,7 +395,7 @@ export class GrpcLinks implements PeerLinks {
       const pending = waiting.filter(
         ({ address }) => address !== null && this.#names.isFirstPending(address.host),
       )
-      if (pending.length > 0) this.#tellLookUps()
+      if (pending.length > 0) this.#reportPendingLookups()
       for (const each of pending) this.#receiver?.lookingUp?.(each.nodeId)
     })
   }
@@ -404,22 +405,22 @@ export class GrpcLinks implements PeerLinks {
     const { clock, logEvent } = this.#options
     const { nodeId, address } = peer
     logEvent('debug', 'dial failed', { peer: nodeId, reason })
-    if (refusal !== null) this.#refused(peer, refusal)
+    if (refusal !== null) this.#onRejected(peer, refusal)
     if (refusal?.startsWith(unauthenticatedPrefix) === true) peer.suspect = false
-    this.#judge(peer, reason.includes('ECONNREFUSED'))
+    this.#reportIfGone(peer, reason.includes('ECONNREFUSED'))
     if (peer.links.length > 0 || address === null) return
     const nowMs = clock.monotonicMs()
     const isWanted = nowMs <= peer.wantedUntilMs
     if (!isWanted && this.#receiver?.isMember?.(nodeId) !== true) {
-      this.#troubles.forget(nodeId)
+      this.#health.forget(nodeId)
       return
     }
     const { host, port } = this.#copyGuard?.addressToDial(address, peer.failedDialCount) ?? address
     peer.failedDialCount++
-    this.#troubles.dialFailed(nodeId, authority(host, port), reason)
+    this.#health.dialFailed(nodeId, authority(host, port), reason)
     this.#seeker.seek()
     if (peer.cancelRedial !== null) return
-    const wantedMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs
+    const wantedMs = peer.refusal === null ? peer.backoffMs : rejectedBackoffMs
     peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
     peer.isIdle = !isWanted
     peer.cancelRedial = clock.wakeAt(nowMs + (isWanted ? wantedMs : memberBackoffMs), () =>
@@ -428,17 +429,17 @@ export class GrpcLinks implements PeerLinks {
   }
 
   /** Reports a peer as gone if its last link broke and the redial was refused or timed out. */
-  #judge(peer: Peer, isRefused = false): void {
+  #reportIfGone(peer: Peer, isRefused = false): void {
     if (this.#closed || !peer.suspect || peer.links.length > 0) return
     peer.suspect = false
     this.#receiver?.gone(peer.nodeId, isRefused)
   }
 
-  #refused(peer: Peer, reason: string): void {
+  #onRejected(peer: Peer, reason: string): void {
     const isCredible = !reason.startsWith(unauthenticatedPrefix)
     if (isCredible && reason.includes(otherClusterText))
       this.#receiver?.ofOtherCluster?.(peer.nodeId)
-    if (isCredible) this.#troubles.refused(reason)
+    if (isCredible) this.#health.refused(reason)
     if (peer.refusal === reason) return
     peer.refusal = reason
     this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
@@ -446,7 +447,7 @@ export class GrpcLinks implements PeerLinks {
 
   #serverDialer(failed: DialEvents['failed']): Dialer {
     const greeted = (stream: LinkStream, hello: Hello): string | null => {
-      const objection = this.#objection(hello, null)
+      const objection = this.#rejectionReason(hello, null)
       if (objection !== null) return objection
       // Keep a second link: the peer may have dialed at the same time, and may be using this one.
       if (this.#peer(hello.nodeId).links.length > 1) return redundantLink
@@ -473,13 +474,13 @@ export class GrpcLinks implements PeerLinks {
     this.#firstFrame(stream, hello => {
       settled()
       const peer = this.#peer(hello.nodeId)
-      const objection = this.#objection(hello, null)
+      const objection = this.#rejectionReason(hello, null)
       if (objection === null) {
         this.#learnFromHello(stream, hello)
         stream.write(this.#hello(hello.nodeId))
         this.#established(peer, stream, hello)
       } else {
-        this.#refused(peer, objection)
+        this.#onRejected(peer, objection)
         stream.destroy(`${refusalPrefix}${objection}`)
       }
     })
@@ -507,7 +508,7 @@ export class GrpcLinks implements PeerLinks {
    * Returns the reason to reject the sender of this Hello, or null. `expected` is the node that
    * this side dialed, if known.
    */
-  #objection(hello: Hello, expected: NodeId | null): string | null {
+  #rejectionReason(hello: Hello, expected: NodeId | null): string | null {
     const objection = objectionTo(hello, this.#options, expected)
     if (objection !== null) return objection
     const copy = this.#copyGuard?.objectionTo(hello) ?? null
@@ -533,7 +534,7 @@ export class GrpcLinks implements PeerLinks {
     const grant = this.#transport.grantOf(stream)
     const link = { stream, grant, framing, incarnationId, relaysClients, controllerSettings }
     peer.links.push(link)
-    peer.cancelJudgement()
+    peer.cancelGoneTimer()
     peer.suspect = false
     peer.refusal = null
     peer.failedDialCount = 0
@@ -546,9 +547,9 @@ export class GrpcLinks implements PeerLinks {
     const narrower = peer.links.filter(each => each.grant.scopes.length < grant.scopes.length)
     for (const each of narrower) each.stream.destroy()
     const isInUse = isFirst || narrower.length > 0
-    if (isInUse && this.#isTrustedForAddresses(stream)) this.#gossip?.heard(hello)
+    if (isInUse && this.#isTrustedForAddresses(stream)) this.#gossip?.onHello(hello)
     if (!isFirst) return
-    this.#troubles.linked(peer.nodeId)
+    this.#health.linked(peer.nodeId)
     const { logEvent, authorizerDigest = '' } = this.#options
     logEvent('debug', 'link is up', { peer: peer.nodeId })
     if (hello.authorizerDigest !== authorizerDigest) {
@@ -580,7 +581,7 @@ export class GrpcLinks implements PeerLinks {
     const hello = helloIn(frame)
     if (hello === null) this.#receiver?.frame(peer.nodeId, frame)
     else if (this.#isTrustedForAddresses(stream))
-      this.#gossip?.heard({ ...hello, nodeId: peer.nodeId })
+      this.#gossip?.onHello({ ...hello, nodeId: peer.nodeId })
   }
 
   #linkClosed(peer: Peer, link: Link, reason: string | null): void {
@@ -594,8 +595,8 @@ export class GrpcLinks implements PeerLinks {
     if (peer.links.length === 0) {
       this.#gossip?.unlinked(peer.nodeId)
       peer.suspect = true
-      peer.cancelJudgement = clock.wakeAt(clock.monotonicMs() + goneAfterMs, () =>
-        this.#judge(peer),
+      peer.cancelGoneTimer = clock.wakeAt(clock.monotonicMs() + goneAfterMs, () =>
+        this.#reportIfGone(peer),
       )
       this.#dial(peer)
       this.#seeker.seek()

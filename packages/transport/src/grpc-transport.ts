@@ -59,7 +59,7 @@ const commonOptions: Grpc.ChannelOptions = {
   'grpc.enable_channelz': 0,
 }
 
-export interface Visitors {
+export interface ConnectionHandlers {
   readonly accept: (stream: LinkStream) => void
   readonly clients: (socket: Socket) => void
   /** Returns the reason to reject an authenticated peer, or null. */
@@ -102,10 +102,10 @@ export class GrpcTransport {
   /**
    * Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN.
    */
-  async listen(address: BindAddress, visitors: Visitors): Promise<number> {
-    const { accept, clients, logEvent } = visitors
+  async listen(address: BindAddress, handlers: ConnectionHandlers): Promise<number> {
+    const { accept, clients, logEvent } = handlers
     this.#serve =
-      this.#guard === null ? this.#unguarded(accept) : this.#guarded(this.#guard, visitors)
+      this.#guard === null ? this.#unguarded(accept) : this.#guarded(this.#guard, handlers)
     this.#nodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
     this.#port = await this.#nodePort.listen(address)
     return this.#port
@@ -116,17 +116,20 @@ export class GrpcTransport {
     return must(this.#grants.get(link), 'the grant of a link')
   }
 
-  #unguarded(accept: Visitors['accept']): (socket: Socket) => void {
+  #unguarded(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
     const { serve } = this.#server(accept, plaintextGrant())
     return socket => (isSecuredOffer(socket) ? declineOffer(socket) : serve(socket))
   }
 
-  #guarded(guard: LinkGuard, { accept, objectionTo }: Visitors): (socket: Socket) => void {
+  #guarded(
+    guard: LinkGuard,
+    { accept, objectionTo }: ConnectionHandlers,
+  ): (socket: Socket) => void {
     const refuse = (link: LinkStream, remoteAddress: string): void =>
       link.onMessage(message => {
         const hello = helloIn(message)
         link.destroy(
-          hello === null ? undefined : guard.refusePlaintext(hello.nodeId, remoteAddress),
+          hello === null ? undefined : guard.rejectPlaintext(hello.nodeId, remoteAddress),
         )
       })
     const plain = guard.acceptsPlaintext

@@ -3,7 +3,7 @@ import { refusalPrefix, restoredCopyText } from './rpc/objections.ts'
 import type { UnreachablePeer } from './rpc/peer-links.ts'
 
 /** Shorter outages, such as a restart or a staggered startup, do not produce a warning. */
-const patienceMs = 5_000
+const outageWarningMs = 5_000
 /** Frames dropped for the same reason are logged once per interval, with a count. */
 const dropsIntervalMs = 10_000
 /**
@@ -24,7 +24,7 @@ interface Outage {
  * Tracks link problems for operators: which peers are unreachable and why, and which frames were
  * dropped.
  */
-export class LinkTroubles {
+export class LinkHealth {
   readonly #clock: Clock
   readonly #logEvent: LogEvent
   /** The key is the id of a node, or the address of a bootstrap server. */
@@ -76,7 +76,7 @@ export class LinkTroubles {
     this.#outages.set(key, outage)
     outage.address = address
     outage.reason = reason
-    if (outage.isLogged || nowMs - outage.sinceMs < patienceMs) return
+    if (outage.isLogged || nowMs - outage.sinceMs < outageWarningMs) return
     outage.isLogged = true
     if (nodeId === null)
       this.#logEvent('warn', 'bootstrap server is unreachable', { address, reason })

@@ -56,7 +56,7 @@ export interface Peer {
   readonly dialer: Dialer
   /** True from the loss of the last link until a redial shows whether the peer is gone. */
   suspect: boolean
-  cancelJudgement: () => void
+  cancelGoneTimer: () => void
   /** Failed dials since the last link. */
   failedDialCount: number
   backoffMs: number

@@ -13,7 +13,7 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/rpc/envelope.ts'
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'
-import { cutFrame, FrameAssembler, pieceBytesMax } from '../src/rpc/frame-assembler.ts'
+import { splitFrame, FrameAssembler, pieceBytesMax } from '../src/rpc/frame-assembler.ts'
 import { quorumMessages } from '../src/rpc/quorum-wire-codec.ts'
 import { decodeFrame, encodePieces, readInt } from '../src/rpc/wire.ts'
 
@@ -186,7 +186,7 @@ test('a frame is split and reassembled, and a wrong size is rejected', () => {
   const cuts = [0, 1, 5, 5, 1030, pieceBytesMax - 1, 2 * pieceBytesMax, frame.length]
   const parts = cuts.slice(1).map((end, index) => frame.subarray(cuts[index], end))
   for (const given of [[frame], parts]) {
-    const messages = cutFrame(given)
+    const messages = splitFrame(given)
     expect(messages).toHaveLength(4)
     const assembler = new FrameAssembler()
     const frames = messages.map(message => assembler.add(concatBytes(message)))

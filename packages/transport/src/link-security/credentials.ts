@@ -22,13 +22,13 @@ export interface Securing {
  * Returns credentials that make one gRPC client run the link handshake in place of a TLS handshake.
  */
 export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing {
-  const underWay = new Set<AbortController>()
+  const inProgress = new Set<AbortController>()
   let isAborted = false
   let hasRun = false
   const connect = async (socket: Socket): Promise<Grpc.experimental.SecureConnectResult> => {
     if (isAborted) throw new Error('the dial was canceled')
     const handshake = new AbortController()
-    underWay.add(handshake)
+    inProgress.add(handshake)
     try {
       const connected = await secure(socket, handshake.signal)
       hasRun = true
@@ -39,7 +39,7 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
       if (message.startsWith(refusalPrefix)) securing.refusal = message
       throw error
     } finally {
-      underWay.delete(handshake)
+      inProgress.delete(handshake)
     }
   }
   const securing: Securing = {
@@ -59,7 +59,7 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
     },
     abort() {
       isAborted = true
-      for (const handshake of underWay) handshake.abort()
+      for (const handshake of inProgress) handshake.abort()
     },
   }
   return securing

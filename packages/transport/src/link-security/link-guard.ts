@@ -138,7 +138,7 @@ export class LinkGuard {
   }
 
   /** Returns the rejection message for a node that connected in plaintext. */
-  refusePlaintext(nodeId: NodeId, remoteAddress: string): string {
+  rejectPlaintext(nodeId: NodeId, remoteAddress: string): string {
     const why =
       this.#methods.length === 0
         ? this.#unavailableReason

@@ -14,14 +14,14 @@ import {
 import { scramAlgorithms, scramKeysOf, type ScramMechanism } from '@trimaran/protocol'
 import { hashingWith } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
-import { saltPasswordsInTurn } from '@trimaran/listener/salt-password'
+import { sequentialPasswordSalter } from '@trimaran/listener/salt-password'
 import type { LinkScope } from './grant.ts'
-import type { Login } from './logins.ts'
+import type { UserCredential } from './logins.ts'
 import type { ScramChallenge, ScramProof } from './messages.ts'
 import { noBytes, type Transcript } from './transcript.ts'
 
 const hashing = hashingWith(systemRandom())
-const saltPassword = saltPasswordsInTurn()
+const saltPassword = sequentialPasswordSalter()
 
 type Salting = Pick<ScramCredential, 'salt' | 'iterations'>
 
@@ -39,7 +39,7 @@ export interface ScramResult {
 interface LinkScramOptions {
   readonly listener: LinkScope
   readonly mechanism: ScramMechanism
-  readonly login: Login
+  readonly login: UserCredential
   /** What a valid proof grants. */
   readonly scopes: readonly LinkScope[]
   readonly isNode: (principal: Principal) => boolean

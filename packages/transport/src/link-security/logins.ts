@@ -1,20 +1,23 @@
 import { parseJaasConfig } from '@trimaran/security/jaas'
 import { jaasOf, type NodeListener } from '@trimaran/config/link-plan'
 
-export interface Login {
+export interface UserCredential {
   readonly user: string
   readonly password: string
 }
 
-export interface Logins {
+export interface JaasCredentials {
   /** The credentials with which a Kafka broker would authenticate on this listener. */
-  readonly own: Login | null
+  readonly own: UserCredential | null
   /** The `user_…` entries of the JAAS config. */
-  readonly users: readonly Login[]
+  readonly users: readonly UserCredential[]
 }
 
 /** Throws BAD_CONFIG. */
-export function loginsOf(properties: ReadonlyMap<string, string>, listener: NodeListener): Logins {
+export function jaasCredentialsOf(
+  properties: ReadonlyMap<string, string>,
+  listener: NodeListener,
+): JaasCredentials {
   const jaas = jaasOf(properties, listener)
   const options =
     jaas === undefined ? new Map<string, string>() : parseJaasConfig(jaas.key, jaas.value).options

@@ -101,18 +101,18 @@ export async function readMessage<T>(
 function readBytes(socket: Socket, count: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const settle = (read: Buffer | null): void => {
-      socket.off('readable', look).off('close', closed)
+      socket.off('readable', tryRead).off('close', closed)
       if (read?.length === count) resolve(read)
       else reject(socket.errored ?? new Error('the connection was closed'))
     }
-    const look = (): void => {
+    const tryRead = (): void => {
       const read = socket.read(count) as Buffer | null
       if (read !== null) settle(read)
     }
     const closed = (): void => settle(socket.read(count) as Buffer | null)
     if (socket.destroyed) return closed()
-    socket.on('readable', look).on('close', closed)
-    look()
+    socket.on('readable', tryRead).on('close', closed)
+    tryRead()
   })
 }
 

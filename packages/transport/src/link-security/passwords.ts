@@ -6,7 +6,7 @@ import { mechanismOf, type NodeListener } from '@trimaran/config/link-plan'
 import type { LinkConfig } from './auth-methods.ts'
 import type { LinkScope } from './grant.ts'
 import { LinkScram } from './link-scram.ts'
-import { type Login, type Logins, loginsOf } from './logins.ts'
+import { type UserCredential, type JaasCredentials, jaasCredentialsOf } from './logins.ts'
 import { principalRule } from './node-identity.ts'
 
 export interface SharedKey {
@@ -35,7 +35,7 @@ export interface Passwords {
 const iterations = 4_096
 
 const keyOf = async (
-  { user, password }: Login,
+  { user, password }: UserCredential,
   scopes: readonly LinkScope[],
 ): Promise<SharedKey> => ({
   user,
@@ -63,7 +63,10 @@ export async function jaasPasswords(
 ): Promise<Passwords> {
   const { links: plan, properties } = config
   const configured = saslListeners
-    .map(listener => ({ listener, ...withOwnLogin(loginsOf(properties, listener), config) }))
+    .map(listener => ({
+      listener,
+      ...withOwnCredential(jaasCredentialsOf(properties, listener), config),
+    }))
     .filter(({ own, users }) => own !== null || users.length > 0)
   const ownPrincipals = configured.flatMap(({ own }) => (own ? [userPrincipal(own.user)] : []))
   if (ownPrincipals.length === 0) return { ownKeys: [], keys: [], scram: [], openTo: null }
@@ -100,7 +103,10 @@ export async function jaasPasswords(
  * A sole Kafka controller makes no outgoing connections, so it may list users without having
  * credentials of its own.
  */
-function withOwnLogin({ own, users }: Logins, { links, roles }: LinkConfig): Logins {
+function withOwnCredential(
+  { own, users }: JaasCredentials,
+  { links, roles }: LinkConfig,
+): JaasCredentials {
   if (own !== null || roles.broker) return { own, users }
   const { isNode } = principalRule(links, [], true)
   return { own: users.find(({ user }) => isNode(userPrincipal(user))) ?? null, users }

@@ -21,12 +21,12 @@ export class AddressGossip {
     this.#repeatHello = repeatHello
   }
 
-  heard(hello: Hello): void {
+  onHello(hello: Hello): void {
     const guard = this.#guard
     const isNewLink = !this.#linked.has(hello.nodeId)
     const before = guard.state
     this.#linked.set(hello.nodeId, hello)
-    guard.heard(hello)
+    guard.onHello(hello)
     const reported = hello.relocation?.linkedPeers ?? []
     guard.confirm(reported.filter(({ nodeId }) => !this.#linked.has(nodeId)))
     const hasChanged = guard.state !== before

@@ -110,7 +110,7 @@ export class CopyGuard {
   }
 
   /** Processes a Hello from a connected peer, either the first or a repeated one. */
-  heard({ nodeId, host, port, relocation }: Hello): void {
+  onHello({ nodeId, host, port, relocation }: Hello): void {
     // A settled peer, or one of a release without this guard, dials stored addresses anyway.
     const theirs = relocation?.state ?? 'settled'
     const before = this.#state

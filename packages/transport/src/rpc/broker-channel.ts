@@ -47,7 +47,7 @@ export class PeerBrokerChannel implements BrokerChannel {
   }
 
   isResponseArriving(leader: BrokerId): boolean {
-    return this.#rpc.isAnswerArriving(leader, 'replicaFetch')
+    return this.#rpc.isResponseArriving(leader, 'replicaFetch')
   }
 
   addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse> {

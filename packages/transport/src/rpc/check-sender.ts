@@ -1,13 +1,13 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
 
-type SpeakerField = 'replicaId' | 'brokerId' | 'brokerEpoch' | 'incarnationId'
+type SenderField = 'replicaId' | 'brokerId' | 'brokerEpoch' | 'incarnationId'
 
 /**
  * Throws if a request claims to come from another node than its sender. The sender's identity comes
  * from the link, never from the request body.
  */
 export function checkSender(from: NodeId, body: object): void {
-  const request: Partial<Record<SpeakerField, unknown>> = body
+  const request: Partial<Record<SenderField, unknown>> = body
   const speaksForBroker = 'brokerEpoch' in request || 'incarnationId' in request
   const claimed = request.replicaId ?? (speaksForBroker ? request.brokerId : from)
   if (claimed === from) return

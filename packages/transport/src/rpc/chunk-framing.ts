@@ -1,6 +1,6 @@
 import { totalLength } from '@trimaran/common'
 import { isChunkFrame } from './envelope.ts'
-import { cutFrame, FrameAssembler, frameBytesMax } from './frame-assembler.ts'
+import { splitFrame, FrameAssembler, frameBytesMax } from './frame-assembler.ts'
 import type { Framing, FramingPorts } from './lane-framing.ts'
 import type { Direction, Lane, Transfer } from './peer-links.ts'
 
@@ -22,7 +22,7 @@ export class ChunkFraming implements Framing {
   send(frame: readonly Uint8Array[]): string | null {
     if (totalLength(frame) > frameBytesMax)
       return `the peer runs a release that accepts frames of ${frameBytesMax} bytes at most: upgrade it`
-    for (const message of cutFrame(frame)) this.#ports.write(message)
+    for (const message of splitFrame(frame)) this.#ports.write(message)
     return null
   }
 

@@ -118,7 +118,7 @@ export class PeerControllerChannel implements ControllerChannel {
     if (leaderId === null) return
     call.asked++
     call.isAwaited = true
-    this.#ask(leaderId, call).then(
+    this.#request(leaderId, call).then(
       response => {
         if (!this.#calls.has(call) || call.attempt !== attempt) return
         this.#finish(call)
@@ -132,7 +132,7 @@ export class PeerControllerChannel implements ControllerChannel {
     )
   }
 
-  #ask(leaderId: NodeId, call: Call): Promise<unknown> {
+  #request(leaderId: NodeId, call: Call): Promise<unknown> {
     const { nodeId, rpc, local, clock } = this.#options
     if (leaderId === nodeId && local !== null) return local.request(call.kind, call.request)
     return rpc.request(leaderId, call.kind, call.request, call.deadlineMs - clock.monotonicMs())

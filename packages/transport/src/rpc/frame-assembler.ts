@@ -13,7 +13,7 @@ export const pieceBytesMax = 1024 * 1024
 export const frameBytesMax = 112 * 1024 * 1024
 
 /** Splits a frame into messages: the frame itself, or its chunks. Nothing is copied. */
-export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
+export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
   const sizeBytes = totalLength(frame)
   if (sizeBytes <= pieceBytesMax) return [frame]
   const messages: (readonly Uint8Array[])[] = []

@@ -100,7 +100,7 @@ class LaneState {
   readonly queue: Outgoing[] = []
   queuedBytes = 0
   /** Unacknowledged parts of multi-part frames. */
-  partsUnderWay = 0
+  partsInFlight = 0
   deliveredMs: number | null = null
   readonly joiner: PieceJoiner
   receivedMs: number | null = null
@@ -112,7 +112,7 @@ class LaneState {
   }
 
   get isSending(): boolean {
-    return this.queue.length > 0 || this.partsUnderWay > 0
+    return this.queue.length > 0 || this.partsInFlight > 0
   }
 }
 
@@ -133,7 +133,7 @@ export class LaneFraming implements Framing {
    */
   readonly #awaited: (LaneState | null)[] = []
   /** The round-robin queue of lanes with frames to write. */
-  readonly #turns: LaneState[] = []
+  readonly #readyLanes: LaneState[] = []
   readonly #chunks = new FrameAssembler()
 
   constructor(ports: FramingPorts, limits: LinkLimits = defaultLinkLimits) {
@@ -160,7 +160,7 @@ export class LaneFraming implements Framing {
       return `more than ${waitingBytesMax} bytes are already queued for the link`
     const nowMs = this.#ports.clock.monotonicMs()
     const wasSending = lane.isSending
-    if (first === undefined) this.#turns.push(lane)
+    if (first === undefined) this.#readyLanes.push(lane)
     lane.queue.push(new Outgoing(frame, sizeBytes))
     lane.queuedBytes += sizeBytes
     this.#writeParts(nowMs)
@@ -176,7 +176,7 @@ export class LaneFraming implements Framing {
     const nowMs = this.#ports.clock.monotonicMs()
     this.#window.received(decodeReceipt(message).arrivedMs, nowMs)
     if (lane !== null) {
-      lane.partsUnderWay--
+      lane.partsInFlight--
       lane.deliveredMs = nowMs
     }
     this.#writeParts(nowMs)
@@ -194,7 +194,7 @@ export class LaneFraming implements Framing {
 
   #waitingBytes(): number {
     let sizeBytes = 0
-    for (const { queuedBytes, queue } of this.#turns)
+    for (const { queuedBytes, queue } of this.#readyLanes)
       sizeBytes += queuedBytes - (queue[0]?.leftBytes ?? 0)
     return sizeBytes
   }
@@ -204,24 +204,24 @@ export class LaneFraming implements Framing {
   }
 
   #writeParts(nowMs: number): void {
-    while (this.#turns.length > 0) {
+    while (this.#readyLanes.length > 0) {
       const roomBytes = this.#window.room(nowMs)
       if (roomBytes === 0) return
-      const lane = this.#turns.shift() as LaneState
+      const lane = this.#readyLanes.shift() as LaneState
       const frame = lane.queue[0] as Outgoing
       const { sizeBytes, leftBytes } = frame
       const partBytes = Math.min(leftBytes, roomBytes)
       const isWhole = partBytes === sizeBytes
       lane.queuedBytes -= partBytes
       if (partBytes === leftBytes) lane.queue.shift()
-      if (lane.queue.length > 0) this.#turns.push(lane)
-      if (isWhole && this.#window.sentUnasked(sizeBytes, nowMs)) {
+      if (lane.queue.length > 0) this.#readyLanes.push(lane)
+      if (isWhole && this.#window.trySendWithoutReceipt(sizeBytes, nowMs)) {
         this.#ports.write(frame.pieces)
         continue
       }
       this.#window.sent(partBytes, nowMs)
       this.#awaited.push(isWhole ? null : lane)
-      if (!isWhole) lane.partsUnderWay++
+      if (!isWhole) lane.partsInFlight++
       this.#ports.write(encodePart(lane.number, sizeBytes, frame.take(partBytes)))
     }
   }

@@ -77,7 +77,7 @@ export class PeerRpc {
   readonly #pending = new Map<number, Pending>()
   readonly #countByPeer = new Map<NodeId, number>()
   /** The highest request id that each peer has responded to, by call type. */
-  readonly #answered = new Map<NodeId, Map<PeerRequestKind, number>>()
+  readonly #lastResponseIds = new Map<NodeId, Map<PeerRequestKind, number>>()
   readonly #timers: TimerQueue
   #nextId: number
   #stopped = false
@@ -134,7 +134,7 @@ export class PeerRpc {
   }
 
   /** Returns true if a response of this call type has been partially received. */
-  isAnswerArriving(from: NodeId, call: PeerRequestKind): boolean {
+  isResponseArriving(from: NodeId, call: PeerRequestKind): boolean {
     return this.#options.transfer(from, responseLane(call), 'incoming')?.isUnfinished === true
   }
 
@@ -154,7 +154,7 @@ export class PeerRpc {
           })
           return
         }
-        this.#noteAnswered(pending, envelope.id)
+        this.#recordResponse(pending, envelope.id)
         this.#take(envelope.id)?.resolve(envelope.body as never)
         return
       }
@@ -212,9 +212,9 @@ export class PeerRpc {
     ].filter(each => each !== null)
   }
 
-  #noteAnswered({ to, call }: Pending, id: number): void {
-    let answered = this.#answered.get(to)
-    if (answered === undefined) this.#answered.set(to, (answered = new Map()))
+  #recordResponse({ to, call }: Pending, id: number): void {
+    let answered = this.#lastResponseIds.get(to)
+    if (answered === undefined) this.#lastResponseIds.set(to, (answered = new Map()))
     if (id > (answered.get(call) ?? -1)) answered.set(call, id)
   }
 
@@ -225,7 +225,7 @@ export class PeerRpc {
     const { clock, logEvent, socketTimeoutMs } = this.#options
     const nowMs = clock.monotonicMs()
     // If a later call has completed, this one is lost. A continuously busy lane must not hide that.
-    const isOvertaken = id < (this.#answered.get(to)?.get(call) ?? -1)
+    const isOvertaken = id < (this.#lastResponseIds.get(to)?.get(call) ?? -1)
     const deadlineMs = isOvertaken ? nowMs : this.transferDeadlineMs(to, call)
     if (deadlineMs > nowMs) {
       this.#timers.arm(pending.timer, Math.min(deadlineMs - nowMs, afterTransferMs))

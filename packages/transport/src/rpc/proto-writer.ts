@@ -26,14 +26,14 @@ export class ProtoWriter {
   readonly #insertedBytesBefore: number[] = []
 
   uint32(value: number): this {
-    this.#room(5)
+    this.#ensureCapacity(5)
     this.#varint(value >>> 0)
     return this
   }
 
   /** Writes a safe integer as a zigzag varint. */
   sint64(value: number): this {
-    this.#room(10)
+    this.#ensureCapacity(10)
     const sign = value < 0 ? 1 : 0
     const magnitude = value < 0 ? -value - 1 : value
     const low = (magnitude % lowRange) * 2 + sign
@@ -54,7 +54,7 @@ export class ProtoWriter {
   string(value: string): this {
     const sizeBytes = Buffer.byteLength(value, 'utf8')
     this.uint32(sizeBytes)
-    this.#room(sizeBytes)
+    this.#ensureCapacity(sizeBytes)
     this.#buffer.write(value, this.#at, sizeBytes === value.length ? 'latin1' : 'utf8')
     this.#at += sizeBytes
     return this
@@ -73,7 +73,7 @@ export class ProtoWriter {
       this.#insertedBytes += value.length
       return this
     }
-    this.#room(value.length)
+    this.#ensureCapacity(value.length)
     this.#buffer.set(value, this.#at)
     this.#at += value.length
     return this
@@ -92,7 +92,7 @@ export class ProtoWriter {
     const insertedBytes = this.#insertedBytes - (this.#insertedBytesBefore.pop() as number)
     const length = this.#at - start + insertedBytes
     const prefixBytes = varintBytes(length)
-    this.#room(prefixBytes)
+    this.#ensureCapacity(prefixBytes)
     const end = this.#at
     this.#buffer.copyWithin(start + prefixBytes, start, end)
     this.#at = start
@@ -132,7 +132,7 @@ export class ProtoWriter {
     this.#buffer[this.#at++] = rest
   }
 
-  #room(count: number): void {
+  #ensureCapacity(count: number): void {
     const needed = this.#at + count
     if (needed <= this.#buffer.length) return
     const larger = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2))

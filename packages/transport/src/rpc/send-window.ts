@@ -34,8 +34,8 @@ export class SendWindow {
   readonly #awaited: { sizeBytes: number; sentMs: number; isProbe: boolean }[] = []
   #awaitedBytes = 0
   /** Bytes sent since a receipt was last requested, and when the first of them was sent. */
-  #unaskedBytes = 0
-  #unaskedSinceMs = 0
+  #noReceiptBytes = 0
+  #noReceiptSinceMs = 0
   readonly #received: { sizeBytes: number; atMs: number }[] = []
   #receivedBytes = 0
   #windowBytes: number
@@ -59,13 +59,13 @@ export class SendWindow {
    * Counts bytes that are sent without requesting a receipt. Returns false if there are too many,
    * and a receipt is needed.
    */
-  sentUnasked(sizeBytes: number, nowMs: number): boolean {
-    if (nowMs - this.#unaskedSinceMs > this.#limits.queueingMs) {
-      this.#unaskedBytes = 0
-      this.#unaskedSinceMs = nowMs
+  trySendWithoutReceipt(sizeBytes: number, nowMs: number): boolean {
+    if (nowMs - this.#noReceiptSinceMs > this.#limits.queueingMs) {
+      this.#noReceiptBytes = 0
+      this.#noReceiptSinceMs = nowMs
     }
-    if (this.#unaskedBytes + sizeBytes >= this.#partBytes) return false
-    this.#unaskedBytes += sizeBytes
+    if (this.#noReceiptBytes + sizeBytes >= this.#partBytes) return false
+    this.#noReceiptBytes += sizeBytes
     return true
   }
 
@@ -74,11 +74,11 @@ export class SendWindow {
    * them.
    */
   sent(sizeBytes: number, nowMs: number): void {
-    if (nowMs - this.#unaskedSinceMs > this.#limits.queueingMs) this.#unaskedBytes = 0
-    const total = sizeBytes + this.#unaskedBytes
+    if (nowMs - this.#noReceiptSinceMs > this.#limits.queueingMs) this.#noReceiptBytes = 0
+    const total = sizeBytes + this.#noReceiptBytes
     this.#awaited.push({ sizeBytes: total, sentMs: nowMs, isProbe: this.#awaited.length === 0 })
     this.#awaitedBytes += total
-    this.#unaskedBytes = 0
+    this.#noReceiptBytes = 0
   }
 
   /** Processes the oldest outstanding receipt. `arrivedMs` is on the peer's clock. */
