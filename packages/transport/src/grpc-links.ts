@@ -4,6 +4,7 @@ import { authorizerDifference } from './authorizer-digest.ts'
 import { BootstrapSeeker, redundantLink } from './bootstrap-seeker.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
 import { authority, GrpcTransport } from './grpc-transport.ts'
+import { encodeHello } from './hello.ts'
 import { HostNames } from '@trimaran/runtime/host-names'
 import { LinkAuthorizer } from './link-security/link-authorizer.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
@@ -13,7 +14,7 @@ import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
 import { AddressGossip } from './relocation/address-gossip.ts'
 import { type CopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
-import { encodeEnvelope, type Hello, helloIn } from './rpc/envelope.ts'
+import { type Hello, helloIn } from './rpc/envelope.ts'
 import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
 import {
   anyNodeId,
@@ -298,24 +299,8 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #hello(toNodeId: NodeId, linkedPeers: readonly PeerAddress[] = []): readonly Uint8Array[] {
-    const { clusterId, nodeId, incarnationId, advertised } = this.#options
-    const port = advertised.port === 0 ? this.#port : advertised.port
-    return encodeEnvelope({
-      kind: 'hello',
-      hello: {
-        clusterId,
-        nodeId,
-        incarnationId,
-        host: advertised.host,
-        port,
-        toNodeId,
-        hasLanes: true,
-        relaysClients: true,
-        controllerSettings: this.#options.controllerSettings ?? [],
-        authorizerDigest: this.#options.authorizerDigest ?? '',
-        relocation: this.#copyGuard?.info(linkedPeers) ?? null,
-      },
-    })
+    const relocation = this.#copyGuard?.info(linkedPeers) ?? null
+    return encodeHello(this.#options, this.#port, { toNodeId, relocation })
   }
 
   #dialer(

@@ -1,0 +1,27 @@
+import type { GrpcLinksOptions } from './link-types.ts'
+import { encodeEnvelope, type Hello } from './rpc/envelope.ts'
+
+/** Encodes this node's Hello. `boundPort` is advertised if the configured port is 0. */
+export function encodeHello(
+  options: GrpcLinksOptions,
+  boundPort: number,
+  { toNodeId, relocation }: Pick<Hello, 'toNodeId' | 'relocation'>,
+): readonly Uint8Array[] {
+  const { clusterId, nodeId, incarnationId, advertised } = options
+  return encodeEnvelope({
+    kind: 'hello',
+    hello: {
+      clusterId,
+      nodeId,
+      incarnationId,
+      host: advertised.host,
+      port: advertised.port === 0 ? boundPort : advertised.port,
+      toNodeId,
+      hasLanes: true,
+      relaysClients: true,
+      controllerSettings: options.controllerSettings ?? [],
+      authorizerDigest: options.authorizerDigest ?? '',
+      relocation,
+    },
+  })
+}
