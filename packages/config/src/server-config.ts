@@ -143,9 +143,8 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const place = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
-  const discovery = isAlone
-    ? discoveryConfigOf(given, place, withoutSingleNodeDefaults(properties, given))
-    : null
+  const clustered = withoutSingleNodeDefaults(properties, given)
+  const discovery = isAlone ? discoveryConfigOf(given, place, clustered) : null
   const zookeeper = zookeeperNotices(given, discovery)
   const httpListener = httpAddressOf(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null

@@ -345,7 +345,7 @@ test.each<[Record<string, string>, RegExp]>([
   [{ 'node.id': '9', 'process.roles': 'controller', [three]: voters }, /add 9@host:port/],
   [{ 'node.id': '1', 'process.roles': 'broker', [three]: voters }, /process\.roles/],
   [{ [three]: 'node1:9093' }, /id@host:port/],
-  [{ [three]: '1@a:1,1@b:2' }, /twice/],
+  [{ [three]: '1@a:1,1@b:2' }, /duplicate node id/],
   [{ [three]: '2147483648@a:1' }, /is not a voter/],
   [{ listeners: 'PLAINTEXT:9092' }, /NAME:\/\/host:port/],
   [{ listeners: 'PLAINTEXT://:9092,PLAINTEXT://:9093' }, /twice/],

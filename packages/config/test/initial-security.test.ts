@@ -81,7 +81,7 @@ test('any password can be formatted as a credential, which does not contain the 
 
 test.each([
   ['MARK', 'write it as'],
-  ['SCRAM-SHA-1=[name=a,password=MARK]', 'neither'],
+  ['SCRAM-SHA-1=[name=a,password=MARK]', 'must be SCRAM-SHA-256 or SCRAM-SHA-512'],
   ['SCRAM-SHA-256=[name=a,password=MARK', 'write it as'],
   ['SCRAM-SHA-256=[password=MARK]', "'name' is missing"],
   ['SCRAM-SHA-256=[name=,password=MARK]', 'must not be empty'],
@@ -113,8 +113,8 @@ test('a rule yields one ACL per operation', () => {
 
 test.each([
   ['ALLOW User:a READ', 'write a rule as'],
-  ['MAYBE User:a READ Topic:t', 'none of DENY, ALLOW'],
-  ['ALLOW User:a ANY Topic:t', 'none of ALL, READ'],
+  ['MAYBE User:a READ Topic:t', 'not one of DENY, ALLOW'],
+  ['ALLOW User:a ANY Topic:t', 'not one of ALL, READ'],
   ['ALLOW alice READ Topic:t', 'Could not parse principal'],
   ['ALLOW User:a READ Topic', 'empty resource name'],
   ['ALLOW User:a READ Topic:orders*', 'Topic:PREFIXED:NAME'],

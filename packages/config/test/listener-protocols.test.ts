@@ -29,7 +29,7 @@ test.each([
   [/no entry for listener OUT/, { listeners: 'SSL://:1,OUT://:2' }],
   [/no entry for listener CONTROLLER/, { listeners: 'SSL://:1,CONTROLLER://:2' }],
   [/no entry for listener SECURE/, { listeners: 'SECURE://:1', [map]: 'SECUR:SSL' }],
-  [/TLS is none of/, { listeners: 'OUT://:1', [map]: 'OUT:TLS' }],
+  [/TLS is not one of/, { listeners: 'OUT://:1', [map]: 'OUT:TLS' }],
   [/INNER is not a client listener/, { ...secured, 'inter.broker.listener.name': 'inner' }],
   [
     /both set/,

@@ -119,7 +119,7 @@ test.each<[object, RegExp, object?]>([
     { ...withPlain, 'listener.name.out.plain.sasl.server.callback.handler.class': 'a.Ldap' },
     /handler.class: a.Ldap is a Java class/,
   ],
-  [{ ...withPlain, 'connections.max.idle.ms': '100' }, /delay.ms: it must be less than/],
+  [{ ...withPlain, 'connections.max.idle.ms': '100' }, /delay.ms must be less than/],
   [
     { 'sasl.enabled.mechanisms': 'PLAIN' },
     /cannot read .*absent \(ENOENT\)/,
@@ -127,7 +127,7 @@ test.each<[object, RegExp, object?]>([
   ],
   [
     {},
-    /KAFKA_CLIENT_USERS names 2 and KAFKA_CLIENT_PASSWORDS has 1/,
+    /KAFKA_CLIENT_USERS has 2 entries, but KAFKA_CLIENT_PASSWORDS has 1/,
     { KAFKA_CLIENT_USERS: 'a,b', KAFKA_CLIENT_PASSWORDS: 'secret' },
   ],
   [withOauth, /^sasl.oauthbearer.jwks.endpoint.url is not set/],

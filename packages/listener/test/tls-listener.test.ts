@@ -159,7 +159,9 @@ test('plaintext clients log one line, and a port probe logs none', async () => {
   probe.socket.end()
   await probe.ended
   for (let count = 0; count < 3; count++) expect(await ask(dial())).toBe('refused')
-  expect(lines).toMatchObject([{ phrase: 'a plaintext client on a TLS listener', listener: 'OUT' }])
+  expect(lines).toMatchObject([
+    { phrase: 'rejected a plaintext client on a TLS listener', listener: 'OUT' },
+  ])
 })
 
 test('TLS clients on a plaintext listener log one line', async () => {

@@ -19,10 +19,10 @@ test.each([
 })
 
 test.each([
-  ['', 'at its end: expected the class name'],
-  ['a.B a="secret";', 'in line 1, column 5: expected "required"'],
-  ['a.B required a="secret"', 'at its end: expected an option, or the ";"'],
-  ['a.B required\n a=123secret;', 'in line 2, column 4: expected a value in quotes'],
+  ['', 'at the end: expected the class name'],
+  ['a.B a="secret";', 'at line 1, column 5: expected "required"'],
+  ['a.B required a="secret"', 'at the end: expected an option, or the ";"'],
+  ['a.B required\n a=123secret;', 'at line 2, column 4: expected a value in quotes'],
   ['a.B required a="x"secret";', 'expected "=" after the name'],
   ['a.B required; c.D required;', 'this key takes exactly one login module'],
 ])('%j is rejected with the position of the error, and without its text', (text, message) => {

@@ -165,7 +165,7 @@ test.each([
   [storeOf(password), /is not a PEM, PKCS12 or JKS file/],
   [storeOf(own.certificate), /contains no private key/],
   [storeOf(own.key), /contains no certificate/],
-  [storeOf(own.key, root.key, own.certificate), /holds 2 private keys/],
+  [storeOf(own.key, root.key, own.certificate), /contains 2 private keys/],
   [storeOf(root.key, own.certificate), /matches none of the certificates/],
   [storeOf(own.certificate, own.key.slice(0, 100)), /truncated/],
   [storeOf(own.key, own.certificate.replace(/\n.*\n/, '\n')), /a certificate that is truncated/],
@@ -193,8 +193,8 @@ test.each([
     { 'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256', 'ssl.enabled.protocols': 'TLSv1.2' },
     /none of these cipher suites works with TLSv1.2/,
   ],
-  [{ 'ssl.client.auth': 'true' }, /^ssl.client.auth: 'true' is none of/],
-  [{ 'ssl.engine.factory.class': 'a.B' }, /^ssl.engine.factory.class: a.B is Java code/],
+  [{ 'ssl.client.auth': 'true' }, /^ssl.client.auth: 'true' is not one of/],
+  [{ 'ssl.engine.factory.class': 'a.B' }, /^ssl.engine.factory.class: a.B is a Java class/],
   [{ 'ssl.keystore.type': 'PKCS11' }, /^ssl.keystore.type: /],
   [{ 'security.providers': 'a.B' }, /^security.providers: /],
 ])('bad settings %# are rejected in one line without a secret', async (settings, why) => {
@@ -209,7 +209,7 @@ test.each([
   [/neither store has the issuer/, trusting(root.certificate)],
   [/any public CA/, { ...pairOf(own), 'ssl.client.auth': 'required' }],
   [/^ssl.keystore.password: it has no effect/, { ...pairOf(own), 'ssl.keystore.password': 'x' }],
-  [/obsolete: TLSv1$/, { ...pairOf(own), 'ssl.enabled.protocols': 'TLSv1,TLSv1.2' }],
+  [/obsolete values: TLSv1$/, { ...pairOf(own), 'ssl.enabled.protocols': 'TLSv1,TLSv1.2' }],
 ])('a problem that Kafka starts with is only a warning: %s', async (warning, settings) => {
   expect((await load(settings)).warnings).toEqual([expect.stringMatching(warning)])
 })

@@ -207,7 +207,7 @@ test.for([
   const brief = stores('node', { ...options, notAfter: new Date(Date.now() - 60_000) })
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 120_000 })
   const a = await node(1, { ...tls, ...brief }).finally(() => vi.useRealTimers())
-  expect(await dial(a, await node(2, tls))).toMatch(/not valid now \(CERT_HAS_EXPIRED\)/)
+  expect(await dial(a, await node(2, tls))).toMatch(/expired or not yet valid \(CERT_HAS_EXPIRED\)/)
   expect(a.links.warnings()).toEqual([expect.stringMatching(/^New inter-node links will fail/)])
 })
 

@@ -174,7 +174,9 @@ test("nodes prove the passwords of Bitnami's variables", async () => {
   })
   const b = await node(2, withPassword('word-1'))
   expect(await dial(await node(1, withPassword('word-1')), b)).toBe('linked')
-  expect(await dial(await node(3, withPassword('word-3')), b)).toMatch(/user inner is not known/)
+  expect(await dial(await node(3, withPassword('word-3')), b)).toMatch(
+    /user inner is not a node user/,
+  )
 })
 
 const other = createAuthority()
@@ -277,7 +279,7 @@ test.for([
     {},
     { ...sasl, ...login('one', users) },
     { ...ssl, ...two },
-    /offers 'inter-broker password', and 'inter-broker TLS\+certificate' is needed/,
+    /offers 'inter-broker password', but 'inter-broker TLS\+certificate' is required/,
   ],
   ['no security', {}, {}, { ...ssl, ...two }, /connected in plaintext.*node.link.security=accept/],
 ])(
@@ -398,7 +400,7 @@ const scram = {
 test.for([
   [
     { 'node.link.security': 'yes' },
-    /node.link.security: 'yes' is none of auto, none, accept, require/,
+    /node.link.security: 'yes' is not one of auto, none, accept, require/,
   ],
   [
     { 'node.link.security': 'require' },

@@ -184,7 +184,7 @@ function missingCredentials(ofSasl: NodeListener | undefined, { mode }: LinkPlan
     "set the same node.link.secret on all nodes (generate one with 'openssl rand -base64 32')"
   return badConfig(
     ofSasl === undefined
-      ? `node.link.security=${mode} requires credentials for inter-node authentication; ${secret}, or set ssl.keystore.location`
+      ? `node.link.security=${mode} needs credentials for inter-node authentication; ${secret}, or set ssl.keystore.location`
       : `listener ${ofSasl.name} requires SASL between nodes, but its JAAS config for ${ofSasl.mechanismKey} has no username and password; add them, or ${secret}`,
   )
 }
