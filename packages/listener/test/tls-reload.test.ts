@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { Prng } from '@trimaran/common'
+import { configKey } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
@@ -229,6 +230,30 @@ test("a client updates one broker's stores, which the broker validates first wit
   expect(JSON.stringify([described, log, node.status()])).not.toContain('marked')
   expect(await alter({ 'keystore.location': null })).toBe('done')
   await expect.poll(() => shownAt(port), patiently).toBe(first.certificate)
+})
+
+test('a dynamic TLS restriction, which the listener would not enforce, is rejected and not stored', async () => {
+  const { clients, node, clientAt } = await startNode({
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+    'ssl.keystore.location': place('unrestricted', storeOf().text),
+  })
+  const client = clientAt(clients[0])
+  for (const [name, value] of Object.entries({
+    'ssl.client.auth': 'required',
+    'listener.name.ssl.ssl.client.auth': 'required',
+    'listener.name.ssl.ssl.cipher.suites': 'TLS_AES_256_GCM_SHA384',
+    'listener.name.ssl.ssl.enabled.protocols': 'TLSv1.3',
+  })) {
+    const configs = [{ name, configOperation: 0, value }]
+    const { responses } = await client.request(apis.incrementalAlterConfigs, 1, {
+      resources: [{ resourceType: 4, resourceName: '1', configs }],
+      validateOnly: false,
+    })
+    expect(responses[0].errorCode).toBe(errorCodes.INVALID_REQUEST)
+    expect(responses[0].errorMessage).toMatch(/configuration and restart the node$/)
+  }
+  expect(node.image.configs.get(configKey('broker', '1'))).toBeUndefined()
 })
 
 test("the inter-node port serves clients with the controller listener's protocol, and none without that listener", async () => {
