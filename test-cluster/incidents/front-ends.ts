@@ -84,6 +84,6 @@ export async function expectSameVerdict(
 export const healthy: ExpectedVerdict = {
   status: 'healthy',
   rule: 'well',
-  sentence: /^All is well\./,
+  sentence: /^The cluster is healthy\./,
   cause: /no replica has fallen behind/,
 }

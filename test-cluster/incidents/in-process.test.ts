@@ -1,4 +1,4 @@
-/** The incidents that nodes in this process can have. Their journals are on a disk, as any node's. */
+/** Incidents that in-process nodes can reproduce. Their journals are stored on a real disk. */
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
 import { until } from '../../packages/testkit/test/support/clusters.ts'
@@ -16,16 +16,18 @@ test('a killed controller', async () => {
   await cluster.kill(controller)
   const ofFiles = await expectTold(scene, {
     rule: 'fragile',
-    sentence: /^Everything works, but no further node may fail\.$/,
-    cause: new RegExp(`^Node ${controller} stopped without a shutdown$`),
+    sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
+    cause: new RegExp(`^Node ${controller} crashed or was killed$`),
     effect: 'isr.shrunk',
-    remedy: new RegExp(`leads the quorum in epoch.*Start node ${controller}\\.`),
-    inFiles: { sentence: new RegExp(`^Node ${controller} is away, and orders-0 lacks a replica`) },
+    remedy: new RegExp(`became the quorum leader in epoch.*Start node ${controller}\\.`),
+    inFiles: {
+      sentence: new RegExp(`^Node ${controller} is down, and orders-0 is under-replicated`),
+    },
   })
-  expect(ofFiles).toContain('becomes the active controller')
+  expect(ofFiles).toContain('became the active controller')
 })
 
-test('a cut-off node', async () => {
+test('an isolated node', async () => {
   const { cluster, controller, first, second, create, scene } = await up()
   await create('orders', [[first, controller, second]])
   cluster.partition([first], [controller, second])
@@ -33,21 +35,22 @@ test('a cut-off node', async () => {
   const pageOf = (nodeId: number): string => new URL(cluster.consoleLink(nodeId)).origin
   await expect
     .poll(async () => (await verdictAt(pageOf(first))).sentence, pollOptions)
-    .toBe(`Node ${first} reaches no other node.`)
+    .toBe(`Node ${first} cannot reach any other node.`)
   const ofFiles = await expectTold(
     { ...scene, consoleUrl: pageOf(second) },
     {
       rule: 'fragile',
-      sentence: /^Everything works, but no further node may fail\.$/,
-      cause: new RegExp(`^Node ${first} is cut off from the other nodes$`),
+      sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
+      cause: new RegExp(`^Node ${first} is isolated from the other nodes$`),
       effect: 'isr.shrunk',
-      remedy: new RegExp(`Mend the network between node ${first} and the others`),
-      // The page asks over the links between nodes, so it does not get the journal of that one.
-      onPage: { cause: new RegExp(`^Node ${first} went silent$`) },
-      inFiles: { sentence: new RegExp(`^Node ${first} is away`) },
+      remedy: new RegExp(`Repair the network between node ${first} and the other nodes`),
+      // The console queries over the inter-node links, so it cannot read the isolated node's
+      // journal.
+      onPage: { cause: new RegExp(`^Node ${first} stopped responding$`) },
+      inFiles: { sentence: new RegExp(`^Node ${first} is down`) },
     },
   )
-  expect(ofFiles).toContain(`node ${first} is fenced, because its heartbeats stay out`)
+  expect(ofFiles).toContain(`node ${first} is fenced, because its session timed out`)
 })
 
 test('too few replicas in sync', async () => {
@@ -65,14 +68,14 @@ test('too few replicas in sync', async () => {
   expect(isrOf('audit-log')).toEqual([controller])
   const ofFiles = await expectTold(scene, {
     rule: 'writesRefused',
-    sentence: /^audit-log refuses writes on 2 of its 3 partitions\.$/,
-    cause: new RegExp(`^Node ${first} stopped without a shutdown$`),
+    sentence: /^audit-log rejects writes on 2 of its 3 partitions\.$/,
+    cause: new RegExp(`^Node ${first} crashed or was killed$`),
     effect: 'writes.refused',
     remedy: new RegExp(`No committed record is lost.*Start node ${first}\\.`),
-    // The files know only of the partitions that a producer has tried.
-    inFiles: { sentence: /^audit-log-0 refuses writes\.$/ },
+    // The journal only lists the partitions that a producer has tried to write to.
+    inFiles: { sentence: /^audit-log-0 rejects writes\.$/ },
   })
-  expect(ofFiles).toContain(`audit-log 0 and 1 lost node ${first} from their ISR`)
+  expect(ofFiles).toContain(`node ${first} left the ISR of audit-log 0 and 1`)
 })
 
 test('a lost quorum', async () => {
@@ -86,15 +89,15 @@ test('a lost quorum', async () => {
     { ...scene, consoleUrl: cluster.consoleUrl },
     {
       rule: 'noQuorum',
-      sentence: /^No leader can be elected: 1 of 3 voters answers\.$/,
-      cause: new RegExp(`^Node ${controller} stopped without a shutdown$`),
+      sentence: /^No quorum leader can be elected: 1 of 3 voters is available\.$/,
+      cause: new RegExp(`^Node ${controller} crashed or was killed$`),
       effect: 'quorum.lost',
       remedy: new RegExp(
-        `Node ${first} stopped without a shutdown.*Start node \\d\\. Start node \\d\\.`,
+        `Node ${first} crashed or was killed.*Start node \\d\\. Start node \\d\\.`,
       ),
     },
   )
-  expect(ofFiles).toContain(`Node ${first} stopped without a shutdown.`)
+  expect(ofFiles).toContain(`Node ${first} crashed or was killed.`)
 })
 
 const stallsSoon = { 'journal.stalled.after.ms': 600, 'offsets.topic.num.partitions': 1 }
@@ -106,11 +109,11 @@ test('a stuck consumer', async () => {
   await (await joinGroup(cluster, 'billing', 'orders')).commit('orders', { 0: 1 })
   const ofFiles = await expectTold(scene, {
     rule: 'stuck',
-    why: /commits nothing new, while at least 120 records wait/,
-    sentence: /^Group billing has not moved on orders for \d+ s\.$/,
-    cause: /^Group billing does not move on orders$/,
+    why: /a lag of at least 120 records, but commits no new offsets/,
+    sentence: /^Group billing has made no progress on orders for \d+ s\.$/,
+    cause: /^Group billing is stalled on orders$/,
     effect: 'group.stalled',
-    remedy: /120 records wait.*trimaran groups describe billing -b /,
+    remedy: /lag of at least 120 records.*trimaran groups describe billing -b /,
   })
   expect(ofFiles).toContain('120 records behind')
 })
@@ -121,8 +124,8 @@ test('a hanging transaction', async () => {
   await hang(client, 'orders')
   const ofFiles = await expectTold(scene, {
     rule: 'hanging',
-    sentence: /^An open transaction has held back orders-0 for \d+ s\.$/,
-    cause: /^A transaction of producer 4711 stays open in orders-0$/,
+    sentence: /^An open transaction has blocked orders-0 for \d+ s\.$/,
+    cause: /^A transaction of producer 4711 is still open in orders-0$/,
     effect: 'transaction.hanging',
     remedy: /trimaran transactions abort --topic orders --partition 0 --start-offset 1 -b /,
   })
@@ -142,11 +145,11 @@ test('an unclean election', async () => {
   const ofFiles = await expectTold(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost 120 committed records in an unclean election\.$/,
-    cause: /^An unclean election was asked for$/,
+    cause: /^An unclean leader election was requested$/,
     effect: 'log.truncated',
     remedy: /trimaran strays restore /,
   })
-  expect(ofFiles).toContain(`node ${first} cuts 120 records`)
+  expect(ofFiles).toContain(`node ${first} truncated 120 records`)
 })
 
 test('a harmful setting', async () => {
@@ -159,7 +162,7 @@ test('a harmful setting', async () => {
   await trimaran('configs alter topic emails --set retention.ms=7')
   const ofFiles = await expectTold(scene, {
     rule: 'retention',
-    sentence: /^Retention has removed 500 records of emails since a change/,
+    sentence: /^Retention has removed 500 records of emails since a config change/,
     cause: /^retention\.ms of emails was changed from 7 days to 7 ms$/,
     effect: 'segments.deleted',
     remedy: /trimaran configs alter topic emails --set retention\.ms=604800000 -b /,

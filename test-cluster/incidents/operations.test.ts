@@ -1,4 +1,4 @@
-/** Incidents that operators cause or meet. Every front end must report the true state. */
+/** Incidents that operators cause or encounter. Every front end must report the true state. */
 import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -70,7 +70,7 @@ test('an isolated leader that acknowledges acks=1', async () => {
   await expectSameVerdict(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost up to 30 records acknowledged with acks=1\.$/,
-    cause: new RegExp(`node ${first} (is|was) cut off`, 'i'),
+    cause: new RegExp(`node ${first} (is|was) isolated`, 'i'),
   })
 })
 
@@ -83,7 +83,7 @@ test('the oldest segments are deleted on all replicas', async () => {
   await expectSameVerdict(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost 1 committed record\.$/,
-    cause: /^(?!.*shut down)(.*lacks its oldest segments){3}/,
+    cause: /^(?!.*shut down)(.*is missing its oldest segments){3}/,
   })
   expect(cluster.explain().partitions[0].highWatermark).toBe(101)
 })
@@ -127,7 +127,7 @@ test('the oldest segment of the only replica is deleted while it runs', async ()
   await expectSameVerdict(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost 1 committed record\.$/,
-    cause: /lacks its oldest segments/,
+    cause: /is missing its oldest segments/,
   })
 })
 
@@ -164,9 +164,9 @@ test('a partition stays offline after its node has returned without the folder',
   await cluster.restart(first)
   await expectSameVerdict(scene, {
     rule: 'offline',
-    sentence: /^orders-0 has no leader\. It waits for node \d\.$/,
+    sentence: /^orders-0 has no leader\. It is waiting for node \d\.$/,
     cause: new RegExp(
-      `node ${second}\\. The copy of orders-0 on node ${first} is missing\\. Node ${second} was shut down\\.$`,
+      `node ${second}\\. The replica of orders-0 on node ${first} is missing\\. Node ${second} was shut down\\.$`,
     ),
   })
   expect(cluster.leaderOf('orders', 0)).toBe(null)
@@ -190,8 +190,8 @@ test('one node is down and the other two reboot', async () => {
   await Promise.all([1, 2].map(id => cluster.restart(id)))
   await expectSameVerdict(scene, {
     rule: 'fragile',
-    sentence: /^Everything works, but no further node may fail\.$/,
-    cause: /fail\. Node 3 stopped without a shutdown\.$/,
+    sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
+    cause: /failure\. Node 3 crashed or was killed\.$/,
   })
   await expect.poll(() => write(setup.client, 'orders'), pollOptions).toBe(errorCodes.NONE)
 })

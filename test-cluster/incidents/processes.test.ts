@@ -1,4 +1,4 @@
-/** The incidents that need real processes and disks, in a cluster of `cluster up`. */
+/** Incidents that need real processes and disks, in a cluster started by `cluster up`. */
 import { ClusterClient } from '@trimaran/client'
 import { createTopics } from '@trimaran/admin/topics'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
@@ -63,11 +63,13 @@ test('a killed leader', async () => {
   process.kill(cluster.pid(victim), 'SIGKILL')
   const ofFiles = await expectTold(scene, {
     rule: 'fragile',
-    sentence: /^Everything works, but no further node may fail\.$/,
-    cause: new RegExp(`^Node ${victim} stopped without a shutdown$`),
+    sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
+    cause: new RegExp(`^Node ${victim} crashed or was killed$`),
     effect: 'isr.shrunk',
     remedy: new RegExp(`No committed record is lost.*trimaran cluster restart ${victim} --dir `),
-    inFiles: { sentence: new RegExp(`^Node ${victim} is away, and 3 partitions lack a replica`) },
+    inFiles: {
+      sentence: new RegExp(`^Node ${victim} is down, and 3 partitions are under-replicated`),
+    },
   })
   expect(ofFiles).toContain(`orders-0 moved from node ${victim}`)
 })
@@ -80,18 +82,18 @@ test('a paused node', async () => {
   process.kill(cluster.pid(victim), 'SIGSTOP')
   const ofFiles = await expectTold(scene, {
     rule: 'fragile',
-    sentence: /^Everything works, but no further node may fail\.$/,
+    sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
     cause: new RegExp(`^Node ${victim} is paused$`),
     effect: 'isr.shrunk',
     remedy: new RegExp(`trimaran cluster resume ${victim} --dir `),
-    // No other node can tell a pause from a lost machine.
-    onPage: { cause: new RegExp(`^Node ${victim} went silent$`) },
+    // Other nodes cannot distinguish a pause from a lost machine.
+    onPage: { cause: new RegExp(`^Node ${victim} stopped responding$`) },
     inFiles: {
-      sentence: new RegExp(`^Node ${victim} is (away|not in sync)`),
-      cause: new RegExp(`^Node ${victim} (is paused|stood still)`),
+      sentence: new RegExp(`^Node ${victim} is (down|out of sync)`),
+      cause: new RegExp(`^Node ${victim} (is paused|was paused)`),
     },
   })
-  expect(ofFiles).toContain(`node ${victim} is fenced, because its heartbeats stay out`)
+  expect(ofFiles).toContain(`node ${victim} is fenced, because its session timed out`)
 })
 
 test('a full disk', async () => {
@@ -102,9 +104,9 @@ test('a full disk', async () => {
     sentence: new RegExp(`^The disk of node ${victim} is full\\.$`),
     cause: new RegExp(`^The disk of node ${victim} is full$`),
     effect: 'isr.shrunk',
-    remedy: new RegExp(`Make room on the disk of node ${victim}`),
+    remedy: new RegExp(`Free up disk space on node ${victim}`),
   })
-  expect(ofFiles).toContain(`node ${victim} has no room for more records`)
+  expect(ofFiles).toContain(`node ${victim} has no disk space for more records`)
 })
 
 test('a slow disk', async () => {
@@ -116,7 +118,7 @@ test('a slow disk', async () => {
   await strike('slow-disk?ms=4000')
   const load = setInterval(() => void write(client, 'clicks').catch(String), 200)
   onTestFinished(() => clearInterval(load))
-  // All nodes lose their power at once, so that no journal has a last word.
+  // Kill all nodes together, so that no journal records a shutdown.
   const stop = async () => {
     clearInterval(load)
     cluster.signalAll('SIGKILL')
@@ -129,9 +131,9 @@ test('a slow disk', async () => {
       sentence: new RegExp(`^The disk of node ${victim} is slow\\.$`),
       cause: new RegExp(`^The disk of node ${victim} is slow$`),
       effect: 'isr.shrunk',
-      remedy: new RegExp(`Find what keeps the disk of node ${victim} busy`),
+      remedy: new RegExp(`Find out what is keeping the disk of node ${victim} busy`),
     },
   )
-  expect(ofFiles).toContain(`probably: node ${victim} falls behind`)
+  expect(ofFiles).toContain(`probably: node ${victim} is lagging`)
   expect(ofFiles).toMatch(/^No node runs, and nodes? .* told of no shutdown\./)
 })

@@ -1,4 +1,7 @@
-/** Asks the three tellers of an incident: `trimaran why`, the page, and the files of the stopped cluster. */
+/**
+ * Checks how an incident is reported by `trimaran why`, the console and the stopped cluster's
+ * files.
+ */
 import { appendFileSync } from 'node:fs'
 import type { ClusterClient } from '@trimaran/client'
 import { serveConsole } from '@trimaran/console/serve'
@@ -17,7 +20,7 @@ export interface Account {
   readonly sentence: RegExp
   /** The sentence of the first step. */
   readonly cause: RegExp
-  /** The kind of the step that clients feel. */
+  /** The event kind of the step that affects clients. */
   readonly effect: string
 }
 
@@ -26,7 +29,10 @@ export interface Incident extends Account {
   /** The cause in the verdict's own text, if that is not the sentence of the first step. */
   readonly why?: RegExp
   readonly remedy: RegExp
-  /** What differs for a reader who does not have the processes or the files at hand, and for one who has only files. */
+  /**
+   * Overrides for the console, which cannot see processes or files, and for a reader of files
+   * alone.
+   */
   readonly onPage?: Partial<Account>
   readonly inFiles?: Partial<Account>
 }
@@ -51,7 +57,9 @@ async function why(...words: string[]): Promise<string> {
 const verdictBy = async (words: readonly string[]): Promise<Verdict> =>
   JSON.parse(await why('--json', ...words)).verdict
 
-/** `TRIMARAN_INCIDENTS` names a file that gets each text, for whoever works on the sentences. */
+/**
+ * If `TRIMARAN_INCIDENTS` names a file, each report is appended to it for reviewing the wording.
+ */
 async function expectText(words: readonly string[], { cause }: Account): Promise<string> {
   const text = await why(...words)
   const file = process.env['TRIMARAN_INCIDENTS']
@@ -66,7 +74,7 @@ async function expectText(words: readonly string[], { cause }: Account): Promise
   return text
 }
 
-/** Resolves with the text that the files give, without its line breaks. */
+/** Resolves to the report generated from the journal files, without line breaks. */
 export async function expectTold(scene: Scene, incident: Incident): Promise<string> {
   await expect
     .poll(async () => accountOf(await verdictBy(scene.words)), pollOptions)

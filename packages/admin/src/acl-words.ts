@@ -1,4 +1,4 @@
-/** ACLs as people type and read them: `alice`, `describe-configs`, `topic orders-*`. */
+/** Parses and formats ACLs in CLI syntax: `alice`, `describe-configs`, `topic orders-*`. */
 import { type AclResource, operationNamed } from './acls.ts'
 import { userPrincipal } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
@@ -27,9 +27,9 @@ const wordOf = (codes: Readonly<Record<string, number>>, code: number): string =
 
 export const operationWord = (code: number): string => wordOf(aclOperations, code)
 
-/** Names may have colons, as those of OAuth have, and brokers know no other type than `User`. */
+/** User names may contain colons (OAuth names do), and `User` is the only principal type. */
 export function principalOf(user: string): string {
-  if (user === '') throw new UsageError('The name of the user is empty.')
+  if (user === '') throw new UsageError('The user name is empty.')
   return user.startsWith('User:') ? user : userPrincipal(user)
 }
 
@@ -38,11 +38,11 @@ export function operationOf(word: string): number {
   if (operation !== undefined) return operation
   const known = Object.values(aclOperations).filter(code => code !== aclOperations.any)
   throw new UsageError(
-    `"${word}" is no operation. There are ${known.map(operationWord).join(', ')}.`,
+    `"${word}" is not a valid operation. Valid operations: ${known.map(operationWord).join(', ')}.`,
   )
 }
 
-/** If `hasPrefixes`, a name with `*` at its end is a prefix. `*` alone always means every name. */
+/** If `hasPrefixes` is set, a trailing `*` marks a prefix. `*` alone always matches every name. */
 export function resourcesOf(options: ResourceOptions, hasPrefixes: boolean): AclResource[] {
   const names = { ...options, cluster: options.cluster === true ? [clusterResourceName] : [] }
   return (['topic', 'group', 'transactionalId', 'cluster'] as const).flatMap(type =>
@@ -56,25 +56,25 @@ export function resourcesOf(options: ResourceOptions, hasPrefixes: boolean): Acl
   )
 }
 
-/** Pairs each operation with the resources that have it. Each of either must find a partner. */
+/** Pairs each operation with the resources that support it. Throws if either is left unpaired. */
 export function operationsOn(
   resources: readonly AclResource[],
   words: string,
 ): (AclResource & { readonly operation: number })[] {
   if (resources.length === 0)
-    throw new UsageError('Name a resource: --topic, --group, --transactional-id or --cluster.')
+    throw new UsageError('Specify a resource: --topic, --group, --transactional-id or --cluster.')
   const operations = [...new Set(words.split(',').map(operationOf))]
   const pairs = resources.flatMap(resource => {
     const own = operations.filter(operation => isOperationOf(resource.resourceType, operation))
     if (own.length > 0) return own.map(operation => ({ ...resource, operation }))
     const known = operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
     throw new UsageError(
-      `A ${wordOf(resourceTypes, resource.resourceType)} has the operations ${known.join(', ')}; not ${words}.`,
+      `A ${wordOf(resourceTypes, resource.resourceType)} supports the operations ${known.join(', ')}, but not ${words}.`,
     )
   })
   const unused = operations.find(operation => !pairs.some(pair => pair.operation === operation))
   if (unused === undefined) return pairs
-  throw new UsageError(`None of these resources has the operation ${operationWord(unused)}.`)
+  throw new UsageError(`None of these resources supports the operation ${operationWord(unused)}.`)
 }
 
 export function resourceText({ resourceType, resourceName, patternType }: AclResource): string {
@@ -100,7 +100,7 @@ export function aclText(acl: Acl): string {
   return `${permission} ${principal} ${operation} on ${resourceText(acl)}${from}`
 }
 
-/** Says by which rule the authorizer has decided. */
+/** Describes the rule behind the authorizer's decision. */
 export function decisionText(decision: AccessDecision): string {
   if (decision.rule === 'acl') return `by the ACL "${aclText(decision.acl)}"`
   if (decision.rule === 'superUser') return 'the user is in super.users'

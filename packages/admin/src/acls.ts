@@ -12,13 +12,13 @@ import {
 import { requireSuccess } from './client.ts'
 import { brokerResource, describeConfigs as describeConfigsOf } from './configs.ts'
 
-/** A field that is left out matches everything. */
+/** An omitted field matches everything. */
 export type AclFilter = Partial<Acl>
 export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
 
 const plain = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
 
-/** Reads `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS` alike. */
+/** Accepts `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS`. */
 export function operationNamed(name: string): number | undefined {
   const found = Object.entries(aclOperations).find(([key]) => plain(key) === plain(name))
   return found?.[1] === aclOperations.any ? undefined : found?.[1]
@@ -66,7 +66,7 @@ export async function describeAcls(
   return sortedOnce(found.flat())
 }
 
-/** A cluster that denies the question has one. */
+/** An authorization error also counts, because only an authorizer can deny the request. */
 export async function hasAuthorizer(client: ClusterClient): Promise<boolean> {
   const filter = wireFilter({ resourceType: resourceTypes.cluster })
   const { errorCode } = await client.request(apis.describeAcls, filter)
@@ -96,7 +96,10 @@ export async function deleteAcls(
   )
 }
 
-/** Asks one broker for its settings. Apache Kafka hides them, and so does a broker from a user without rights. */
+/**
+ * Reads the authorizer configs from one broker. Apache Kafka always hides them, and Trimaran hides
+ * them from unauthorized users.
+ */
 export async function describeAuthorizer(
   client: ClusterClient,
 ): Promise<AuthorizerSettings & { readonly isHidden: boolean }> {

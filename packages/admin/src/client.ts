@@ -10,9 +10,9 @@ import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 
-/** The controller gets this long for a change. */
+/** The timeout sent to the controller with admin requests. */
 export const adminTimeoutMs = 30_000
-/** The client waits longer than the controller, so that it hears of the controller's timeout. */
+/** Longer than the controller's timeout, so that the client receives the controller's error. */
 export const responseTimeoutMs = adminTimeoutMs + 5000
 
 export interface ResponseStatus {
@@ -21,21 +21,23 @@ export interface ResponseStatus {
 }
 
 export interface ItemStatus extends ResponseStatus {
-  /** Items of responses name their resource in one of these fields. */
+  /** Depending on the API, a response item names its resource in one of these fields. */
   readonly name?: string | null
   readonly resourceName?: string
   readonly topic?: string
   readonly groupId?: string
 }
 
-/** Returns the broker's message, or for a denied operation one that names the resource. */
+/**
+ * Returns the broker's error message. For authorization errors, returns one naming the resource.
+ */
 export function reasonOf(status: ItemStatus): string | null {
   const { errorCode, errorMessage = null, name, resourceName } = status
   const { topic = name ?? resourceName, groupId: group = resourceName } = status
   return denialText(errorCode, { topic, group }) ?? errorMessage
 }
 
-/** An error code of the cluster. Kafka's scripts print it as the exception of Kafka's clients. */
+/** An error code returned by the cluster. The kafka-*.sh scripts print it as a Java exception. */
 export class ResponseError extends CliError {
   readonly status: ResponseStatus
 
@@ -52,7 +54,10 @@ export function requireSuccess(status: ItemStatus): void {
   if (status.errorCode !== errorCodes.NONE) throw new ResponseError(status)
 }
 
-/** Works like `client.metadata`, but fails for a topic that the user may not see, which would look like an empty one. */
+/**
+ * Like `client.metadata`, but throws for a topic that the user may not describe, which would
+ * otherwise look empty.
+ */
 export async function permittedTopics(
   client: ClusterClient,
   names: readonly string[] | null,
@@ -63,7 +68,7 @@ export async function permittedTopics(
   return topics
 }
 
-/** Works like `requireSuccess`, but lets `client.retry` repeat the request if that may help. */
+/** Like `requireSuccess`, but lets `client.retry` repeat the request after a retriable error. */
 export function retryUnlessSuccess(status: ItemStatus): void {
   const { errorCode, errorMessage } = status
   if (errorCode !== errorCodes.NONE && errorInfo(errorCode).retriable)

@@ -4,7 +4,7 @@ import type { ResponseStatus } from './client.ts'
 
 export const resourceTypes = { topics: 2, brokers: 4, groups: 32 } as const
 
-/** DescribeConfigs says with these numbers where a value comes from. */
+/** The ConfigSource values of DescribeConfigs. */
 export const configSources = {
   topic: 1,
   broker: 2,
@@ -14,7 +14,7 @@ export const configSources = {
   group: 8,
 } as const
 
-/** A topic, a group or a broker. The broker with the empty name stands for all brokers. */
+/** A topic, group or broker. An empty broker name means the cluster-wide default. */
 export interface Resource {
   readonly resourceType: number
   readonly resourceName: string
@@ -44,7 +44,7 @@ export function ownSourceOf({ resourceType, resourceName }: Resource): number {
   return resourceName === '' ? configSources.allBrokers : configSources.broker
 }
 
-/** Asks for all keys, unless `keys` names some. */
+/** Requests all keys unless `keys` is given. */
 export async function describeConfigs(
   broker: Pick<ClusterClient, 'request'>,
   resources: readonly Resource[],
@@ -78,10 +78,10 @@ export const alterConfigs = (
     options,
   )
 
-/** One request may cause 10,000 records, and a resource has few changes. */
+/** One request may generate at most 10,000 metadata records, and each resource has few changes. */
 const resourcesPerRequestMax = 1000
 
-/** Makes other changes to each resource. */
+/** Applies a separate list of changes to each resource. */
 export async function alterEach(
   broker: Pick<ClusterClient, 'request'>,
   alterations: readonly (readonly [Resource, readonly ConfigChange[]])[],
@@ -103,7 +103,9 @@ export async function alterEach(
   return responses
 }
 
-/** Kafka takes the settings of a broker only from that broker. For one that is down, any other is asked. */
+/**
+ * Kafka requires a broker's configs to be sent to that broker. If it is down, any other is used.
+ */
 export async function alterBrokerConfigs(
   client: ClusterClient,
   ids: readonly number[],

@@ -22,23 +22,23 @@ import { describeNode, type NodeDescription } from './nodes.ts'
 import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
 
 export interface DiagnosisOptions extends Setting {
-  /** The node through which the client reaches all others. */
+  /** The node through which the client bootstraps. */
   readonly via?: NodeId | null | undefined
-  /** The nodes whose processes are known to be stopped by a signal. */
+  /** Nodes whose processes are known to be suspended by a signal. */
   readonly paused?: readonly NodeId[] | undefined
-  /** So many of the newest events are read from each stream of each node. The cause of a trouble may be days old. */
+  /** How many recent events to read per stream and node. The cause of a problem may be days old. */
   readonly eventsMax?: number | undefined
-  /** Events from elsewhere, such as the files of a node that is down. */
+  /** Events from other sources, such as the journal files of a node that is down. */
   readonly moreEvents?: readonly ClusterEvent[] | undefined
-  /** An earlier diagnosis by the same client. The events that it has are not read again. */
+  /** A previous diagnosis from the same client. Its events are not fetched again. */
   readonly earlier?: Diagnosis | undefined
   /** Also fetches the offsets of each replica, for `responses`. */
   readonly includeReplicas?: boolean
-  /** How long a node may take before it counts as silent. */
+  /** How long to wait for a node before treating it as unresponsive. */
   readonly patienceMs?: number | undefined
 }
 
-/** What the snapshot is built from, for callers that show more of the same sample. */
+/** The responses behind the snapshot, for callers that display more of the same sample. */
 export interface Responses {
   readonly brokers: readonly RegisteredBroker[]
   readonly descriptions: Descriptions
@@ -50,18 +50,18 @@ export interface Diagnosis {
   readonly responses: Responses
   readonly verdict: Verdict
   readonly view: HealthSnapshot
-  /** The events as the nodes tell them, and the story that `incidentsOf` and `lanesOf` take. */
+  /** The events as reported by the nodes. `story` is their merged form. */
   readonly events: readonly ClusterEvent[]
   readonly story: Story
-  /** The nodes whose journals were read. Another Kafka has none. */
+  /** The nodes whose journals were read. Other Kafka implementations have no journal. */
   readonly tellers: readonly NodeId[]
   readonly silent: readonly NodeId[]
-  /** Older events were left out. */
+  /** True if older events were omitted. */
   readonly isCut: boolean
   readonly searchGaps: DescribedEvents['searchGaps']
 }
 
-/** Takes as long as the slowest node, and a second for those that are silent. */
+/** Takes as long as the slowest node. Unresponsive nodes time out after one second by default. */
 export async function diagnose(
   client: ClusterClient,
   options: DiagnosisOptions = {},
@@ -98,9 +98,12 @@ export async function diagnose(
   return { verdict, view, responses, events, story, tellers, silent, isCut, searchGaps }
 }
 
-/** Clocks differ, and an event may be dated back to when a node was last heard. */
+/** Allows for clock skew, and for events that are backdated to the last contact with a node. */
 const overlapMs = 300_000
-/** Three streams of three nodes. With more events than that, all are read anew, which drops the oldest. */
+/**
+ * Three streams on three nodes. Above this multiple of the limit, all events are fetched again,
+ * which drops the oldest.
+ */
 const keptLimitsMax = 9
 
 async function eventsOf(
@@ -114,7 +117,7 @@ async function eventsOf(
     ...question,
     sinceMs: earlier.view.nowMs - overlapMs,
   })
-  // A node that is back has its own side of the story.
+  // A node that has come back has older events that were never fetched.
   if (news.tellers.some(id => !earlier.tellers.includes(id)))
     return describeEvents(client, question)
   return {
@@ -127,7 +130,7 @@ async function eventsOf(
   }
 }
 
-/** The description is null for a node that answers and does not have the api. */
+/** The description is null for a node that responds but does not support DescribeNode. */
 type Descriptions = ReadonlyMap<NodeId, NodeDescription | null>
 
 const newestOf = (descriptions: Descriptions) =>
@@ -227,7 +230,10 @@ const toldMinimums = (told: Descriptions): Map<string, number> =>
       .map(({ name, minInSyncReplicas }) => [name, minInSyncReplicas]),
   )
 
-/** Another Kafka is asked only for the topics that lack a replica, since it may have thousands. */
+/**
+ * For other Kafka implementations, queries only the under-replicated topics, because the cluster
+ * may have thousands.
+ */
 async function askedMinimums(
   client: ClusterClient,
   { topics }: Metadata,
@@ -256,7 +262,8 @@ function topicsOf(
   minimums: ReadonlyMap<string, number>,
   told: Descriptions,
 ): TopicSnapshot[] {
-  // Without the right to see settings, only the leaders' word says what is below its minimum.
+  // Without permission to describe configs, only the leaders' reports show which partitions are
+  // below min.insync.replicas.
   const refused = new Set(
     [...told].flatMap(([id, each]) =>
       (each?.topics ?? []).flatMap(({ name, underMinIsr }) =>
@@ -277,7 +284,7 @@ function topicsOf(
       name,
       minInSync,
       partitions: partitions
-        // This error means that there is a leader, which lacks the listener that this client uses.
+        // This error means that there is a leader, but it lacks the listener this client uses.
         .filter(({ errorCode }) => errorCode !== errorCodes.LISTENER_NOT_FOUND)
         .map(
           ({

@@ -1,4 +1,4 @@
-/** The journals of Trimaran's nodes, by the private api DescribeEvents. */
+/** Reads the journals of Trimaran nodes through the private DescribeEvents API. */
 import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import {
@@ -20,39 +20,41 @@ interface EventSearch {
 }
 
 export interface EventQuestion {
-  /** Asks for the events that began or went on between these times. */
+  /** Selects events that started or were ongoing between these times. */
   readonly sinceMs?: number
   readonly untilMs?: number
-  /** No further page is asked for once a stream of a node has given this many events. */
+  /** Paging stops once one stream of a node has returned this many events. */
   readonly limit?: number
   readonly search?: EventSearch
   readonly streams?: readonly Stream[]
-  /** By default all brokers are asked, also the fenced ones. */
+  /** Defaults to all brokers, including fenced ones. */
   readonly nodes?: readonly NodeAddress[]
-  /** How long a node may take for its first pages. */
+  /** The timeout for each node's first pages. */
   readonly patienceMs?: number
 }
 
 export interface DescribedEvents {
-  /** Each event once, by its time. */
+  /** Deduplicated and sorted by time. */
   readonly events: readonly ClusterEvent[]
-  /** The nodes that have answered with their journals. */
+  /** Nodes that returned their journals. */
   readonly tellers: readonly NodeId[]
-  /** The nodes that could not be reached, or have not answered within a second. */
+  /** Nodes that were unreachable or timed out. */
   readonly silent: readonly NodeId[]
-  /** The nodes that answer and have no journal: Kafka's, and those of earlier releases. */
+  /** Nodes that respond but have no journal: Kafka brokers and older Trimaran releases. */
   readonly unable: readonly NodeId[]
-  /** True if older events were left out, for the limit or because a node fell silent. */
+  /**
+   * True if older events were omitted, because of the limit or because a node stopped responding.
+   */
   readonly isCut: boolean
-  /** The nodes on which the search ended early, each with the time that it got back to. */
+  /** Nodes on which the search ended early, each with the oldest time it reached. */
   readonly searchGaps: readonly { readonly nodeId: NodeId; readonly untilMs: number }[]
 }
 
-/** Some 2 MB for each stream and node. */
+/** About 2 MB per stream and node. */
 const defaultLimit = 5000
 /** A search reads at most this multiple of the limit. */
 const searchFactor = 5
-/** Later pages come from a disk. */
+/** Longer than the first page's timeout, because later pages are read from disk. */
 const pageTimeoutMs = 5 * silenceMs
 
 /** One stream of one node, read page by page. */
@@ -105,7 +107,10 @@ class StreamReader {
 const wholeMs = (timeMs: number): number =>
   Math.min(Math.max(0, Math.floor(timeMs)), Number.MAX_SAFE_INTEGER)
 
-/** Asks all nodes at once. Every node tells the replicated events, so any one that answers tells the cluster's story. */
+/**
+ * Queries all nodes in parallel. Every node has the replicated events, so one response is enough
+ * for the cluster-wide history.
+ */
 export async function describeEvents(
   client: ClusterClient,
   question: EventQuestion = {},

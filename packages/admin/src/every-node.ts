@@ -1,4 +1,4 @@
-/** Asks all nodes at once, also those that are fenced, and names the silent ones instead of waiting for them. */
+/** Queries all nodes in parallel, including fenced ones, and reports those that do not respond. */
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
 import type { HostPort, NodeId } from '@trimaran/common'
@@ -16,18 +16,18 @@ export interface RegisteredBroker extends NodeAddress {
 }
 
 export interface Answers<T> {
-  /** The answers are in the order of the nodes. */
+  /** In the order of the nodes. */
   readonly answers: ReadonlyMap<NodeId, T>
-  /** The nodes that could not be reached, or have not answered in time. */
+  /** Nodes that were unreachable or timed out. */
   readonly silent: readonly NodeId[]
-  /** The TLS or SASL error of each silent node that has one. */
+  /** The TLS or SASL error of each unresponsive node that has one. */
   readonly securityErrors: ReadonlyMap<NodeId, Error>
 }
 
-/** A node answers from its memory, so one that needs longer is paused, cut off or overloaded. */
+/** Nodes respond from memory, so one that takes longer is paused, partitioned or overloaded. */
 export const silenceMs = 1000
 
-/** Lists the brokers by id. Kafka before 4.0 leaves out those that are fenced. */
+/** Lists the brokers, sorted by id. Kafka before 4.0 omits fenced brokers. */
 export async function registeredBrokers(client: ClusterClient): Promise<RegisteredBroker[]> {
   const broker = await client.quickestBroker()
   const isServed = [apis.describeCluster, apis.metadata].every(
@@ -51,10 +51,11 @@ export async function registeredBrokers(client: ClusterClient): Promise<Register
 const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
 
 /**
- * Calls `ask` for each node, by default for each registered broker. Before it sends a private request it must look at
- * `connection.versionOf`, which is null for Kafka and for earlier nodes.
- * A lost connection makes a node silent. So does a TLS or SASL error, if another node responds.
- * Any other error is thrown.
+ * Calls `ask` for each node, by default for each registered broker. Before sending a private
+ * request, `ask` must check `connection.versionOf`, which is null for Kafka and older nodes.
+ *
+ * A connection error marks the node as unresponsive. So does a TLS or SASL error, provided that
+ * another node responds. Any other error is thrown.
  */
 export async function askEveryNode<T>(
   client: ClusterClient,

@@ -1,4 +1,4 @@
-/** The members of a group, as the three apis that describe groups tell them. */
+/** One model of group members for DescribeGroups, ConsumerGroupDescribe and ShareGroupDescribe. */
 import type { AssignedPartition, KafkaConnection } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import {
@@ -19,13 +19,16 @@ export interface DescribedMember {
   readonly instanceId: string | null
   readonly clientId: string
   readonly host: string
-  /** The partitions that it owns, with those that it has yet to give up. In a share group others may read them too. */
+  /**
+   * The partitions the member owns, including those it has yet to revoke. In a share group, other
+   * members may read them too.
+   */
   readonly assignment: readonly AssignedPartition[]
-  /** A member of a classic group has no epoch. */
+  /** Null in a classic group. */
   readonly epoch: number | null
-  /** What it is to own in the end; null outside of consumer groups, where a member gets that at once. */
+  /** The target assignment. Only consumer groups (KIP-848) reconcile gradually; null otherwise. */
   readonly target: readonly AssignedPartition[] | null
-  /** True for a member of a consumer group that still speaks the classic protocol. */
+  /** True for a member of a consumer group that still uses the classic protocol. */
   readonly isMigrating: boolean
 }
 
@@ -36,22 +39,28 @@ export interface Membership {
   readonly protocolType: string
   readonly state: string
   readonly assignor: string
-  /** The epoch of the group, and the one for which its target was computed; null for a classic group. */
+  /** The group epoch and the epoch of the target assignment. Both are null for a classic group. */
   readonly epoch: number | null
   readonly assignmentEpoch: number | null
   readonly members: readonly DescribedMember[]
-  /** Bits of ACL operations; negative if they are not told. */
+  /** A bit field of ACL operations, or negative if not reported. */
   readonly authorizedOperations: number
 }
 
 type Told<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
 type ModernGroup = Told<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
 
-/** Groups that only store offsets count too. Those of Connect, Schema Registry and others assign no partitions. */
+/**
+ * Includes groups that only store offsets. Excludes Connect, Schema Registry and other groups that
+ * assign no partitions.
+ */
 export const isOfConsumers = ({ protocolType }: { readonly protocolType: string }): boolean =>
   protocolType === 'consumer' || protocolType === ''
 
-/** Describes the groups that are of this type. The others have GROUP_ID_NOT_FOUND or the state Dead, or are left out. */
+/**
+ * Describes the groups of this type. Other groups are omitted, or returned with GROUP_ID_NOT_FOUND
+ * or the state Dead.
+ */
 export async function describeMemberships(
   coordinator: KafkaConnection,
   type: GroupType,
@@ -68,7 +77,8 @@ export async function describeMemberships(
   const { groups } = await (type === 'share'
     ? coordinator.request(apis.shareGroupDescribe, request)
     : coordinator.request(apis.consumerGroupDescribe, request))
-  // There are no such groups where their protocol is off, and only a classic group may have an empty id.
+  // These errors mean that no such group exists: either the protocol is disabled, or the id is
+  // empty, which only classic groups allow.
   return groups
     .filter(
       ({ errorCode }) =>
@@ -101,7 +111,9 @@ function classicMembership(group: Told<'describeGroups'>['groups'][number]): Mem
   }
 }
 
-/** A group's leader may assign any bytes, and one such group must not end the list of all. */
+/**
+ * A group leader can assign arbitrary bytes, and one such group must not fail the whole listing.
+ */
 function decodeAssignment(encoded: Uint8Array): AssignedPartition[] {
   if (encoded.length === 0) return []
   try {
@@ -149,7 +161,7 @@ const partitionsOf = (assignment: ModernGroup['members'][number]['assignment']) 
     )
     .toSorted(byPartition)
 
-/** Returns what stands between a member and its target. */
+/** Returns the partitions a member must revoke or acquire to reach its target assignment. */
 export function stepsOf({
   assignment,
   target,
@@ -161,7 +173,7 @@ export function stepsOf({
   }
 }
 
-/** Writes partitions as `orders:0,1;payments:3`, as Kafka's tools do. */
+/** Formats partitions as `orders:0,1;payments:3`, as Kafka's tools do. */
 export const assignmentText = (partitions: readonly AssignedPartition[]): string =>
   [...Map.groupBy(partitions, ({ topic }) => topic)]
     .map(([topic, own]) => `${topic}:${own.map(({ partition }) => partition).join(',')}`)

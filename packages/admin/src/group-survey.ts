@@ -1,6 +1,6 @@
 /**
- * Looks at thousands of groups in a few requests. It finds coordinators by ListGroups, because FindCoordinator can
- * create the offsets topic, and so would make a reader change the cluster.
+ * Describes thousands of groups in a few requests. Coordinators are discovered with ListGroups,
+ * because FindCoordinator can create the offsets topic and this must be read-only.
  */
 import type { Metadata } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
@@ -16,31 +16,40 @@ import { describeShareOffsets } from './share-offsets.ts'
 export interface GroupPartition extends LedPartition {
   /** The offset is null if the group has committed none. */
   readonly offset: number | null
-  /** In a share group this is one of its readers. */
+  /** In a share group, one of the members that read the partition. */
   readonly member: DescribedMember | null
-  /** A share group is done with records behind its offset too, so its coordinator tells the lag. */
+  /**
+   * A share group also acknowledges records beyond its start offset, so its coordinator reports the
+   * lag.
+   */
   readonly shareLag?: number | null
-  /** The high watermark; null if no leader tells it. */
+  /** The high watermark, or null if no leader reported it. */
   readonly end: number | null
-  /** The log start offset and the last stable offset are looked up only where the group is behind. */
+  /** The log start offset and last stable offset are fetched only where the group has lag. */
   readonly start: number | null
   readonly stable: number | null
 }
 
 export interface SurveyedGroup extends ListedGroup {
-  /** DESCRIBE on the cluster lists a group, but only DESCRIBE on the group shows its members and offsets. */
+  /**
+   * DESCRIBE on the cluster lists a group, but only DESCRIBE on the group shows its members and
+   * offsets.
+   */
   readonly isDenied: boolean
   readonly assignor: string
-  /** The members are null if the coordinator does not tell them, as for a streams group. */
+  /** Null if the coordinator does not report members, as for a streams group. */
   readonly members: readonly DescribedMember[] | null
-  /** The partitions that it has committed to or been assigned; null if its coordinator did not tell the offsets. */
+  /**
+   * The partitions with a committed offset or an assignment. Null if the offsets could not be
+   * fetched.
+   */
   readonly partitions: readonly GroupPartition[] | null
 }
 
 export interface GroupSurvey {
   readonly groups: readonly SurveyedGroup[]
   readonly topics: Metadata['topics']
-  /** These coordinators are still reading their groups from the log. */
+  /** Coordinators that are still loading their groups. */
   readonly loading: readonly number[]
 }
 
@@ -60,11 +69,11 @@ interface Told extends Omit<SurveyedGroup, 'partitions'> {
   readonly offsets: Fetched['offsets'] | null
 }
 
-/** Looks at all groups, or at the one that is named. */
+/** Describes all groups, or only `groupId`. */
 export async function surveyGroups(round: NodeRound, groupId?: string): Promise<GroupSurvey> {
   const { brokers, topics } = await round.metadata(null)
   const lists = await Promise.all(brokers.map(({ nodeId }) => groupsOf(round, nodeId, groupId)))
-  // While a coordinator moves, two nodes may list a group.
+  // During a coordinator failover, two nodes may list the same group.
   const told = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
   const known = ledPartitionsOf(topics)
   const placed = Array.from(told.values(), group => ({ group, places: placesOf(group, known) }))
@@ -90,7 +99,7 @@ export async function surveyGroups(round: NodeRound, groupId?: string): Promise<
   return { groups, topics, loading }
 }
 
-/** Topics that are gone, or that the user may not describe, are not among the known ones and are left out. */
+/** Omits topics that were deleted or that the user may not describe, since `known` lacks them. */
 function placesOf({ offsets, members }: Told, known: ReadonlyMap<string, LedPartition>) {
   if (offsets === null) return null
   const owners = new Map(
@@ -105,7 +114,7 @@ function placesOf({ offsets, members }: Told, known: ReadonlyMap<string, LedPart
     .toSorted(byPartition)
 }
 
-/** Resolves with null while the coordinator loads. */
+/** Resolves to null while the coordinator is loading. */
 async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promise<Told[] | null> {
   const listed = await round.ask(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
@@ -143,7 +152,7 @@ async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promis
   return told
 }
 
-/** Brokers before Kafka 3.8 tell no type. */
+/** Brokers before Kafka 3.8 do not report the type. */
 const typeOf = (groupType: string): string => groupType.toLowerCase() || 'classic'
 
 async function describe(

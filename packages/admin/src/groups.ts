@@ -7,7 +7,7 @@ import { byTopic, type PartitionOutcome } from './partitions.ts'
 export interface ListedGroup {
   readonly groupId: string
   readonly protocolType: string
-  /** The state and the type are empty if the broker is too old to tell them. */
+  /** The state and type are empty if the broker is too old to report them. */
   readonly state: string
   readonly type: string
   readonly coordinatorId: number
@@ -33,7 +33,7 @@ export async function requestGroups(
   return { errorCode: response.errorCode, groups }
 }
 
-/** Returns every group of every coordinator, by name. */
+/** Returns the groups of all coordinators, sorted by id. */
 export const listGroups = (client: ClusterClient): Promise<ListedGroup[]> =>
   client.retry(async () => {
     const { brokers } = await client.metadata([])
@@ -72,7 +72,7 @@ export async function deleteGroup(client: ClusterClient, groupId: string): Promi
   return results[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
 }
 
-/** Forgets committed offsets. If the group as a whole is refused, so is each of the partitions. */
+/** Deletes committed offsets. A group-level error is repeated for every partition. */
 export async function deleteOffsets(
   client: ClusterClient,
   groupId: string,
@@ -91,7 +91,7 @@ export async function deleteOffsets(
   return { errorCode, outcomes }
 }
 
-/** Removes all members, without waiting until their sessions end. */
+/** Removes all members without waiting for their sessions to time out. */
 export async function removeMembers(
   client: ClusterClient,
   { groupId, members }: DescribedGroup,

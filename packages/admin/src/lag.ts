@@ -21,7 +21,7 @@ export interface PartitionLag extends AssignedPartition, Lag {
   readonly member: DescribedMember | null
 }
 
-/** Looks up every partition that the group has committed to, or that its members have. */
+/** Returns the lag of every partition that has a committed offset or is assigned to a member. */
 export async function groupLags(
   client: ClusterClient,
   groupId: string,
@@ -51,7 +51,10 @@ export async function groupLags(
   })
 }
 
-/** A partition of a share group has no single member. Until the group has stored an offset, its lag is unknown. */
+/**
+ * A partition of a share group has no single owner. Its lag is unknown until the group has stored
+ * an offset.
+ */
 async function shareGroupLags(client: ClusterClient, groupId: string): Promise<PartitionLag[]> {
   const offsets = await fetchShareOffsets(client, groupId)
   const rangeOf = await logRanges(client, offsets)
@@ -63,7 +66,7 @@ async function shareGroupLags(client: ClusterClient, groupId: string): Promise<P
 }
 
 async function logRanges(client: ClusterClient, partitions: readonly AssignedPartition[]) {
-  // A start offset that was looked up after the end offset could be greater than it.
+  // Fetch start offsets first: one fetched after the end offset could exceed it.
   const starts = await logOffsetsOfLed(client, partitions, earliest)
   const ends = await logOffsetsOfLed(client, partitions, latest)
   return (name: string) => ({ start: starts.get(name) ?? null, end: ends.get(name) ?? null })

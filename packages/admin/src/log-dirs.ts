@@ -23,7 +23,7 @@ export interface LogDir {
 
 const known = (bytes: number): number | null => (bytes < 0 ? null : bytes)
 
-/** Returns the directories of a broker with the replicas in them; with all of them if `wanted` is null. */
+/** Returns a broker's log directories with the `wanted` replicas, or with all if that is null. */
 export async function describeLogDirs(
   broker: KafkaConnection,
   wanted: readonly AssignedPartition[] | null,

@@ -7,10 +7,13 @@ import {
 import { nameOf } from '@trimaran/client/partition-name'
 import { byTopic, leadersOf } from './partitions.ts'
 
-/** Each topic takes two requests. So many topics are asked for together, which a broker answers without delay. */
+/** Each topic takes two requests. A broker handles this many topics concurrently without delay. */
 const topicsAtOnce = 32
 
-/** Looks up the offsets for a time, by `topic-partition`; −1 where no record is that young. It waits for leaders. */
+/**
+ * Looks up offsets by timestamp, keyed by `topic-partition`. The offset is -1 if no record is that
+ * recent. Waits for leaders to be elected.
+ */
 export async function logOffsets(
   client: ClusterClient,
   wanted: readonly AssignedPartition[],
@@ -29,7 +32,7 @@ export async function logOffsets(
   return found
 }
 
-/** Works like `logOffsets`, but leaves out the partitions that have no leader now. */
+/** Like `logOffsets`, but skips partitions that currently have no leader. */
 export async function logOffsetsOfLed(
   client: ClusterClient,
   wanted: readonly AssignedPartition[],

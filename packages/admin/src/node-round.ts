@@ -4,17 +4,17 @@ import { apis, ownSoftwareName } from '@trimaran/protocol'
 import { silenceMs } from './every-node.ts'
 import { awaitNode } from './node-request.ts'
 
-/** A node that is first asked late in a look still gets this long. */
+/** The minimum probe timeout, for a node that is first contacted late in a round. */
 const greetingMinMs = 500
-/** A node that has answered is alive, and its further requests may be large. */
+/** The timeout after a successful probe. The node is alive, and later responses may be large. */
 const answerMs = 5000
 
-/** The requests of each client that were given up and are still unanswered, by node. */
+/** Each client's requests that timed out and are still pending, by node. */
 const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
 
 /**
- * The requests that one look at a cluster sends to its nodes. A silent node costs the look one wait, and gets no
- * further request from this client until it has answered or its connection has ended.
+ * Sends the requests for one sample of the cluster. An unresponsive node delays the round by one
+ * timeout. This client sends it nothing more until it responds or its connection closes.
  */
 export class NodeRound {
   readonly client: ClusterClient
@@ -33,13 +33,13 @@ export class NodeRound {
     return [...this.#silent].toSorted((a, b) => a - b)
   }
 
-  /** Asks a node that answers at once, so that a paused one is not awaited here too. */
+  /** Uses the fastest broker, to avoid waiting for a paused node here too. */
   async metadata(topics: readonly string[] | null): Promise<Metadata> {
     await this.client.quickestBroker()
     return this.client.metadata(topics)
   }
 
-  /** Resolves with null if the node is silent or cannot be reached. */
+  /** Resolves to null if the node is unreachable or times out. */
   async ask<T>(nodeId: number, request: (node: KafkaConnection) => Promise<T>): Promise<T | null> {
     const greeting = this.#greetings.get(nodeId) ?? this.#greet(nodeId)
     this.#greetings.set(nodeId, greeting)
@@ -47,7 +47,7 @@ export class NodeRound {
     return this.#within(answerMs, nodeId, request)
   }
 
-  /** A request that costs a node nothing tells a paused one from one that has much to say. */
+  /** Sends a cheap request, to distinguish a paused node from one with a large response. */
   #greet(nodeId: number): Promise<unknown> {
     const timeoutMs = Math.max(greetingMinMs, this.#startedMs + silenceMs - performance.now())
     return this.#within(timeoutMs, nodeId, node =>
@@ -74,7 +74,7 @@ export class NodeRound {
   }
 }
 
-/** Cuts a list into requests of which none holds a node's event loop for long. */
+/** Splits a list into chunks, so that no single request blocks a node's event loop for long. */
 export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> {
   for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
 }

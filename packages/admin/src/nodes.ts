@@ -1,4 +1,4 @@
-/** What Trimaran's nodes tell of themselves, by the private api DescribeNode. */
+/** Reads the state of Trimaran nodes through the private DescribeNode API. */
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { privateApis, type IncomingResponseOf } from '@trimaran/protocol'
@@ -15,11 +15,11 @@ export type NodeReplica = NodeTopic['replicas'][number]
 export type NodeClient = Page['clients'][number]
 
 export interface NodeQuestion {
-  /** Null asks for all topics. By default there are none. */
+  /** Null requests all topics. The default is none. */
   readonly topics?: readonly string[] | null
-  /** Asks only about these partitions of each topic. */
+  /** Restricts each topic to this range of partitions. */
   readonly range?: { readonly first: number; readonly count: number } | null
-  /** Without this, each topic has only its sums. */
+  /** Without this, only per-topic totals are returned. */
   readonly includeReplicas?: boolean
   readonly includeRates?: boolean
   readonly includeClients?: boolean
@@ -28,13 +28,13 @@ export interface NodeQuestion {
 export interface NodeDescriptions {
   readonly brokers: readonly RegisteredBroker[]
   readonly nodes: ReadonlyMap<NodeId, NodeDescription>
-  /** The brokers that could not be reached, or have not answered within a second. */
+  /** Brokers that were unreachable or did not respond within a second. */
   readonly silent: readonly NodeId[]
-  /** The brokers that answer and do not have the api: Kafka's, and those of earlier releases. */
+  /** Brokers that respond but do not support the API: Kafka and older Trimaran releases. */
   readonly unable: readonly NodeId[]
 }
 
-/** Asks one node for all pages. Returns null if it does not have the api. */
+/** Fetches all pages from one node. Returns null if it does not support the API. */
 export async function describeNode(
   connection: KafkaConnection,
   {
@@ -61,7 +61,7 @@ export async function describeNode(
   return whole
 }
 
-/** A topic that a page has cut goes on in the next one. */
+/** Merges the parts of a topic that spans two pages. */
 function append(topics: NodeTopic[], next: NodeTopic): void {
   const last = topics.at(-1)
   if (last?.topicId !== next.topicId) return void topics.push(next)
@@ -79,7 +79,10 @@ function append(topics: NodeTopic[], next: NodeTopic): void {
   }
 }
 
-/** Asks all brokers, also the fenced ones. The other voters show in the `quorum` of their answers. */
+/**
+ * Queries all brokers, including fenced ones. Dedicated controllers appear only in the responses'
+ * `quorum` field.
+ */
 export async function describeNodes(
   client: ClusterClient,
   question: NodeQuestion = {},

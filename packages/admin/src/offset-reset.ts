@@ -14,7 +14,7 @@ import { logOffsets } from './log-offsets.ts'
 import { byPartition, leadersOf } from './partitions.ts'
 import { alterShareOffsets, fetchShareOffsets } from './share-offsets.ts'
 
-/** Where a group is to go on. A time may also be `earliest` or `latest`. */
+/** The target of an offset reset. A timestamp may also be `earliest` or `latest`. */
 export type ResetTarget =
   | { readonly kind: 'time'; readonly timestampMs: number }
   | { readonly kind: 'offset'; readonly offset: number }
@@ -22,12 +22,12 @@ export type ResetTarget =
   | { readonly kind: 'current' }
   | { readonly kind: 'listed'; readonly offsets: ReadonlyMap<string, number> }
 
-/** Reads `earliest`, `latest`, an offset or a time; returns null for anything else. */
+/** Parses `earliest`, `latest`, an offset or a time. Returns null for anything else. */
 export function resetTargetOf(to: string): ResetTarget | null {
   if (to === 'earliest') return { kind: 'time', timestampMs: earliest }
   if (to === 'latest') return { kind: 'time', timestampMs: latest }
   const timestampMs = parseTimestamp(to, 'local')
-  // ListOffsets takes negative times for its special positions.
+  // ListOffsets reserves negative timestamps for special positions.
   if (timestampMs !== null) return { kind: 'time', timestampMs: Math.max(0, timestampMs) }
   const offset = to.trim() === '' ? Number.NaN : Number(to)
   return Number.isInteger(offset) && offset >= 0 ? { kind: 'offset', offset } : null
@@ -44,13 +44,13 @@ export interface NewOffset extends AssignedPartition {
   /** The current offset is null if the group has committed none. */
   readonly current: number | null
   readonly offset: number
-  /** No record is as young as the target's time, so the group goes on at the end of the log. */
+  /** True if no record is as recent as the target time, so the group is reset to the log end. */
   readonly isAfterLastRecord: boolean
 }
 
 /**
- * Returns the new offsets, and changes nothing. As with Kafka's own tool they lie within the log: not before its first
- * record, and not after its end. A shift leaves out the partitions without a committed offset.
+ * Computes the new offsets without committing them. As in Kafka's tool, they are clamped to the
+ * log's start and end. A shift skips partitions without a committed offset.
  */
 export async function planReset(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
   const { committed, target } = reset
@@ -90,7 +90,9 @@ function wantedOffset(
   }
 }
 
-/** Throws for partitions that do not exist. The client would wait for their leaders. */
+/**
+ * Throws for partitions that do not exist, since the client would otherwise wait for their leaders.
+ */
 async function checkExistence(
   client: ClusterClient,
   partitions: readonly AssignedPartition[],
@@ -100,7 +102,9 @@ async function checkExistence(
   if (absent.length > 0) throw new CliError(`The partitions "${absent.join(',')}" do not exist`)
 }
 
-/** Commits the offsets from outside of the group. Its coordinator refuses that while it has members. */
+/**
+ * Commits the offsets as a non-member. The coordinator rejects this while the group has members.
+ */
 export async function executeReset(
   client: ClusterClient,
   groupId: string,
@@ -112,7 +116,10 @@ export async function executeReset(
   else await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
 }
 
-/** Returns the committed offsets of a group, or the start offsets of a share group, by `topic-partition`. */
+/**
+ * Returns the committed offsets of a group, or the start offsets of a share group, by
+ * `topic-partition`.
+ */
 export async function offsetsOf(
   client: ClusterClient,
   groupId: string,

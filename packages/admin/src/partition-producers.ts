@@ -1,4 +1,7 @@
-/** Transactions as partitions know them. One that is open there and that no coordinator will end is hanging (KIP-664). */
+/**
+ * Transactions as seen by partitions. One that is open on a partition but unknown to every
+ * coordinator is hanging (KIP-664).
+ */
 import { ConnectionError, RetriableError } from '@trimaran/client'
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import type { Identity } from '@trimaran/client/coordinator-link'
@@ -9,7 +12,7 @@ import { retryUnlessSuccess } from './client.ts'
 import { byPartition, byTopic, partitionsOfTopics } from './partitions.ts'
 import { findTransaction, listTransactions, requireVersion } from './transactions.ts'
 
-/** An abort marker must name these epochs to be accepted. */
+/** An abort marker must carry these epochs to be accepted. */
 export interface MarkerTarget extends AssignedPartition, Identity {
   /** The epoch in the producer's last marker, or −1 if it has none. */
   readonly coordinatorEpoch: number
@@ -18,24 +21,24 @@ export interface MarkerTarget extends AssignedPartition, Identity {
 export interface PartitionProducer extends MarkerTarget {
   readonly lastSequence: number
   readonly lastTimestampMs: number
-  /** Where the producer's open transaction begins; null if it has none. */
+  /** The first offset of the producer's open transaction, or null if it has none. */
   readonly startOffset: number | null
 }
 
 export interface OpenTransaction extends PartitionProducer {
-  /** The id whose coordinator will end the transaction; null if the transaction hangs. */
+  /** The transactional id whose coordinator will end the transaction. Null if it is hanging. */
   readonly transactionalId: string | null
 }
 
-/** Each field narrows down where producers are looked for. */
+/** Filters for the partitions whose producers are described. */
 export interface Scope {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
-  /** The replicas on this broker are asked, in place of the leaders. */
+  /** Queries the replicas on this broker instead of the leaders. */
   readonly brokerId?: number | undefined
 }
 
-/** Returns the partitions of a scope by the brokers that answer for them. */
+/** Groups the partitions in scope by the broker to query. */
 async function byBroker(
   client: ClusterClient,
   { topic, partition, brokerId }: Scope,
@@ -102,8 +105,9 @@ const topicsOf = (wanted: readonly AssignedPartition[]) =>
   }))
 
 /**
- * Finds the open transactions of partitions, and their ids. The partitions are asked before and after the coordinators,
- * so that a transaction that begins or ends meanwhile is not taken for a hanging one.
+ * Finds the open transactions on partitions, with their transactional ids. Partitions are queried
+ * both before and after the coordinators, so that a transaction that starts or ends in between is
+ * not mistaken for a hanging one.
  */
 export async function openTransactions(
   client: ClusterClient,
@@ -125,7 +129,7 @@ export const hangs = ({ transactionalId }: OpenTransaction): boolean => transact
 export const placeOf = (place: AssignedPartition & { readonly producerId: number }): string =>
   `${place.producerId} ${nameOf(place)}`
 
-/** Returns the transactional id for each producer and partition to which a coordinator still owes a marker. */
+/** Returns the transactional id of each producer and partition with a pending marker. */
 async function idsByPlace(
   client: ClusterClient,
   producerIdFilters: readonly number[],
@@ -134,7 +138,7 @@ async function idsByPlace(
     const { transactions, isComplete } = await listTransactions(client, { producerIdFilters })
     if (isComplete) return transactions
     const why =
-      'A transaction coordinator is missing, so live transactions cannot be told from hanging ones. Start its broker first.'
+      'A transaction coordinator is unavailable, so live transactions cannot be distinguished from hanging ones. Start its broker first.'
     throw new RetriableError(why, true)
   })
   const ids = new Map<string, string>()
@@ -146,7 +150,10 @@ async function idsByPlace(
   return ids
 }
 
-/** Has the leader write an abort marker, without the coordinator. That tears a live transaction apart. */
+/**
+ * Writes an abort marker through the leader, bypassing the coordinator. On a live transaction, this
+ * breaks atomicity.
+ */
 export function writeAbortMarker(client: ClusterClient, target: MarkerTarget): Promise<void> {
   const marker = {
     producerId: target.producerId,
@@ -162,7 +169,7 @@ export function writeAbortMarker(client: ClusterClient, target: MarkerTarget): P
     const { markers } = await leader.request(apis.writeTxnMarkers, { markers: [marker] })
     const outcome = markers[0]?.topics[0]?.partitions[0]
     if (outcome === undefined)
-      throw new CliError(`The leader said nothing about ${nameOf(target)}.`)
+      throw new CliError(`The leader's response has no result for ${nameOf(target)}.`)
     retryUnlessSuccess(outcome)
   })
 }

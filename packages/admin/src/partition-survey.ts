@@ -1,4 +1,6 @@
-/** Looks at many partitions at once, with one request to each leader and without waiting for any leader. */
+/**
+ * Queries many partitions with batched requests to their leaders, without waiting for elections.
+ */
 import { earliest, latest, type AssignedPartition, type Metadata } from '@trimaran/client'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
@@ -23,7 +25,10 @@ export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, LedPart
     ),
   )
 
-/** Calls `ask` for the partitions of each leader: the leaders side by side, and the parts of a long list in turn. */
+/**
+ * Calls `ask` with each leader's partitions. Leaders are queried in parallel, and the chunks for
+ * one leader sequentially.
+ */
 export async function askLeaders<P extends LedPartition>(
   partitions: readonly P[],
   ask: (leaderId: number, partitions: P[]) => Promise<void>,
@@ -45,7 +50,10 @@ const bounds = {
   stable: { timestamp: latest, readCommitted: true },
 }
 
-/** Returns log start offsets, high watermarks or last stable offsets by `topic-partition`, as far as leaders tell them. */
+/**
+ * Returns log start offsets, high watermarks or last stable offsets, keyed by `topic-partition`.
+ * Partitions whose leader does not report one are omitted.
+ */
 export async function logBounds(
   round: NodeRound,
   partitions: readonly LedPartition[],
@@ -63,14 +71,17 @@ export async function logBounds(
   return found
 }
 
-/** The time of a record; `none` if only transaction markers follow the offset, `denied` without READ. */
+/**
+ * A record's timestamp. `none` if only transaction markers follow the offset, `denied` without READ
+ * permission.
+ */
 export type RecordTime = number | 'none' | 'denied' | 'unknown'
 
 /** Later versions of Fetch name topics by their ids. */
 const fetchByNameVersion = 12
-/** Each transaction that ends leaves one marker, and each costs a fetch here. */
+/** Each completed transaction leaves a marker, and skipping a marker costs one fetch. */
 const markersMax = 4
-/** A larger batch is not unpacked, and the time of its first record stands for all. */
+/** Larger batches are not decompressed. The timestamp of their first record is used instead. */
 const unpackedBytesMax = 2 * 1024 * 1024
 
 /** Fetches the one batch that holds the first record at or after an offset. */
@@ -98,7 +109,7 @@ export async function firstRecordTime(
 }
 
 async function fetchOneBatch(round: NodeRound, place: LedPartition, fetchOffset: number) {
-  // A leader sends its first batch whole, however low the limit is.
+  // A leader always returns the complete first batch, however low the limit is.
   const limitBytes = 1024
   const partitions = [{ partition: place.partition, fetchOffset, partitionMaxBytes: limitBytes }]
   const response = await round.ask(place.leaderId, node =>
@@ -122,7 +133,7 @@ function timeIn(records: Uint8Array, header: BatchHeader, at: number, offset: nu
     const batch = decodeBatch(records, at, { maxDecompressedBytes: unpackedBytesMax })
     return known(batch.records.find(each => each.offset >= offset)?.timestampMs ?? firstMs)
   } catch {
-    // The batch unpacks to too much, or its producer has damaged it.
+    // The batch is too large when decompressed, or its producer wrote invalid data.
     return known(firstMs)
   }
 }

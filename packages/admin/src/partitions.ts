@@ -70,7 +70,7 @@ export async function electLeaders(
 
 type Page = IncomingResponseOf<typeof apis.describeTopicPartitions>
 type DescribedPartition = Page['topics'][number]['partitions'][number]
-/** Kafka's brokers answer with this many partitions at most, by default. */
+/** Kafka's default limit on partitions per response. */
 const partitionsPerPage = 2000
 
 /** Looks up partitions with their eligible leader replicas (KIP-966), by `topic-partition`. */
@@ -82,7 +82,7 @@ export async function describePartitions(
   const found = new Map<string, DescribedPartition>()
   let cursor: Page['nextCursor'] = null
   do {
-    // Topics before that of the cursor have been answered already.
+    // Topics before the cursor have already been returned.
     const from = cursor?.topicName ?? ''
     const topics = names.filter(name => name >= from).map(name => ({ name }))
     const request = { topics, responsePartitionLimit: partitionsPerPage, cursor }

@@ -10,7 +10,7 @@ export interface QuorumMember {
   readonly logEndOffset: number
   readonly lastFetchTimestampMs: number
   readonly lastCaughtUpTimestampMs: number
-  /** Other nodes reach the member at this address. It is null if it is not known. */
+  /** The address that other nodes use to reach the member, or null if unknown. */
   readonly address: HostPort | null
 }
 
@@ -22,7 +22,7 @@ export interface Quorum {
   readonly observers: readonly QuorumMember[]
 }
 
-/** Returns the quorum as its leader describes it, with voters and observers in the order of their ids. */
+/** Returns the quorum as described by its leader, with voters and observers sorted by id. */
 export async function describedQuorum(client: Pick<ClusterClient, 'request'>): Promise<Quorum> {
   const response = await client.request(apis.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
@@ -61,7 +61,7 @@ const byId = (a: QuorumMember, b: QuorumMember): number => a.id - b.id
 /** The name of the quorum's listener in Kafka's configuration files. */
 const controllerListener = 'CONTROLLER'
 
-/** Gives a vote to a node that has caught up. Throws the reason if the quorum refuses. */
+/** Adds a caught-up node as a voter. Throws if the quorum rejects the change. */
 export async function addVoter(
   client: ClusterClient,
   { id, directoryId, address }: Pick<QuorumMember, 'id' | 'directoryId'> & { address: HostPort },
@@ -82,7 +82,7 @@ export async function addVoter(
   requireSuccess(response)
 }
 
-/** Takes the vote from one directory of a node. Throws the reason if the quorum refuses. */
+/** Removes the voter with this id and directory id. Throws if the quorum rejects the change. */
 export async function removeVoter(
   client: ClusterClient,
   voterId: number,

@@ -5,10 +5,12 @@ import { requireSuccess } from './client.ts'
 export const quotaEntityTypes = ['user', 'client-id', 'ip'] as const
 export type QuotaEntityType = (typeof quotaEntityTypes)[number]
 
-/** The clients that a quota is for. The name null stands for the default of a type. */
+/** The clients that a quota applies to. A null name means the default for that type. */
 export type QuotaEntity = { readonly [Type in QuotaEntityType]?: string | null }
 
-/** The keys of users and client ids. An address has only `connection_creation_rate`. */
+/**
+ * The quota keys for users and client ids. IP addresses only support `connection_creation_rate`.
+ */
 export const clientQuotaKeys = [
   'producer_byte_rate',
   'consumer_byte_rate',
@@ -24,10 +26,10 @@ export interface Quotas {
 
 const matchTypes = { exact: 0, default: 1, any: 2 }
 
-/** Matches the entities that have these types. A name that is undefined matches all of its type. */
+/** Matches entities with these types. An undefined name matches every entity of its type. */
 export type QuotaFilter = readonly (readonly [QuotaEntityType, string | null | undefined])[]
 
-/** If `isStrict`, entities with further types are left out. */
+/** If `isStrict` is set, entities with additional types are excluded. */
 export async function describeQuotas(
   client: ClusterClient,
   filter: QuotaFilter,

@@ -2,7 +2,7 @@ import type { Metadata, TopicMetadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
-/** The target of one partition: brokers in the order of preference. The first one is to lead. */
+/** The target assignment of one partition. The first replica is the preferred leader. */
 export interface Move {
   readonly topic: string
   readonly partition: number
@@ -20,18 +20,20 @@ export const planJson = (moves: readonly Move[]): string =>
 export function parseBrokers(option: string, text: string): readonly number[] {
   const brokers = text.split(',').map(part => (part.trim() === '' ? Number.NaN : Number(part)))
   if (brokers.some(id => !Number.isInteger(id) || id < 0)) {
-    throw new UsageError(`${option} is written 1,2,3 (broker ids); "${text}" is not.`)
+    throw new UsageError(
+      `${option} expects comma-separated broker ids such as 1,2,3, not "${text}".`,
+    )
   }
   const twice = brokers.find((id, at) => brokers.indexOf(id) !== at)
-  if (twice !== undefined) throw new UsageError(`${option} names broker ${twice} twice.`)
+  if (twice !== undefined) throw new UsageError(`${option} lists broker ${twice} twice.`)
   return brokers
 }
 
-/** `file` is named in the errors. */
+/** `file` is only used in error messages. */
 export function parsePlan(text: string, file: string): readonly Move[] {
   const bad = (why: string): CliError =>
     new UsageError(
-      `${file} is not a reassignment file: ${why}. It is written ` +
+      `${file} is not a reassignment file: ${why}. Expected format: ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
   const moves = listIn(text, 'partitions', bad).map((item, at) => {
@@ -41,7 +43,7 @@ export function parsePlan(text: string, file: string): readonly Move[] {
     if (partition === undefined) throw bad(`${where} has no partition number`)
     if (!isId(partition))
       throw bad(
-        `the partition of ${where} must be a whole number without quotes, not ${JSON.stringify(partition)}`,
+        `the partition of ${where} must be an integer without quotes, not ${JSON.stringify(partition)}`,
       )
     if (!Array.isArray(replicas) || !replicas.every(isId)) {
       throw bad(`the replicas of ${where} are not a list of broker ids`)
@@ -50,15 +52,15 @@ export function parsePlan(text: string, file: string): readonly Move[] {
   })
   const names = moves.map(nameOf)
   const twice = names.find((name, at) => names.indexOf(name) !== at)
-  if (twice !== undefined) throw bad(`${twice} is there twice`)
+  if (twice !== undefined) throw bad(`${twice} is listed twice`)
   return moves
 }
 
-/** Returns the names in a file of topics to move. `file` is named in the errors. */
+/** Parses a topics-to-move file. `file` is only used in error messages. */
 export function parseTopicsToMove(text: string, file: string): string[] {
   const bad = (why: string): CliError =>
     new UsageError(
-      `${file} is not a list of topics to move: ${why}. It is written {"version":1,"topics":[{"topic":"orders"}]}.`,
+      `${file} is not a list of topics to move: ${why}. Expected format: {"version":1,"topics":[{"topic":"orders"}]}.`,
     )
   const names = listIn(text, 'topics', bad).map((item, at) => {
     const topic = (item as { topic?: unknown } | null)?.topic
@@ -66,7 +68,7 @@ export function parseTopicsToMove(text: string, file: string): string[] {
     return topic
   })
   const twice = names.find((name, at) => names.indexOf(name) !== at)
-  if (twice !== undefined) throw bad(`${twice} is there twice`)
+  if (twice !== undefined) throw bad(`${twice} is listed twice`)
   return names
 }
 
@@ -79,7 +81,7 @@ export function listIn(text: string, key: string, bad: (why: string) => Error): 
     throw bad((error as Error).message)
   }
   const list = document?.[key]
-  if (!Array.isArray(list)) throw bad(`it has no list "${key}"`)
+  if (!Array.isArray(list)) throw bad(`it has no "${key}" array`)
   return list
 }
 
@@ -97,9 +99,9 @@ export const currentMoves = (topics: readonly TopicMetadata[]): Move[] =>
   )
 
 /**
- * Spreads partitions in stripes over the brokers, so that first replicas, and with them leaders, are spread evenly. In
- * each round over the brokers the other replicas are shifted by one more, so that no single broker takes over all
- * partitions of a failed one.
+ * Assigns partitions to brokers round-robin, which spreads preferred leaders evenly. Followers are
+ * shifted by one more position in each round, so that no single broker takes over all partitions of
+ * a failed one.
  */
 export function propose(
   current: readonly Move[],
@@ -111,7 +113,7 @@ export function propose(
   const unknown = brokers.find(id => !racks.has(id))
   if (unknown !== undefined) {
     const alive = [...racks.keys()].toSorted((a, b) => a - b).join(',')
-    throw new UsageError(`There is no live broker ${unknown}. Alive: ${alive}.`)
+    throw new UsageError(`There is no live broker ${unknown}. Live brokers: ${alive}.`)
   }
   const list = alternatingRacks(
     brokers.toSorted((a, b) => a - b),
@@ -121,7 +123,7 @@ export function propose(
     const factor = replicationFactor ?? move.replicas.length
     if (factor > list.length) {
       throw new UsageError(
-        `${nameOf(move)} is to have ${factor} replicas, and --brokers names ${list.length}.`,
+        `${nameOf(move)} needs ${factor} replicas, but --brokers lists only ${list.length}.`,
       )
     }
     const others = list.length - 1

@@ -85,7 +85,9 @@ export async function reassignmentProgress(
     const down = missing.filter(id => partition.offlineReplicas.includes(id))
     const state = reassignmentState(move.replicas, current, inProgress.has(nameOf(move)))
     const error =
-      state === 'elsewhere' ? `Its replicas are ${current.join(',')}, and it does not move.` : null
+      state === 'elsewhere'
+        ? `Its replicas are ${current.join(',')}, and no reassignment is in progress.`
+        : null
     return { ...move, state, current, missing, down, error }
   })
 }

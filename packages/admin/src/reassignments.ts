@@ -20,7 +20,9 @@ export const originalReplicas = ({ replicas, adding }: Moving): number[] =>
 export const targetReplicas = ({ replicas, removing }: Moving): number[] =>
   replicas.filter(id => !removing.includes(id))
 
-/** Lists the partitions that are being reassigned, by name; those of all topics if `wanted` is null. */
+/**
+ * Lists the partitions that are being reassigned, by name; those of all topics if `wanted` is null.
+ */
 export async function listReassignments(
   client: ClusterClient,
   wanted: readonly AssignedPartition[] | null,

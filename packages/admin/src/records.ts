@@ -38,7 +38,7 @@ export async function deleteRecordsBefore(
       throw new RetriableError(outcomeText(errorCodes.LEADER_NOT_AVAILABLE), true)
   }
   await client.retry(attempt).catch((error: unknown) => {
-    // The codes say which partitions were not done in time.
+    // The error codes identify the partitions that timed out.
     if (!(error instanceof RetriableError)) throw error
   })
   return results

@@ -19,7 +19,7 @@ export const rateKeys = ['leader.replication.throttled.rate', 'follower.replicat
 const leadersKey = 'leader.replication.throttled.replicas'
 const followersKey = 'follower.replication.throttled.replicas'
 
-/** The brokers that have a partition, and those that are to get it. */
+/** The current replicas of a partition, and those being added. */
 interface Copying {
   readonly topic: string
   readonly partition: number
@@ -27,7 +27,10 @@ interface Copying {
   readonly to: readonly number[]
 }
 
-/** Throttles the moves of a plan, and those under way, to so many bytes per second on each broker, as Kafka's tool does. */
+/**
+ * Throttles a plan's reassignments and those in progress, as Kafka's tool does. The rate applies
+ * per broker.
+ */
 export async function setThrottles(
   client: ClusterClient,
   plan: readonly Move[],
@@ -47,7 +50,10 @@ export async function setRates(
   check('set', await alterBrokerConfigs(client, brokers, rates))
 }
 
-/** Lists the replicas of a plan, and of the moves under way, in their topics' settings. Returns their brokers. */
+/**
+ * Adds the replicas of a plan, and of reassignments in progress, to their topics' throttled replica
+ * lists. Returns the brokers involved.
+ */
 export async function setThrottledReplicas(
   client: ClusterClient,
   plan: readonly Move[],
@@ -76,7 +82,7 @@ export async function setThrottledReplicas(
     return [topicResource(topic), changes] as const
   })
   check('set', (await alterEach(client, lists)).filter(isThere))
-  // A target that is no broker is refused with the move itself.
+  // Skip targets that are not live brokers. The reassignment request rejects unknown ones.
   const live = brokers.map(({ nodeId }) => nodeId)
   const ids = [...copyings.values()].flatMap(({ from, to }) => [
     ...from,
@@ -85,7 +91,10 @@ export async function setThrottledReplicas(
   return [...new Set(ids)]
 }
 
-/** Removes the rates of all live brokers and the lists of these topics. Returns the brokers. */
+/**
+ * Removes the throttle rates of all live brokers and the throttled replica lists of these topics.
+ * Returns the brokers.
+ */
 export async function clearThrottles(
   client: ClusterClient,
   topics: readonly string[],
@@ -103,7 +112,10 @@ export async function clearThrottles(
   return ids
 }
 
-/** Removes the throttle of these topics' moves. Its rates hold for all moves of a broker, so it stays while any is under way. */
+/**
+ * Removes the throttle of these topics. Rates apply to all reassignments on a broker, so the
+ * throttle stays while any is in progress.
+ */
 export async function endThrottle(
   client: ClusterClient,
   names: readonly string[],
@@ -115,13 +127,19 @@ export async function endThrottle(
   return 'removed'
 }
 
-/** Removes the rates of all live brokers, and the lists that moves have left in any topic. */
+/**
+ * Removes the throttle rates of all live brokers, and the replica lists that reassignments left on
+ * any topic.
+ */
 export async function removeThrottle(client: ClusterClient): Promise<void> {
   const names = (await client.metadata(null)).topics.map(({ name }) => name ?? '')
   await clearThrottles(client, await throttledTopics(client, names))
 }
 
-/** Returns those of the topics whose lists name single replicas, as those of a move do. `*` is somebody's own choice. */
+/**
+ * Returns the topics whose throttle lists name individual replicas, as a reassignment's do. `*` was
+ * set by an operator and is left alone.
+ */
 export async function throttledTopics(
   client: ClusterClient,
   topics: readonly string[],

@@ -1,11 +1,14 @@
-/** How far share groups have come. Every record before a start offset is done with, and later ones may be. */
+/**
+ * The offsets of share groups. All records before the start offset are complete, and later ones may
+ * be too.
+ */
 import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
 import { byPartition, byTopic } from './partitions.ts'
 
 export interface ShareOffset extends AssignedPartition {
-  /** These are null until the group has stored where it is. */
+  /** These are null until the group has stored its position. */
   readonly offset: number | null
   readonly leaderEpoch: number | null
   /** The records that are neither accepted nor archived. */
@@ -28,7 +31,7 @@ export async function describeShareOffsets(
   return groups.map(({ groupId, errorCode, errorMessage, topics }) => ({
     groupId,
     errorMessage,
-    // An offset that is not told must not look like one that does not exist.
+    // An offset that is temporarily unavailable must not look like one that does not exist.
     errorCode:
       errorCode ||
       (topics.flatMap(each => each.partitions).find(isPassingFailure)?.errorCode ??
@@ -52,7 +55,7 @@ const isPassingFailure = ({ errorCode }: ResponseStatus): boolean =>
   errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE ||
   errorCode === errorCodes.NOT_COORDINATOR
 
-/** Returns every partition that the group has state of. */
+/** Returns every partition for which the group has state. */
 export const fetchShareOffsets = (
   client: ClusterClient,
   groupId: string,
@@ -64,7 +67,10 @@ export const fetchShareOffsets = (
     return group.offsets
   })
 
-/** Sets the start offsets, and makes the group if there is none. Its coordinator refuses that while it has members. */
+/**
+ * Sets the start offsets, creating the group if needed. The coordinator rejects this while the
+ * group has members.
+ */
 export const alterShareOffsets = (
   client: ClusterClient,
   groupId: string,
@@ -83,7 +89,7 @@ export const alterShareOffsets = (
         (isPassingFailure(each) ? retryUnlessSuccess : requireSuccess)({ ...each, topic })
   })
 
-/** Makes the group forget topics. If the group as a whole is refused, so is each of them. */
+/** Deletes the group's offsets for these topics. A group-level error is repeated for each topic. */
 export async function deleteShareOffsets(
   client: ClusterClient,
   groupId: string,

@@ -5,7 +5,7 @@ import { adminTimeoutMs, responseTimeoutMs, type ResponseStatus } from './client
 
 interface NewTopic {
   readonly name: string
-  /** Without these two, the assignment or the defaults of the cluster decide. */
+  /** If omitted, these two come from the assignment or the cluster defaults. */
   readonly partitions?: number | undefined
   readonly replicationFactor?: number | undefined
   readonly assignments?: ReturnType<typeof parseAssignment>
@@ -54,6 +54,6 @@ export const parseAssignment = (text: string | undefined) =>
     const brokerIds = part.split(':').map(id => (id.trim() === '' ? Number.NaN : Number(id)))
     if (brokerIds.every(id => Number.isInteger(id) && id >= 0)) return { partitionIndex, brokerIds }
     throw new UsageError(
-      `--replica-assignment is written 1:2:3,2:3:1 (brokers of partition 0, of partition 1, …); "${part}" is not.`,
+      `--replica-assignment expects a list such as 1:2:3,2:3:1 (the brokers of partition 0, of partition 1, …), not "${part}".`,
     )
   })

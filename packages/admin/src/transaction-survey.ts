@@ -1,4 +1,7 @@
-/** Looks at transactions without FindCoordinator, which can create a topic, and without waiting for any node. */
+/**
+ * Lists transactions without waiting for unresponsive nodes, and without FindCoordinator, which can
+ * create a topic.
+ */
 import type { Metadata } from '@trimaran/client'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -19,7 +22,7 @@ import {
 export interface TransactionSurvey {
   readonly listed: readonly ListedTransaction[]
   readonly open: readonly DescribedTransaction[]
-  /** This is false if a coordinator has given no answer, so that its ids are missing. */
+  /** False if a coordinator did not respond, so that its transactional ids are missing. */
   readonly isComplete: boolean
 }
 
@@ -60,7 +63,7 @@ async function transactionsOf(round: NodeRound, coordinator: number): Promise<Tr
   return { listed, open, isComplete: describedCount === openIds.length }
 }
 
-/** Returns the producers that the leaders remember, and the topics whose producers need READ. */
+/** Returns the producers known to the leaders, and the topics that were denied for lack of READ. */
 export async function surveyProducers(round: NodeRound, partitions: readonly LedPartition[]) {
   const producers: PartitionProducer[] = []
   const deniedTopics = new Set<string>()
@@ -85,37 +88,45 @@ export async function surveyProducers(round: NodeRound, partitions: readonly Led
   return { producers, deniedTopics }
 }
 
-/** ListTransactions hides ids without a word. Only an ACL on all of them allows to describe a name that nobody uses. */
+/**
+ * ListTransactions silently omits unauthorized ids. Only a wildcard ACL permits describing an
+ * unused name, so this probe shows whether the list is complete.
+ */
 async function mayDescribeAnyId({ client }: NodeRound): Promise<boolean> {
   const request = { transactionalIds: ['__any_transactional_id'] }
   const { transactionStates } = await client.request(apis.describeTransactions, request)
   return transactionStates[0]?.errorCode !== errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 }
 
-/** A transaction that is open in a partition, and so holds its read_committed consumers back. */
+/** An open transaction that blocks the read_committed consumers of a partition. */
 export interface Hold {
   readonly topic: string
   readonly partition: number
   readonly startOffset: number
-  /** The offsets from its start to the high watermark. */
+  /** The number of offsets from its start to the high watermark. */
   readonly heldOffsets: number
   /** The producer is null if the user may not read the topic. */
   readonly producer: PartitionProducer | null
   readonly transactionalId: string | null
-  /** No coordinator will end it (KIP-664). This stays false for a user from whom its id may be hidden. */
+  /**
+   * True if no coordinator will end it (KIP-664). Always false if its id may be hidden from the
+   * user.
+   */
   readonly hangs: boolean
 }
 
 /**
- * Finds the open transactions of these topics. The partitions are asked before and after the coordinators, so that a
- * transaction that begins or ends meanwhile is not taken for a hanging one.
+ * Finds the open transactions on these topics. Partitions are queried both before and after the
+ * coordinators, so that a transaction that starts or ends in between is not mistaken for a hanging
+ * one.
  */
 export async function surveyHolds(
   round: NodeRound,
   topics: Metadata['topics'],
 ): Promise<TransactionSurvey & { readonly holds: readonly Hold[] }> {
   const partitions = [...ledPartitionsOf(topics).values()]
-  // In this order a partition without transactions never has a stable offset below its end.
+  // Fetch the end first, so that a partition without transactions never shows a last stable offset
+  // below it.
   const ends = await logBounds(round, partitions, 'end')
   const stables = await logBounds(round, partitions, 'stable')
   const held = partitions.filter(

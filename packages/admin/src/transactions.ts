@@ -25,23 +25,26 @@ export interface ListedTransaction {
 
 export interface DescribedTransaction extends ListedTransaction, Identity {
   readonly timeoutMs: number
-  /** When the latest transaction of the id began; null if none has. */
+  /** When this id's latest transaction started, or null if it has had none. */
   readonly startedMs: number | null
-  /** The partitions whose markers are still due. */
+  /** The partitions whose markers are not written yet. */
   readonly partitions: readonly AssignedPartition[]
 }
 
 interface Listing {
   readonly transactions: readonly ListedTransaction[]
-  /** This is false if a coordinator was missing or moving, so that its ids may have been left out. */
+  /** False if a coordinator was unavailable or failing over, so that its ids may be missing. */
   readonly isComplete: boolean
 }
 
-/** Fails at once for a broker that is too old. The client would otherwise retry, or drop the fields that it lacks. */
+/**
+ * Fails immediately if the broker is too old. The client would otherwise retry, or drop unsupported
+ * fields.
+ */
 export function requireVersion(broker: KafkaConnection, api: Api, version = 0): void {
   if ((broker.versionOf(api) ?? -1) >= version) return
   throw new CliError(
-    `${broker.host}:${broker.port} is too old for this: it does not speak version ${version} of ${api.name}.`,
+    `${broker.host}:${broker.port} is too old: it does not support version ${version} of ${api.name}.`,
   )
 }
 
@@ -74,7 +77,7 @@ export const hasAllCoordinators = ({ brokers, topics }: Metadata): boolean =>
     brokers.some(({ nodeId }) => nodeId === leaderId),
   )
 
-/** Asks every broker for the ids that it coordinates. */
+/** Queries every broker for the transactional ids that it coordinates. */
 export function listTransactions(
   client: ClusterClient,
   filters: TransactionFilters = {},
@@ -99,7 +102,7 @@ export function listTransactions(
   })
 }
 
-/** Returns true if the broker knows the same coordinators as the metadata name. */
+/** Returns true if the broker's view of the coordinators matches `metadata`. */
 async function agrees(broker: KafkaConnection, metadata: Metadata): Promise<boolean> {
   const leadersIn = ({ topics }: Metadata): string | undefined =>
     topics[0]?.partitions
@@ -153,11 +156,14 @@ export async function describeTransaction(
   const found = await findTransaction(client, transactionalId)
   if (found !== null) return found
   throw new CliError(
-    `There is no transactional id "${transactionalId}". The command list shows those that exist.`,
+    `There is no transactional id "${transactionalId}". Use the list command to see the existing ids.`,
   )
 }
 
-/** Fences the producer of an id. Resolves when what it had left undecided is aborted in all partitions. */
+/**
+ * Fences the producer of a transactional id. Resolves once its open transaction is aborted on all
+ * partitions.
+ */
 export async function fenceProducer(
   client: ClusterClient,
   { transactionalId, timeoutMs }: Pick<DescribedTransaction, 'transactionalId' | 'timeoutMs'>,

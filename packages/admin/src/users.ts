@@ -11,7 +11,7 @@ import {
 } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
 
-/** Brokers take no other counts. */
+/** The iteration counts that brokers accept. */
 export const scramIterations = { min: 4096, max: 16_384 } as const
 const saltBytes = 24
 
@@ -49,7 +49,10 @@ export async function describeUsers(
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** Sets one credential. A broker takes only one change of a user in a request, and never sees the password. */
+/**
+ * Sets one credential, because brokers accept only one change per user and request. The password is
+ * hashed locally and never sent.
+ */
 export async function setCredential(
   client: ClusterClient,
   name: string,
@@ -70,7 +73,7 @@ export function checkCredential({ mechanism, password, iterations }: NewCredenti
   if (password === '') throw new UsageError('The password is empty.')
   const { min, max } = scramIterations
   if (iterations < min || iterations > max)
-    throw new UsageError(`${mechanism} takes ${min} to ${max} iterations, not ${iterations}.`)
+    throw new UsageError(`${mechanism} requires ${min} to ${max} iterations, not ${iterations}.`)
 }
 
 export async function deleteCredential(

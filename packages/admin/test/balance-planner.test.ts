@@ -73,7 +73,7 @@ test('a rebalance keeps the number of replicas, uses all the racks that it can, 
   )
 })
 
-test('a rebalance gives no broker more than its room, and leaves those alone that are no target', () => {
+test('a rebalance respects free space, and leaves brokers alone that are not targets', () => {
   fc.assert(
     fc.property(layouts, fc.integer({ min: -1, max: 2e9 }), (input, roomBytes) => {
       const targets = input.targets.slice(1).map(each => ({ ...each, roomBytes }))
@@ -112,7 +112,7 @@ test.each([5, 10, 100])(
   },
 )
 
-test('sizes count: brokers with equally many replicas exchange large ones for small ones', () => {
+test('brokers with equal replica counts swap large replicas for small ones', () => {
   const sizes = upTo(40).map(at => (at % 2 === 0 ? 1e9 : 1e6))
   const input = layout(2, 2, sizes, { factor: 1 })
   const result = after(input, planRebalance(input))
@@ -120,16 +120,18 @@ test('sizes count: brokers with equally many replicas exchange large ones for sm
   expect(ratio(loadsOf(result))).toBe(1)
 })
 
-test('a drain keeps racks apart, and refuses fewer copies, a full disk and the loss of the last copy', () => {
+test('a drain keeps racks apart, and rejects fewer replicas, a full disk and the loss of the last replica', () => {
   const input = layout(6, 6, Array(12).fill(100), { racks: 3 })
   expect(new Set(planDrain(input, [0], false).flatMap(addedBy))).toEqual(new Set([3]))
   expect(() => planDrain(input, [0, 1, 2, 3], false)).toThrow('--fewer-copies')
-  expect(() => planDrain(input, upTo(6), true)).toThrow('No other node could take')
+  expect(() => planDrain(input, upTo(6), true)).toThrow('No other node can host')
   const targets = input.targets.map(each => ({ ...each, roomBytes: 99 }))
-  expect(() => planDrain({ ...input, targets }, [0], true)).toThrow('There is no room for')
+  expect(() => planDrain({ ...input, targets }, [0], true)).toThrow(
+    'There is not enough free space for',
+  )
 })
 
-test('100 brokers with 100,000 partitions get even, and little more is copied than the new ones take', () => {
+test('100 brokers with 100,000 partitions are balanced with little extra copying', () => {
   const random = new Prng(1)
   const sizes = upTo(100_000).map(() => random.between(0, 1000) ** 3)
   const input = layout(100, 90, sizes, { racks: 3 })
@@ -141,7 +143,7 @@ test('100 brokers with 100,000 partitions get even, and little more is copied th
   expect(added.filter(id => id < 90).length).toBeLessThan(added.length / 10)
 }, 60_000)
 
-test('the progress says how long it will take, whom it waits for, and when it does not catch up', () => {
+test('progress shows the remaining time, the nodes it is waiting for, and when it is not catching up', () => {
   const text = progressTexts(0)
   const at = { doneCount: 1, totalCount: 4, copiedBytes: 0, totalBytes: 4e9, down: [] }
   expect(text(at, 0)).toBe('1 of 4 partitions · 0 B of 4 GB')

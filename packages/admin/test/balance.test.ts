@@ -1,4 +1,7 @@
-/** One cluster grows and shrinks through Kafka's protocol. Each test begins where the one before it has ended. */
+/**
+ * One cluster is scaled up and down over the Kafka protocol. The tests run in order and share
+ * state.
+ */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { alterConfigs, brokerResource } from '../src/configs.ts'
@@ -56,25 +59,25 @@ test('a rebalance that was killed is finished by the next, which removes the thr
   expect((await json('rebalance')).partitions).toEqual([])
 }, 40_000)
 
-test('a removal that cannot end well is refused before anything changes', async () => {
+test('a removal that cannot succeed is rejected before anything changes', async () => {
   expect(await run('cluster remove 3 4 5')).toMatchObject(refused('--fewer-copies'))
   const shrinking = await run('cluster remove 3 4 5 --fewer-copies --dry-run')
   expect(shrinking.stdout).toContain('The replication factor drops for 15 partitions (')
   expect(await run('cluster remove 1 2 3')).toMatchObject(refused('quorum add'))
   await run('topics create single --replica-assignment 5')
   await cluster.stop(5)
-  expect(await run('cluster remove 5')).toMatchObject(refused('only copy may be on node 5'))
+  expect(await run('cluster remove 5')).toMatchObject(refused('only data may be on node 5'))
   expect(await run('cluster remove 4')).toMatchObject(refused('Node 5 is down'))
   expect(await run('rebalance')).toMatchObject(refused('Node 5 is down'))
   const status = await run('cluster status --check')
   expect(status).toMatchObject({ code: 4, stdout: expect.stringContaining('OFFLINE: 1 of 16') })
-  expect(status.stdout).toMatch(/5 +down .*single-0 has no leader: it waits for node 5/s)
+  expect(status.stdout).toMatch(/5 +down .*single-0 has no leader: it is waiting for node 5/s)
   expect(await column('isCordoned')).not.toContain(true)
   await cluster.restart(5)
   await expect.poll(async () => (await run('cluster status --check')).code, patience).toBe(0)
 }, 40_000)
 
-test('a node that is being drained gets no new partitions, until the removal is called off', async () => {
+test('a draining node gets no new partitions until the removal is cancelled', async () => {
   const { code, stderr } = await killedWhileMoving('cluster remove 4', 'SIGINT')
   expect([code, stderr]).toEqual([130, expect.stringContaining('--cancel')])
   expect((await run('cluster status')).stdout).toMatch(/4 +running, cordoned/)
@@ -90,7 +93,7 @@ test('a node that is being drained gets no new partitions, until the removal is 
   expect(await rates()).not.toContain('throttled.rate')
 }, 40_000)
 
-test('a cordon that names a path is refused', async () => {
+test('a cordon that names a path is rejected', async () => {
   const [{ errorMessage }] = await alterConfigs(
     client,
     [brokerResource('1')],
@@ -119,14 +122,14 @@ test('nodes are drained, lose their vote, and are unregistered once they have st
   expect(await column('isCordoned')).toEqual([false, false, false, false])
 }, 40_000)
 
-test('where there is no local cluster, the variable names the brokers', async () => {
+test('without a local cluster, the environment variable selects the brokers', async () => {
   vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', first)
   const cwd = vi.spyOn(process, 'cwd').mockReturnValue(scratch)
   onTestFinished(() => void [vi.unstubAllEnvs(), cwd.mockRestore()])
   expect((await command('cluster status')).stdout).toContain('every replica in sync')
 })
 
-test('the status comes without a quorum, too', async () => {
+test('the status is available without a quorum', async () => {
   await Promise.all([cluster.kill(2), cluster.kill(3)])
   await expect
     .poll(async () => (await run('cluster status')).stdout, patience)

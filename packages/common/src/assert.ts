@@ -1,6 +1,6 @@
 /**
- * A broken invariant. Nothing catches it in order to go on: the node stops, because a replica that lies is worse than
- * one that is down.
+ * A violated invariant. It is never caught to continue: the node halts, because a replica that
+ * serves wrong data is worse than one that is down.
  */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError'

@@ -1,9 +1,9 @@
-/** Beyond this the pause stays the same, even where its limit is configured far above the first pause. */
+/** The delay stops growing after this many doublings, even if it is still below the limit. */
 const doublingsMax = 10
 
 /**
- * Returns the pause before the next attempt: `firstMs`, doubled for each earlier failure, and at most `limitMs`. A
- * caller whose peers must not retry in step draws `firstMs` at random, or adds a random share to the result.
+ * Returns the exponential backoff delay: `firstMs`, doubled for each earlier failure, up to
+ * `limitMs`. Callers that need jitter randomize `firstMs` or the result.
  */
 export const backoffMs = (firstMs: number, failures: number, limitMs: number): number =>
   Math.min(firstMs * 2 ** Math.min(failures, doublingsMax), limitMs)

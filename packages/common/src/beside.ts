@@ -1,7 +1,7 @@
 /**
- * Returns the URL of a module that runs in a process or a thread of its own. It stands beside the module that starts
- * it, as TypeScript in the repository and as JavaScript in the package. Start it with an empty `execArgv`: it would fail
- * with options of this process such as `--input-type`.
+ * Returns the URL of a sibling module to run as a child process or worker thread. It keeps the
+ * caller's extension: TypeScript in the repository, JavaScript in the package. Start it with an
+ * empty `execArgv`, because inherited options such as `--input-type` would make it fail.
  */
 export const beside = ({ url }: { readonly url: string }, name: string): string =>
   url.replace(/[^/]+(\.\w+)$/, `${name}$1`)

@@ -1,6 +1,6 @@
 import type { TopicId } from './ids.ts'
 
-/** A map by partition. A look-up neither joins a key nor hashes it. */
+/** A map keyed by topic id and partition. Lookups do not build or hash a composite key. */
 export class ByPartition<Value> {
   readonly #byTopic = new Map<TopicId, Map<number, Value>>()
   #size = 0

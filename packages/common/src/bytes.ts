@@ -1,4 +1,4 @@
-/** Byte helpers that need no Node: pure packages see only Uint8Array. */
+/** Byte helpers for pure packages, which use Uint8Array instead of Node's Buffer. */
 
 export const emptyBytes: Uint8Array = new Uint8Array(0)
 
@@ -26,8 +26,8 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /**
- * For callers that keep the bytes: copies them if they are a small part of a large buffer, such as a message, which
- * would stay in memory as a whole.
+ * Copies the bytes if they are a small view of a large buffer, so that retaining them does not keep
+ * the whole buffer in memory.
  */
 export function ownBytes(bytes: Uint8Array): Uint8Array {
   return bytes.buffer.byteLength <= bytes.length * 2 ? bytes : new Uint8Array(bytes)

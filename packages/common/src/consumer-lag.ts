@@ -32,7 +32,9 @@ export function consumerLag({ offset, start, end, shareLag }: GroupPosition): La
   return { lag, lagMax, unread: Math.max(0, Math.min(lagMax, length)) }
 }
 
-/** A total is unknown if any part is. A negative lag does not cancel the lag of other partitions. */
+/**
+ * A total is unknown if any part is. A negative lag does not cancel the lag of other partitions.
+ */
 export function totalLag(lags: readonly Lag[]): Lag {
   const sum = (key: keyof Lag): number | null =>
     lags.some(each => each[key] === null)

@@ -1,33 +1,37 @@
 /**
- * - `full`: only the reserve is left. The node takes no records of producers, but still those of its coordinators.
- * - `exhausted`: the reserve is used up too. The last bytes are for the quorum, for checkpoints and for deletions.
+ * - `full`: only the reserve is left. The node rejects produce requests, but still accepts
+ *   coordinator writes.
+ * - `exhausted`: the reserve is used up too. The remaining space is kept for the quorum,
+ *   checkpoints and deletions.
  */
 export type DiskState = (typeof diskStates)[number]
 export const diskStates = ['hasRoom', 'full', 'exhausted'] as const
 
 /**
- * - `replication`: records that a leader has taken, and that it cannot commit without this replica.
- * - `compaction`: copies that will make room.
- * - `repair`: copies without which a replica cannot go on.
+ * - `replication`: records that the leader has accepted and cannot commit without this replica.
+ * - `compaction`: rewritten segments, which will free space.
+ * - `repair`: files that a replica needs in order to recover.
  */
 export type RoomUse = 'replication' | 'compaction' | 'repair'
 
-/** What a node may still write to the volume of its logs. Every answer is at hand, without a call to the disk. */
+/** The space available on a node's log volume. All values are cached and need no disk access. */
 export interface DiskRoom {
   readonly state: DiskState
-  /** True if the volume is full or soon may be, so that whatever can be deleted should go at once. */
+  /** True if the volume is full or nearly full, so pending deletions should run immediately. */
   readonly isLow: boolean
-  /** Says to a client or an operator why records are refused. */
+  /** The message that tells clients and operators why writes are rejected. */
   readonly refusal: string
-  /** Retention removes whole segments, so on a small volume they are smaller than their topic allows. */
+  /**
+   * Retention deletes whole segments, so a small volume caps their size below the topic's config.
+   */
   readonly segmentBytesMax: number
-  /** Returns the bytes that this use may still take; negative if it has taken too many. */
+  /** Returns the bytes still available for this use. Negative if it has exceeded its share. */
   spareBytes(use: RoomUse): number
   /** The listener may be called in the middle of a write. */
   onStateChange?(listener: () => void): void
 }
 
-/** The room of a disk that nothing watches. */
+/** For a disk whose free space is not monitored. */
 export const unlimitedRoom: DiskRoom = {
   state: 'hasRoom',
   isLow: false,

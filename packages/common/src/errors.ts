@@ -1,6 +1,6 @@
 /**
- * Operational failures, thrown at the edges and translated once. Outcomes that the Kafka protocol has a code for are
- * values, never these.
+ * Operational failures, thrown at I/O boundaries and translated once. Errors that have a Kafka
+ * protocol code are passed as values instead.
  */
 export const clusterErrorCodes = {
   /** The disk is full, and the write failed. */
@@ -34,7 +34,9 @@ export type ClusterErrorCode = keyof typeof clusterErrorCodes
 export class ClusterError extends Error {
   override readonly name = 'ClusterError'
   readonly code: ClusterErrorCode
-  /** Kafka's name of the error, where a broker or controller has answered with one: `TOPIC_ALREADY_EXISTS`. */
+  /**
+   * The Kafka error name, such as `TOPIC_ALREADY_EXISTS`, if a broker or controller returned one.
+   */
   readonly kafkaError: string | null
 
   constructor(

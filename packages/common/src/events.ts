@@ -1,15 +1,19 @@
 /**
- * The events of a cluster's journal. An event holds facts; sentences are made on reading. Its JSON is a promised format
- * (docs/internals/journal.md): kinds and facts may be added, and none changes its meaning.
+ * The events of a cluster's journal. Events hold structured facts, and readers generate the text.
+ * The JSON format is stable (docs/internals/journal.md): kinds and facts may be added, but never
+ * change their meaning.
  */
 import type { NodeId } from './ids.ts'
 import type { LocalFacts } from './local-events.ts'
 import type { ReplicatedFacts } from './replicated-events.ts'
 
-/** `m<offset>.<n>` for an event that every node derives from the metadata log, `<node>.<incarnation>.<n>` for one of a node's own. */
+/**
+ * `m<offset>.<n>` for a replicated event, derived from the metadata log, or
+ * `<node>.<incarnation>.<n>` for a local event.
+ */
 export type EventId = string
 
-/** The first and the last number of a run of partitions. */
+/** An inclusive range of partition numbers. */
 export type PartitionRange = readonly [first: number, last: number]
 
 export interface TopicPartitions {
@@ -18,7 +22,10 @@ export interface TopicPartitions {
   readonly partitions?: readonly PartitionRange[]
 }
 
-/** What an event concerns. Readers filter by it, and so do ACLs: facts name no topic, group or transactional id. */
+/**
+ * The resources that an event concerns. Filters and ACLs apply to this field, so facts never name a
+ * topic, group or transactional id.
+ */
 export interface About {
   readonly nodes?: readonly NodeId[]
   readonly topics?: readonly TopicPartitions[]
@@ -26,15 +33,18 @@ export interface About {
   readonly transactionalId?: string
 }
 
-/** The price of an event. */
+/** The impact of an event. */
 export interface Cost {
-  /** How long something could not be used: a partition or the quorum without a leader, a group in a rebalance. */
+  /**
+   * How long a resource was unavailable: a partition or quorum without a leader, or a rebalancing
+   * group.
+   */
   readonly pauseMs?: number
   readonly lostRecords?: number
   readonly refusedRequests?: number
 }
 
-/** A chaos run and the lab add what they do to a node. No node's journal has these. */
+/** Faults injected by a chaos run or the lab. These never appear in a node's journal. */
 interface FaultFacts {
   'fault.injected': { readonly tool: 'chaos' | 'lab'; readonly action: string }
   'fault.ended': FaultFacts['fault.injected']
@@ -47,39 +57,47 @@ export type EventKind = keyof EventFacts
 export interface EventOf<Kind extends EventKind> {
   readonly v: 1
   readonly id: EventId
-  /** Milliseconds since 1970, by the clock of the node that decided or saw it. */
+  /** Milliseconds since the Unix epoch, by the reporting node's clock. */
   readonly time: number
-  /** The node that decided or saw it. */
+  /** The node that made the decision or observation. */
   readonly node: NodeId
   readonly kind: Kind
   readonly about: About
   /** Null if nothing in the cluster caused it, or if the cause is not known. */
   readonly cause: EventId | null
-  /** Whether the code knew the cause when it acted, or the cause is inferred. */
+  /** `known` if the cause was recorded with the event, `probable` if it was inferred. */
   readonly certainty: 'known' | 'probable'
-  /** The principal that asked for it, or null if the cluster acted by itself. */
+  /** The principal that requested the change, or null if it was automatic. */
   readonly by: string | null
   readonly facts: EventFacts[Kind]
   readonly cost: Cost
-  /** The event went on or was repeated until then. Its facts are the last ones, and its cost is the sum. */
+  /**
+   * The time of the last repeat or update. The facts are the latest ones, and the cost is the
+   * total.
+   */
   readonly lastTime?: number
-  /** How often it happened, if repeats are folded into it. */
+  /** The number of occurrences, if repeats were folded into this event. */
   readonly count?: number
 }
 
-/** An event of a cluster's journal. Its `kind` says which `facts` it has. */
+/** An event in a cluster's journal. `kind` determines the type of `facts`. */
 export type ClusterEvent = { [Kind in EventKind]: EventOf<Kind> }[EventKind]
 
-/** What the code knows at the moment of its decision. The node's journal adds the rest. */
+/** The fields supplied by the code that emits an event. The node's journal adds the rest. */
 export type NewEvent = {
   [Kind in keyof LocalFacts]: Pick<EventOf<Kind>, 'kind' | 'about' | 'facts'> &
     Partial<Pick<EventOf<Kind>, 'cause' | 'certainty' | 'by' | 'cost'>>
 }[keyof LocalFacts] & {
-  /** This is no new event: its partitions and its cost are added to that one. */
+  /** Adds these partitions and this cost to an earlier event, instead of creating a new one. */
   readonly continues?: EventId
-  /** Further fields for the log's line, such as an error or a path. The journal does not keep them. */
+  /**
+   * Extra fields for the log line, such as an error or a path. They are not stored in the journal.
+   */
   readonly details?: Readonly<Record<string, unknown>>
 }
 
-/** The port to a node's journal. It never throws and never waits. The id can be the cause of a later event. */
+/**
+ * Emits an event to the node's journal. Never throws or blocks. The returned id can be used as the
+ * cause of a later event.
+ */
 export type Tell = (event: NewEvent) => EventId

@@ -1,10 +1,12 @@
-/** What a heap can hold. An item is in one heap at most. */
+/** An element of a heap. It can be in only one heap at a time. */
 export interface HeapItem {
   /** The item's position in its heap; −1 if it is in none. Only the heap writes it. */
   place: number
 }
 
-/** A binary heap whose items know their place, so that any of them can be moved or removed in O(log n). */
+/**
+ * A binary heap whose items store their index, so any item can be updated or removed in O(log n).
+ */
 export class Heap<Item extends HeapItem> {
   readonly #items: Item[] = []
   readonly #isBefore: (a: Item, b: Item) => boolean
@@ -21,7 +23,7 @@ export class Heap<Item extends HeapItem> {
     return this.#items[0]
   }
 
-  /** Takes the item in, or moves it after its order has changed. */
+  /** Inserts the item, or repositions it after its key has changed. */
   put(item: Item): void {
     if (item.place < 0) item.place = this.#items.push(item) - 1
     this.#rise(item)

@@ -1,6 +1,9 @@
 import type { Random } from './ports.ts'
 
-/** These types tell kinds of numbers apart. A plain number fits all, but an epoch does not compile as an offset. */
+/**
+ * Branded types. A plain number is assignable to any of them, but an epoch is not assignable to an
+ * offset.
+ */
 type Flavour<T, Name extends string> = T & { readonly __flavour?: Name }
 
 /** A node of the cluster, whatever its roles; a broker's id is its node's id. */
@@ -9,9 +12,11 @@ export type BrokerId = NodeId
 /** Sixteen bytes as 22 characters of base64url, the way Kafka prints them. */
 export type Uuid = Flavour<string, 'Uuid'>
 export type TopicId = Flavour<string, 'Uuid'>
-/** Position in a partition's log or in the metadata log. Ends are exclusive unless named `last…`. */
+/**
+ * Position in a partition's log or in the metadata log. Ends are exclusive unless named `last…`.
+ */
 export type Offset = Flavour<number, 'Offset'>
-/** Epoch of the metadata quorum. Each has one leader at most. */
+/** The epoch of the metadata quorum. Each epoch has at most one leader. */
 export type QuorumEpoch = Flavour<number, 'QuorumEpoch'>
 export type LeaderEpoch = Flavour<number, 'LeaderEpoch'>
 /** Version of a partition's state; grows with every change. */
@@ -41,8 +46,8 @@ export function uuidFromBytes(bytes: Uint8Array): Uuid {
 }
 
 /**
- * Returns a random UUID of version 4 (RFC 9562), so that other tools accept it. None begins with a dash, because
- * command line tools would take it for an option.
+ * Returns a random version 4 UUID (RFC 9562), so that other tools accept it. It never starts with a
+ * dash, which command-line tools would parse as an option.
  */
 export function randomUuid(random: Pick<Random, 'bytes'>): Uuid {
   for (;;) {

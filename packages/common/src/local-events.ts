@@ -1,12 +1,12 @@
-/** The facts of the events that one node sees and keeps. */
+/** The facts of local events, which only the observing node stores. */
 import type { LeaderEpoch, NodeId, Offset, ProducerId } from './ids.ts'
 import type { QuorumFacts } from './replicated-events.ts'
 
 export interface DiskFacts {
-  /** The three sizes are null if the volume does not tell them. */
+  /** The three sizes are null if the file system does not report them. */
   readonly totalBytes: number | null
   readonly usableBytes: number | null
-  /** Producers are refused below this many usable bytes. */
+  /** Produce requests are rejected when usable space falls below this. */
   readonly reserveBytes: number | null
 }
 
@@ -21,27 +21,27 @@ export type RebalanceReason =
   | 'joined'
   | 'left'
   | 'sessionExpired'
-  /** A member has joined again, as it does when its subscription or the partitions of a topic change. */
+  /** A member rejoined, for example because its subscription or a topic's partitions changed. */
   | 'rejoined'
   /** A member of a consumer group or a share group has subscribed to other topics. */
   | 'subscriptionChanged'
-  /** A topic that such a group subscribes to was created, grown or deleted. */
+  /** A topic that such a group subscribes to was created, expanded or deleted. */
   | 'topicsChanged'
-  /** Most members of a consumer group now ask for another assignor. */
+  /** Most members of a consumer group now request a different assignor. */
   | 'assignorChanged'
-  /** A member of a consumer group did not give partitions up within its `max.poll.interval.ms`. */
+  /** A member of a consumer group did not revoke partitions within its `max.poll.interval.ms`. */
   | 'revocationTimeout'
-  /** The group has changed its type while its partitions were on the move. */
+  /** The group changed its type while partitions were being reassigned. */
   | 'converted'
-  /** A static member has come back. */
+  /** A static member restarted. */
   | 'replaced'
-  /** The member did not join again within its rebalance timeout, which is its `max.poll.interval.ms`. */
+  /** The member did not rejoin within its rebalance timeout (`max.poll.interval.ms`). */
   | 'joinTimeout'
   | 'syncTimeout'
   | 'groupFull'
   /** The coordinator could not store the generation or its assignment. */
   | 'notStored'
-  /** The coordinator has taken the group over in the middle of a rebalance. */
+  /** The coordinator took over the group in the middle of a rebalance. */
   | 'coordinatorMoved'
 
 export interface RebalanceFacts {
@@ -50,20 +50,23 @@ export interface RebalanceFacts {
   readonly generation: number
   readonly members: number
   readonly reason: RebalanceReason
-  /** The member that the reason is about. */
+  /** The member that triggered the rebalance. */
   readonly member: GroupMemberFacts | null
-  /** The client's own words (KIP-800). */
+  /** The reason supplied by the client (KIP-800). */
   readonly clientReason: string | null
 }
 
 export interface ChangedSetting {
   readonly key: string
-  /** Null if the setting was not given. */
+  /** Null if the config was not set. */
   readonly from: string | null
   readonly to: string | null
 }
 
-/** `about.nodes` is the node whose state the event tells: the teller, or for `peer.*` its peer. */
+/**
+ * `about.nodes` is the node that the event describes: the reporting node or, for `peer.*`, its
+ * peer.
+ */
 export interface LocalFacts extends QuorumFacts {
   /**
    * The node started. `previous` is how its last process ended: `stopped`, `died`, `killed` or
@@ -71,10 +74,13 @@ export interface LocalFacts extends QuorumFacts {
    */
   'node.started': {
     readonly version: string
-    /** How the process before has ended: `killed` is without a last word, `unknown` without a journal. */
+    /** How the previous process ended. `killed` means no final event, and `unknown` no journal. */
     readonly previous: 'stopped' | 'died' | 'killed' | 'unknown'
     readonly previousVersion: string | null
-    /** The numbers and switches that differ from the start before. It is null for a reader who may not see settings. */
+    /**
+     * The numeric and boolean configs that changed since the previous start. Null for readers that
+     * may not describe configs.
+     */
     readonly changedSettings: readonly ChangedSetting[] | null
   }
   /** A graceful shutdown began. */
@@ -133,7 +139,7 @@ export interface LocalFacts extends QuorumFacts {
   'writes.refused': {
     readonly reason: 'tooFewInSync' | 'diskFull'
     readonly inSync: number
-    /** Null for a reader who may not see the topic's settings. */
+    /** Null for readers that may not describe the topic's configs. */
     readonly required: number | null
     /** The node whose disk is full. */
     readonly fullNode: NodeId | null
@@ -145,7 +151,10 @@ export interface LocalFacts extends QuorumFacts {
 
   /** A follower truncated its log. `cost.lostRecords` of the `records` had been committed. */
   'log.truncated': {
-    /** Its log differed from the leader's, ended before the leader's began, or may have missed a compacted deletion. */
+    /**
+     * The log diverged from the leader's, ended before the leader's start offset, or may have
+     * missed a compacted tombstone.
+     */
     readonly reason: 'diverged' | 'behind' | 'compacted'
     readonly leader: NodeId
     readonly leaderEpoch: LeaderEpoch
@@ -169,7 +178,7 @@ export interface LocalFacts extends QuorumFacts {
       | 'missingEnd'
     readonly code: string | null
   }
-  /** A damaged replica was moved aside and is replicated again from its leader. */
+  /** A corrupt replica was quarantined and is being rebuilt from its leader. */
   'replica.reset': Record<never, never>
   /** The unreadable records of a replica can be read again, or have left the log. */
   'replica.readable': Record<never, never>
@@ -197,7 +206,7 @@ export interface LocalFacts extends QuorumFacts {
    */
   'group.rebalanced': RebalanceFacts & {
     readonly membersBefore: number
-    /** The first members that were removed while the rebalance was under way. */
+    /** The first few members that were removed during the rebalance. */
     readonly removed: readonly (GroupMemberFacts & { readonly reason: RebalanceReason })[]
   }
   /**
@@ -252,7 +261,10 @@ export interface LocalFacts extends QuorumFacts {
   'transaction.aborted': { readonly reason: 'timeout' | 'fenced'; readonly producerId: ProducerId }
   /** A decided transaction waits for its markers in `about.topics`. */
   'transaction.slow': { readonly producerId: ProducerId; readonly waitMs: number }
-  /** An open transaction has held the last stable offset of a partition at `firstOffset` for `openMs`. */
+  /**
+   * An open transaction has held the last stable offset of a partition at `firstOffset` for
+   * `openMs`.
+   */
   'transaction.hanging': {
     readonly producerId: ProducerId
     readonly firstOffset: Offset

@@ -1,7 +1,7 @@
 /**
- * The language in which messages between nodes are written down: tables of fields, as in protobuf. A number stands for
- * its field on the wire, so it keeps its meaning for ever, and a new field takes a new number. TypeScript infers the
- * type of a message from its table, and `transport/src/rpc/wire.ts` compiles its codec.
+ * A schema language for messages between nodes, modeled on protobuf. Fields are identified by
+ * number on the wire, so a number must never be reused. TypeScript infers a message's type from its
+ * schema, and `transport/src/rpc/wire.ts` compiles the codec.
  */
 export interface Field<T = unknown> {
   readonly number: number
@@ -18,7 +18,9 @@ export type FieldType =
   | 'bytes'
   | { readonly words: readonly string[] }
   | { readonly fields: Fields }
-  /** Protobuf has neither lists of lists nor absent lists, so a message with this one field stands for such a list. */
+  /**
+   * Protobuf has neither nested nor nullable lists, so these are wrapped in a one-field message.
+   */
   | { readonly items: Field }
 
 export interface Fields {
@@ -29,7 +31,7 @@ export type MessageOf<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never
 }
 
-/** The table that a type needs. The compiler refuses one that lacks a property. */
+/** The schema for a type. A missing property is a compile error. */
 export type FieldsOf<T> = { readonly [K in keyof T]-?: Field<T[K]> }
 
 const single = <T>(number: number, type: FieldType): Field<T> => ({ number, type, form: 'single' })
@@ -44,7 +46,7 @@ export const int = <T extends number>(number: number): Field<T> => single(number
 export const bool = (number: number): Field<boolean> => single(number, 'bool')
 export const text = <T extends string>(number: number): Field<T> => single(number, 'text')
 export const bytes = (number: number): Field<Uint8Array> => single(number, 'bytes')
-/** One word of a closed set. The order stands for the words on the wire, so a new word goes to the end. */
+/** An enum of strings, encoded by index. New values must be appended. */
 export const word = <const W extends string>(number: number, words: readonly W[]): Field<W> =>
   single(number, { words })
 export const message = <F extends Fields>(number: number, fields: F): Field<MessageOf<F>> =>

@@ -1,9 +1,9 @@
 import type { Offset } from './ids.ts'
 
-/** Parks responses in the order of their offsets, each until the high watermark of a log has reached its offset. */
+/** Parks responses in offset order until the log's high watermark reaches their offset. */
 export class OffsetWaiters<T> {
   readonly #settle: (value: T, outcome: 'passed' | 'failed') => void
-  /** The responses are sorted by offset, and those with equal offsets are in the order of parking. */
+  /** Sorted by offset, then by arrival. */
   readonly #parked: { readonly offset: Offset; readonly value: T }[] = []
 
   constructor(settle: (value: T, outcome: 'passed' | 'failed') => void) {
@@ -32,7 +32,10 @@ export class OffsetWaiters<T> {
     for (const waiter of this.#parked.splice(0, passed)) this.#settle(waiter.value, 'passed')
   }
 
-  /** Fails all parked responses. After it has lost the leadership or the log, a node cannot tell their outcome. */
+  /**
+   * Fails all parked responses. Their outcome is unknown once the node has lost leadership or the
+   * log.
+   */
   failAll(): void {
     for (const waiter of this.#parked.splice(0)) this.#settle(waiter.value, 'failed')
   }

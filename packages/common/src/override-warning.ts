@@ -1,4 +1,7 @@
-/** The health warning for an overridden setting. Warnings travel as text, so they are redacted as text. */
+/**
+ * The health warning for an overridden setting. Warnings travel as text, so they are redacted as
+ * text.
+ */
 import type { NodeId } from './ids.ts'
 import type { LocalFacts } from './local-events.ts'
 

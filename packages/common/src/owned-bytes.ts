@@ -1,21 +1,22 @@
 /**
- * Buffers of traffic lie outside of V8's heap, and only a garbage collection frees them. At full load their bytes alone
- * would make V8 collect ten times a second. Where a buffer has one holder at a time, the last holder frees it
- * itself, and the next buffer takes the same memory. A buffer that is never freed is garbage as usual.
+ * Network buffers are allocated outside the V8 heap and normally freed only by garbage collection.
+ * At full load, they alone would trigger ten collections per second. If a buffer has a single owner
+ * at a time, the last owner frees it explicitly, so that its memory is reused. A buffer that is
+ * never freed is collected as usual.
  */
 const owned = new WeakSet<ArrayBufferLike>()
 
 /** Freeing smaller buffers costs more than it saves. */
 const ownedBytesMin = 4 * 1024
 /**
- * Bytes of framing that a buffer may have around its content. A buffer with more than that is one of Node's pools,
- * which others use as well.
+ * The most framing a buffer may have around its content. A buffer with more is one of Node's shared
+ * pools.
  */
 const framingBytesMax = 64
 
 /**
- * Marks the buffer behind `bytes`, which was made for them, as having one holder at a time: the caller, then whatever
- * gets the bytes next. Returns `bytes`.
+ * Marks the dedicated buffer behind `bytes` as having a single owner: first the caller, then
+ * whoever receives the bytes. Returns `bytes`.
  */
 export function markOwned<T extends Uint8Array>(bytes: T): T {
   const { buffer } = bytes
@@ -27,15 +28,14 @@ export function markOwned<T extends Uint8Array>(bytes: T): T {
 /** Returns whether `free` would free anything. */
 export const isOwned = (bytes: Uint8Array): boolean => bytes.length > 0 && owned.has(bytes.buffer)
 
-/** Buffers that are still read, for instance by a disk that writes them, with the number of their readers. */
+/** Reference counts of buffers that are still being read, for example by a pending disk write. */
 const holds = new WeakMap<ArrayBufferLike, { count: number; isFreed: boolean }>()
 /** Each of these views holds its buffer until it is freed. */
 const lent = new WeakSet<Uint8Array>()
 
 /**
- * Frees the memory of an owned buffer; its last holder calls this. Every view on the buffer is empty from
- * then on, or as soon as the last reader has called `release`. Bytes that are not marked as owned belong to others and
- * stay.
+ * Frees an owned buffer. Called by its last owner. All views of it become empty immediately, or
+ * once the last reader has called `release`. Does nothing for buffers that are not marked as owned.
  */
 export function free(bytes: Uint8Array): void {
   const { buffer } = bytes
@@ -46,7 +46,7 @@ export function free(bytes: Uint8Array): void {
   else held.isFreed = true
 }
 
-/** Keeps the bytes as they are until `release`, even if their holder frees them meanwhile. */
+/** Keeps the bytes valid until `release`, even if their owner frees them first. */
 export function retain({ buffer }: Uint8Array): void {
   if (!owned.has(buffer)) return
   const held = holds.get(buffer)
@@ -62,7 +62,7 @@ export function release(bytes: Uint8Array): void {
 }
 
 /**
- * Makes a new buffer one that its owner lends to many readers. Its memory is freed when the owner has called `release`
+ * Marks a new buffer as lendable to many readers. It is freed once the owner has called `release`
  * and every lent view has been freed. Returns `bytes`.
  */
 export function share<T extends Uint8Array>(bytes: T): T {
@@ -71,7 +71,10 @@ export function share<T extends Uint8Array>(bytes: T): T {
   return bytes
 }
 
-/** Keeps the buffer until this very view on it is freed. If that never happens, the buffer is garbage as usual. */
+/**
+ * Retains the buffer until this exact view is freed. If it never is, the buffer is collected as
+ * usual.
+ */
 export function lend(view: Uint8Array): Uint8Array {
   if (!owned.has(view.buffer)) return view
   retain(view)

@@ -5,7 +5,7 @@ export const pause = (clock: Clock, delayMs: number): Promise<void> =>
     clock.wakeAt(clock.monotonicMs() + delayMs, resolve)
   })
 
-/** Waits for the promise, but no longer than `waitMs`. Resolves with undefined then, and the work goes on. */
+/** Waits up to `waitMs` for the promise, then resolves to undefined. The work is not cancelled. */
 export function within<T>(clock: Clock, waitMs: number, work: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const cancel = clock.wakeAt(clock.monotonicMs() + waitMs, () => resolve(undefined))

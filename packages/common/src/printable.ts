@@ -1,7 +1,9 @@
-/** Clients choose names such as group ids, and a terminal obeys the control characters in them. */
+/**
+ * Escapes client-chosen names such as group ids, whose control characters a terminal would execute.
+ */
 import { shellWord } from './shell-word.ts'
 
-/** Besides control characters, these end a line or turn the direction of the text around. */
+/** Control characters, plus line separators and bidirectional overrides. */
 const unprintable = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu
 const named: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
@@ -11,18 +13,24 @@ const hex = (character: string, digits: number): string =>
 const escaped = (character: string): string =>
   named[character] ?? (character > '\xff' ? `\\u${hex(character, 4)}` : `\\x${hex(character, 2)}`)
 
-/** Returns a name or a value for one line of a terminal: `\x1b` for ESC, `\n` for a line break. Add colours afterwards. */
+/**
+ * Escapes text for one terminal line: ESC becomes `\x1b`, a line break `\n`. Add colors afterwards.
+ */
 export const printable = (text: string): string => text.replaceAll(unprintable, escaped)
 
-/** Works like `printable` for a text of several lines, which keeps its line breaks and tabs. */
+/** Like `printable`, but keeps line breaks and tabs. */
 export const printableLines = (text: string): string =>
   text.replaceAll(unprintable, each => (each === '\n' || each === '\t' ? each : escaped(each)))
 
-/** Escapes what `JSON.stringify` has left, such as the one-byte CSI. The document means the same. */
+/**
+ * Escapes what `JSON.stringify` leaves, such as the one-byte CSI. The parsed value is unchanged.
+ */
 export const printableJson = (json: string): string =>
   json.replaceAll(unprintable, each => (each < ' ' ? each : `\\u${hex(each, 4)}`))
 
-/** Returns a word of a command that is suggested. With `$'…'`, bash and zsh get its control characters back. */
+/**
+ * Quotes an argument of a suggested command. `$'…'` lets bash and zsh restore control characters.
+ */
 export function printableWord(text: string): string {
   if (printable(text) === text) return shellWord(text)
   const bytesOf = (each: string): string =>

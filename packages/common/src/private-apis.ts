@@ -1,7 +1,8 @@
 /**
  * Decides whether an undocumented API of Node or of a library may be used. Any release can change
- * such an API, so each use is limited to tested versions and has a fallback. docs/reference/runtimes.md lists
- * them. grpc-js needs no version check, because it is pinned and bundled.
+ * such an API, so each use is limited to tested versions and has a fallback.
+ * docs/reference/runtimes.md lists them. grpc-js needs no version check, because it is pinned and
+ * bundled.
  */
 
 export const privateApis = [

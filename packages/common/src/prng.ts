@@ -1,6 +1,9 @@
 import type { Random } from './ports.ts'
 
-/** The sfc32 generator uses only 32-bit integer arithmetic, so one seed gives one sequence on every machine. */
+/**
+ * The sfc32 generator uses only 32-bit integer arithmetic, so one seed gives one sequence on every
+ * machine.
+ */
 export class Prng implements Random {
   #a: number
   #b: number
@@ -34,7 +37,7 @@ export class Prng implements Random {
     return bytes
   }
 
-  /** Returns true in `times` of `outOf` draws. It takes a ratio, so that no decision depends on floats. */
+  /** Returns true with probability `times / outOf`. A ratio avoids floating-point arithmetic. */
   chance(times: number, outOf: number): boolean {
     return this.uint32() % outOf < times
   }
@@ -43,7 +46,9 @@ export class Prng implements Random {
     return from[this.uint32() % from.length] as T
   }
 
-  /** Returns an independent stream, so that adding a draw in one concern does not reshuffle another. */
+  /**
+   * Returns an independent stream, so that adding a draw in one component does not affect another.
+   */
   fork(stream: number): Prng {
     return new Prng(this.uint32(), stream)
   }

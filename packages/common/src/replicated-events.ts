@@ -1,6 +1,7 @@
 /**
- * The facts of the events that every node derives from the metadata log. `node` is the controller that decided.
- * `about.nodes` is the subject of `node.*`, `broker.*`, `replica.*` and `disk.*`, and else the nodes that the facts name.
+ * The facts of replicated events, which every node derives from the metadata log. `node` is the
+ * controller that made the decision. `about.nodes` is the subject for `node.*`, `broker.*`,
+ * `replica.*` and `disk.*`, and otherwise the nodes named in the facts.
  */
 import type { NodeId, QuorumEpoch } from './ids.ts'
 
@@ -11,7 +12,7 @@ export type ReplicaStateName =
   | 'deletionSuccessful'
   | 'deletionIneligible'
 
-/** The states that the partitions or replicas of an event went through, from the one before to the one after. */
+/** The states that an event's partitions or replicas went through, including the first and last. */
 interface PartitionStates {
   readonly partitionStates: readonly PartitionStateName[]
 }
@@ -19,7 +20,7 @@ interface ReplicaStates {
   readonly replicaStates: readonly ReplicaStateName[]
 }
 
-/** The connection on which `by` has asked. It is missing if the cluster acted by itself. */
+/** The client that `by` sent the request from. Absent for automatic changes. */
 export interface Asked {
   readonly client?: { readonly id: string; readonly host: string }
 }
@@ -27,34 +28,38 @@ export interface Asked {
 export type QuorumLeaderReason =
   /** The quorum had no leader before. */
   | 'founded'
-  /** The new leader had heard of no leader since its own start. */
+  /** The new leader had found no leader since it started. */
   | 'started'
   | 'linkBroken'
   | 'silent'
-  /** The former leader was shutting down. */
+  /** The previous leader was shutting down. */
   | 'handedOver'
-  /** The former leader is no voter any more. */
+  /** The previous leader is no longer a voter. */
   | 'removed'
-  /** The former leader gave up, or was started again, and did not say why. */
+  /** The previous leader resigned or restarted without giving a reason. */
   | 'resigned'
-  /** The same node led before, and gave up because no majority fetched from it. */
+  /**
+   * The same node was the leader before, and resigned because a majority stopped fetching from it.
+   */
   | 'noMajority'
-  /** Another voter began an election while this one still heard its leader. */
+  /** Another voter started an election while this one was still in contact with the leader. */
   | 'challenged'
-  /** The leader was gone before it could tell, and a successor has found its epoch in the log. */
+  /**
+   * The leader failed before reporting its election, and a successor found its epoch in the log.
+   */
   | 'unknown'
 
 export type FenceReason =
   | 'linkBroken'
   | 'sessionTimeout'
-  /** Nothing came from it for much longer than usual, and it did not answer a probe. */
+  /** It was unresponsive for much longer than usual, and failed a probe. */
   | 'silent'
   | 'controlledShutdown'
-  /** A new process of the broker has registered before the old one was missed. */
+  /** A new process registered before the old one's failure was detected. */
   | 'restarted'
   | 'asked'
 
-/** Why a replica cannot stay in an ISR, as its leader or the replica itself tells. */
+/** Why a replica cannot stay in the ISR, as reported by its leader or by the replica itself. */
 export type ReplicaTrouble = 'lagging' | 'lostLog' | 'diskFull' | 'damaged'
 
 /** What made the controller change the leader or the ISR of partitions. */
@@ -66,21 +71,21 @@ export type PartitionReason =
   | 'unregistered'
   | 'unfenced'
   | 'caughtUp'
-  /** Brokers have told what their copies hold. */
+  /** Brokers reported the state of their replicas. */
   | 'copiesReported'
-  /** A new controller has elected what its predecessor left without a leader. */
+  /** A new controller elected leaders for partitions that its predecessor left offline. */
   | 'newController'
   | 'rebalance'
   | 'preferredElection'
   | 'uncleanElection'
   | 'reassignment'
   | 'configChanged'
-  /** A leader of an earlier release does not say why it changes an ISR. */
+  /** Leaders on older releases do not report why they change an ISR. */
   | 'unknown'
 
 export interface ConfigChangeFacts {
   readonly key: string
-  /** Null stands for the default. Both are null for a secret, and long values are cut. */
+  /** Null means the default. Both are null for a secret, and long values are truncated. */
   readonly from: string | null
   readonly to: string | null
   readonly isSecret: boolean
@@ -153,7 +158,10 @@ export interface ReplicatedFacts {
   'broker.fenced': ReplicaStates & {
     readonly reason: FenceReason
     readonly silentMs: number | null
-    /** The silence that it was allowed, if the reason is `silent`. `silentMs` then counts from its last message. */
+    /**
+     * The failure detection timeout, if the reason is `silent`. `silentMs` then counts from the
+     * broker's last message.
+     */
     readonly patienceMs?: number
   }
   /** A broker was removed from the cluster. */
@@ -169,7 +177,7 @@ export interface ReplicatedFacts {
     readonly isHung?: true
     readonly usableBytes: number | null
     readonly totalBytes: number | null
-    /** How long a change of a slow disk has waited. */
+    /** How long a write to a slow disk has been pending. */
     readonly waitMs: number | null
   }
 
@@ -179,7 +187,9 @@ export interface ReplicatedFacts {
     readonly lagMs: number | null
     readonly lagRecords: number | null
   }
-  /** The replicas of one node have caught up, and neither its return nor a reassignment explains it. */
+  /**
+   * The replicas of one node have caught up, and neither its return nor a reassignment explains it.
+   */
   'replica.caughtUp': Record<never, never>
   /** Replicas of deleted topics are being deleted, are deleted, or wait for their node. */
   'replica.deletion': ReplicaStates
@@ -201,8 +211,8 @@ export interface ReplicatedFacts {
     readonly to: readonly NodeId[]
     readonly reason: PartitionReason
     /**
-     * Where the leaders come from. `compared`: no copy was sure to be whole, and the longest leads. `outOfSync`: the
-     * election was unclean, and a `records.lost` follows.
+     * How the leaders were chosen. `compared`: no replica was known to be complete, so the longest
+     * log won. `outOfSync`: the election was unclean, and a `records.lost` event follows.
      */
     readonly rule: 'isr' | 'elr' | 'compared' | 'outOfSync'
   }
@@ -289,7 +299,10 @@ export interface ReplicatedFacts {
   'format.raised': { readonly version: number }
 }
 
-/** What the quorum cannot replicate, because it happens to a node that does not lead. These are local events. */
+/**
+ * Quorum events that cannot be replicated, because they occur on a node that is not the leader.
+ * They are stored as local events.
+ */
 export interface QuorumFacts {
   /**
    * This node resigned as quorum leader. `silent` lists the voters that had not fetched recently.

@@ -9,5 +9,5 @@ export type Principal = string
 
 export const userPrincipal = (name: string): Principal => `User:${name}`
 
-/** The principal of a client that has neither logged in nor shown a certificate. */
+/** The principal of a client that has not authenticated with SASL or a certificate. */
 export const anonymous: Principal = userPrincipal('ANONYMOUS')

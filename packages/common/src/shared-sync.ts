@@ -1,6 +1,6 @@
 /**
- * Group commit: one sync at a time. Requests during a sync share the next one, since the one under way may have begun
- * before their data was written.
+ * Group commit: runs one sync at a time. Requests made during a sync share the next one, because
+ * the current one may have started before their data was written.
  */
 export class SharedSync {
   readonly #sync: () => Promise<void>

@@ -1,3 +1,3 @@
-/** Returns the text as one word of a POSIX shell's command line. */
+/** Quotes the text as a single POSIX shell argument. */
 export const shellWord = (text: string): string =>
   /^[\w.,:/=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`

@@ -1,7 +1,7 @@
-/** Runs a limited number of tasks at a time. The others wait, in the order in which they came. */
+/** A FIFO semaphore that limits the number of concurrent tasks. */
 export class Slots {
   #free: number
-  /** New tasks join one stack and leave from the other, because `shift` moves the whole of a long array. */
+  /** A queue built from two stacks, because `shift` is O(n) on a long array. */
   #arrived: (() => void)[] = []
   #leaving: (() => void)[] = []
 
@@ -19,7 +19,7 @@ export class Slots {
     }
   }
 
-  /** Returns null if the caller has a slot at once, and otherwise a promise of one. */
+  /** Acquires a slot. Returns null if one was free, and otherwise a promise to wait on. */
   take(): Promise<void> | null {
     if (this.#free === 0) return new Promise(go => this.#arrived.push(go))
     this.#free--

@@ -13,7 +13,9 @@ const staticAccessKeys: readonly RegExp[] = [
 export const isStaticAccessKey = (key: string): boolean =>
   staticAccessKeys.some(pattern => pattern.test(key))
 
-/** Returns a warning for each of these dynamic broker configs that only appears to change access. */
+/**
+ * Returns a warning for each of these dynamic broker configs that only appears to change access.
+ */
 export const staticAccessWarnings = (keys: readonly string[]): string[] =>
   keys
     .filter(isStaticAccessKey)

@@ -1,4 +1,7 @@
-/** The first bytes of a text tell its encoding: PowerShell's `>` writes UTF-16, editors may add a byte-order mark. */
+/**
+ * Detects a text file's encoding from its first bytes. PowerShell's `>` writes UTF-16, and editors
+ * may add a byte-order mark.
+ */
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
 /** Every runtime has this class, but this package is compiled without the types of any. */
@@ -13,14 +16,17 @@ export function markedEncoding(start: Uint8Array): TextEncoding {
   return 'utf-8'
 }
 
-/** Text has no zero bytes of its own. If its first character has one, it is UTF-16 without a byte-order mark. */
+/**
+ * Text has no NUL characters, so a zero byte in the first two means UTF-16 without a byte-order
+ * mark.
+ */
 export function encodingOf(bytes: Uint8Array): TextEncoding {
   const [first, second] = bytes
   if (first !== 0 && second === 0) return 'utf-16le'
   return first === 0 && second !== 0 ? 'utf-16be' : markedEncoding(bytes)
 }
 
-/** Decodes a file in any usual encoding and drops its byte-order mark. What is not Unicode is read as Latin-1. */
+/** Decodes a text file and strips its byte-order mark. Invalid UTF-8 is read as Windows-1252. */
 export function textOfFile(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)
   if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)

@@ -2,11 +2,13 @@ import { printable } from './printable.ts'
 
 type Paint = (text: string) => string
 
-/** A cell names its colour apart from its text, since control characters in the text are shown escaped. */
+/** A cell's color is separate from its text, because control characters in the text are escaped. */
 export type Cell = string | number | { readonly text: string; readonly paint: Paint }
 
 export interface TextTableOptions {
-  /** A column is aligned to the right if all its cells match this; by default if they are numbers. */
+  /**
+   * A column is aligned to the right if all its cells match this; by default if they are numbers.
+   */
   readonly rightAligned?: RegExp
   readonly paintTitle?: Paint
 }

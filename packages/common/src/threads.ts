@@ -1,28 +1,35 @@
-/** The port by which work that grows with the bytes, such as unpacking batches, leaves the event loop. */
+/** The port for moving CPU-heavy work, such as decompressing batches, off the event loop. */
 
-/** What a job takes or returns. Between threads `data` is cloned, so it is plain and holds no view on a large buffer. */
+/**
+ * A job's input or output. `data` is cloned between threads, so it must be plain and hold no views
+ * of large buffers.
+ */
 export interface Parcel<T> {
   readonly data: T
   readonly bytes: readonly Uint8Array[]
 }
 
-/** A pure function, which leaves its input as it is. A thread finds it by its name in `runtime/src/threads/jobs.ts`. */
+/**
+ * A pure function that does not modify its input. Workers look it up by name in
+ * `runtime/src/threads/jobs.ts`.
+ */
 export interface Job<Input, Output> {
   readonly name: string
   run(input: Parcel<Input>): Parcel<Output>
-  /** Works like `run`, but gives up after some milliseconds and returns null. A job that may take long has this. */
+  /** Like `run`, but returns null after a few milliseconds. Provided by jobs that can take long. */
   runBriefly?(input: Parcel<Input>): Parcel<Output> | null
 }
 
 export interface LateResult<T> extends Parcel<T> {
-  /** How long the job ran, without its wait for a thread. */
+  /** How long the job ran, excluding the wait for a thread. */
   readonly elapsedMs: number
 }
 
 export interface Threads {
   /**
-   * Runs the job at once, or returns a promise if it is worth another thread. The input must stay as it is until then.
-   * Jobs end in any order. The only errors are the job's own, and after a halt of the node no promise settles.
+   * Runs the job inline, or returns a promise if it is worth offloading. The input must not change
+   * until the job completes. Jobs complete in any order and fail only with their own errors. After
+   * the node halts, no promise settles.
    */
   run<Input, Output>(
     job: Job<Input, Output>,

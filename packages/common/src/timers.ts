@@ -1,10 +1,16 @@
 import { Heap, type HeapItem } from './heap.ts'
 import type { Clock } from './ports.ts'
 
-/** Periodic jobs run at whole seconds of the monotonic clock, so that one wake-up of an idle process serves them all. */
+/**
+ * Periodic jobs are aligned to whole seconds of the monotonic clock, so that an idle process wakes
+ * once for all of them.
+ */
 export const tickMs = 1000
 
-/** Returns when a periodic job is next due. An interval of whole seconds ends at a tick, which may shorten the first. */
+/**
+ * Returns when a periodic job is next due. Intervals of whole seconds are aligned to ticks, which
+ * may shorten the first one.
+ */
 export function nextRunMs(nowMs: number, intervalMs: number): number {
   const fromMs = intervalMs % tickMs === 0 ? Math.floor(nowMs / tickMs) * tickMs : nowMs
   return fromMs + intervalMs
@@ -13,7 +19,7 @@ export function nextRunMs(nowMs: number, intervalMs: number): number {
 /** A deadline. Arming it again moves it. */
 export class Timer implements HeapItem {
   readonly fire: () => void
-  /** The deadline is a time of the monotonic clock. */
+  /** On the monotonic clock. */
   deadlineMs = Infinity
   place = -1
 
@@ -26,7 +32,7 @@ export class Timer implements HeapItem {
   }
 }
 
-/** Many deadlines over one wake-up of the clock. A cancelled timer keeps nothing alive. */
+/** Multiplexes many timers onto one clock wake-up. A cancelled timer retains no memory. */
 export class TimerQueue {
   readonly #clock: Clock
   readonly #heap = new Heap<Timer>((a, b) => a.deadlineMs < b.deadlineMs)
@@ -52,7 +58,7 @@ export class TimerQueue {
     this.#arm(timer, this.#clock.monotonicMs() + delayMs)
   }
 
-  /** Leaves the clock's wake-up as it is: if that comes too early, it finds nothing due. */
+  /** Does not reschedule the clock's wake-up, because an early one is harmless. */
   cancel(timer: Timer): void {
     this.#heap.remove(timer)
   }
@@ -92,7 +98,10 @@ export class TimerQueue {
   }
 }
 
-/** Does its work once at the end of the current turn of the event loop, however often it is requested. */
+/**
+ * Runs a callback once at the end of the current event loop iteration, however often it is
+ * requested.
+ */
 export class EndOfTurn {
   readonly #clock: Clock
   readonly #run: () => void

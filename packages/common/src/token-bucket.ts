@@ -1,6 +1,6 @@
 /**
- * Holds a flow to a rate. Tokens come in at `perSecond` and pile up to `burst`. A caller may take more than there is,
- * and then waits until the debt is paid, so that a request never has to be cut to fit.
+ * A rate limiter. Tokens accrue at `perSecond`, up to `burst`. A caller may overdraw and then waits
+ * until the debt is repaid, so a request never has to be split.
  */
 export class TokenBucket {
   #perSecond: number
@@ -19,27 +19,30 @@ export class TokenBucket {
     return this.#perSecond
   }
 
-  /** The debt stays, so that a change of the rate is no way around it. */
+  /** Keeps the debt, so that changing the rate cannot bypass it. */
   setRate(perSecond: number, burst: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#perSecond = perSecond
     this.#burst = burst
   }
 
-  /** A negative amount gives tokens back. What goes beyond `debtMax` is forgiven. */
+  /** A negative amount returns tokens. Debt is capped at `debtMax`. */
   take(amount: number, nowMs: number, debtMax = Infinity): void {
     this.#refill(nowMs)
     this.#tokens = Math.max(this.#tokens - amount, -debtMax)
   }
 
-  /** The whole milliseconds until the bucket has this many tokens. At a rate of 0 that may be Infinity. */
+  /**
+   * The whole milliseconds until the bucket has this many tokens. At a rate of 0 that may be
+   * Infinity.
+   */
   waitMs(nowMs: number, tokens = 0): number {
     this.#refill(nowMs)
     const lacking = tokens - this.#tokens
     return lacking <= 0 ? 0 : Math.ceil((lacking * 1000) / this.#perSecond)
   }
 
-  /** A full bucket is as good as a new one, and can be dropped. */
+  /** A full bucket is equivalent to a new one, so it can be dropped. */
   isFull(nowMs: number): boolean {
     return this.waitMs(nowMs, this.#burst) === 0
   }
@@ -51,14 +54,17 @@ export class TokenBucket {
   }
 }
 
-/** Clients invent the keys. A bucket and its key take some 300 bytes, so these are 3 MB. */
+/** Clients choose the keys, so their number is capped. At about 300 bytes each, these take 3 MB. */
 export const bucketsMax = 10_000
-/** Looking through all buckets takes a fraction of a millisecond, so a flood of keys may cause it only this often. */
+/**
+ * A sweep takes a fraction of a millisecond, so a flood of new keys may trigger it only this often.
+ */
 const sweepIntervalMs = 1_000
 
 /**
- * Buckets by key, of which there are at most `bucketsMax`, and one for each `sharedKey`. Full buckets make room. If none
- * is full, a new key gets the bucket of its `sharedKey`, which must not be something that a client can invent.
+ * Up to `bucketsMax` buckets by key, plus one per `sharedKey`. Full buckets are evicted to make
+ * space. If none is full, a new key uses the bucket of its `sharedKey`, which clients must not be
+ * able to choose.
  */
 export class TokenBuckets<B extends TokenBucket = TokenBucket> {
   readonly #buckets = new Map<string, B>()

@@ -1,13 +1,22 @@
-/** The command line and its libraries share these names. Every command loads this module, so it imports nothing. */
+/**
+ * Definitions shared by the CLI and its libraries. Every command loads this module, so it has no
+ * imports.
+ */
 
-/** A test holds this equal to the version in the root manifest. */
+/** A test checks that this matches the version in the root package.json. */
 export const productVersion = '0.3.0'
 
-/** A refusal counts as a failure. Code 3 means that no cluster was reached, and 4 that only some items failed. */
+/**
+ * A rejected request is `failed`. 3 means that no cluster was reachable, and 4 that only some items
+ * failed.
+ */
 export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partly: 4 } as const
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 
-/** An expected failure, which the command line prints without a stack. Programs rely on its name and exit code. */
+/**
+ * An expected failure, which the command line prints without a stack. Programs rely on its name and
+ * exit code.
+ */
 export class CliError extends Error {
   override readonly name = 'CliError'
   readonly exitCode: ExitCode
@@ -26,14 +35,14 @@ export class UsageError extends CliError {
 
 export function parseSetting(option: string, text: string): [key: string, value: string] {
   const at = text.indexOf('=')
-  if (at <= 0) throw new UsageError(`${option} wants key=value, not "${text}".`)
+  if (at <= 0) throw new UsageError(`${option} expects key=value, not "${text}".`)
   return [text.slice(0, at), text.slice(at + 1)]
 }
 
 export const parseOverrides = (settings: readonly string[]): ReadonlyMap<string, string> =>
   new Map(settings.map(text => parseSetting('--override', text)))
 
-/** Writes 1,234. `toLocaleString` would load the data of ICU, which adds 5 MB to a node. */
+/** Formats a number as 1,234. `toLocaleString` would load ICU data, which adds 5 MB to a node. */
 export const figure = (value: number): string =>
   String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 

@@ -5,23 +5,29 @@ export interface HostPort {
   readonly port: number
 }
 
-/** The host of a listener on every address of its machine. No client can connect to it by that name. */
+/** True for a wildcard bind address, which clients cannot connect to. */
 export const isEveryInterface = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host)
 
-/** A member of the metadata quorum. A wiped disk is another voter: its directory id differs (KIP-853). */
+/**
+ * A member of the metadata quorum. A node with a wiped disk has a new directory id, and so is a
+ * different voter (KIP-853).
+ */
 export interface Voter extends HostPort {
   readonly nodeId: NodeId
-  /** This is null until the node has told it: until then, only the configuration names this voter. */
+  /** Null for a statically configured voter that has not reported its directory id yet. */
   readonly directoryId: Uuid | null
 }
 
-/** A change that an operator asks for (KIP-853). `directoryId` is null if the voter has never told it. */
+/**
+ * A voter change requested by an operator (KIP-853). `directoryId` is null if the voter never
+ * reported it.
+ */
 export type VoterChange =
   | { readonly kind: 'add'; readonly voter: Voter }
   | { readonly kind: 'remove'; readonly nodeId: NodeId; readonly directoryId: Uuid | null }
 
 export type VoterRefusal =
-  /** This node does not lead, or has not committed anything in its epoch yet. */
+  /** This node is not the leader, or has not committed an entry in its epoch yet. */
   | 'notLeading'
   /** Another change is not committed yet. */
   | 'changePending'
@@ -29,11 +35,11 @@ export type VoterRefusal =
   | 'duplicate'
   /** No voter has this id and this directory. */
   | 'notFound'
-  /** No replica with this id and this directory fetches. */
+  /** No replica with this id and directory is fetching. */
   | 'notFetching'
   /** The replica has not caught up within the fetch timeout. */
   | 'lagging'
   /** No voter would be left. */
   | 'lastVoter'
-  /** Too few of the remaining voters are heard. Nothing would be committed any more, this change included. */
+  /** Too few of the remaining voters are reachable to commit anything, including this change. */
   | 'noMajority'

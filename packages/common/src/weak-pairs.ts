@@ -1,4 +1,4 @@
-/** Values that follow from two objects. Each is made once, and kept only as long as both objects are. */
+/** Memoizes a value per pair of objects, for as long as both objects are alive. */
 export class WeakPairs<First extends object, Second extends object, Value> {
   readonly #byFirst = new WeakMap<First, WeakMap<Second, Value>>()
 

@@ -1,8 +1,8 @@
 import type { Disk, DiskFile, ServingDisk, ServingFile } from './ports.ts'
 
 /**
- * Returns a `ServingDisk` that queues nothing: each change is done when its call returns. It is for a disk in memory,
- * which never waits, and for tools, which may.
+ * Returns a `ServingDisk` that applies each change synchronously instead of queuing it. Used for
+ * in-memory disks, which never block, and for tools, which may block.
  */
 export function writeThrough(disk: Disk): ServingDisk {
   return {

@@ -4,7 +4,8 @@ import { runInNewContext } from 'node:vm'
 
 /** When this resolves, all unreferenced objects are gone and every WeakRef to one is empty. */
 export async function collectGarbage(): Promise<void> {
-  // An object that a WeakRef was made for, or has returned, lives until the end of the turn.
+  // A WeakRef keeps its target alive until the end of the event loop iteration that created or
+  // dereferenced it.
   await setImmediate()
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as NodeJS.GCFunction

@@ -11,7 +11,7 @@ import {
   zeroUuid,
 } from '../src/index.ts'
 
-test('parked answers settle in offset order once the high watermark passes them, each once', () => {
+test('parked responses settle once, in offset order, when the high watermark passes them', () => {
   const settled: string[] = []
   const waiters = new OffsetWaiters<string>((value, outcome) => settled.push(`${value} ${outcome}`))
   waiters.park(7, 'c')
@@ -27,7 +27,7 @@ test('parked answers settle in offset order once the high watermark passes them,
   expect(waiters.count).toBe(0)
 })
 
-test('an answer parked while others settle waits for its own offset', () => {
+test('a response parked while others settle waits for its own offset', () => {
   const settled: string[] = []
   const waiters: OffsetWaiters<string> = new OffsetWaiters(value => {
     settled.push(value)
@@ -73,14 +73,14 @@ test('a random uuid never looks like an option of a command', () => {
   expect(bytes).toEqual([])
 })
 
-test('bytes join without a copy where one part is all there is', () => {
+test('concatenating a single part does not copy it', () => {
   const part = new Uint8Array([1, 2])
   expect(concatBytes([part])).toBe(part)
   expect(equalBytes(concatBytes([part, new Uint8Array([3])]), new Uint8Array([1, 2, 3]))).toBe(true)
   expect(equalBytes(part, new Uint8Array([1, 3]))).toBe(false)
 })
 
-test('a missing value that must be there is a broken invariant', () => {
+test('must() throws an assertion error for a missing value', () => {
   expect(must(0, 'zero is a value')).toBe(0)
   expect(() => must(undefined, 'broker 3 is registered')).toThrow('broker 3 is registered')
 })

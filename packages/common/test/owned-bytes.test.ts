@@ -34,7 +34,7 @@ test('a shared buffer is freed when its owner and all its readers are done, in a
     const block = share(new Uint8Array(100_000))
     const [first, second] = [lend(block.subarray(0, 10)), lend(block.subarray(5, 25))]
     if (isOwnerFirst) release(block)
-    // A reader ends its own lease only, however often and by whichever view it gives back.
+    // A reader can only end its own lease, however often and through whichever view it frees.
     for (const view of [first, first, second.subarray(1)]) free(view)
     expect(second.length).toBe(20)
     free(second)

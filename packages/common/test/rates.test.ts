@@ -10,7 +10,7 @@ import {
 
 const minutes = (count: number): number => count * 60_000
 
-test('the averages of a steady rate are that rate from the first look on', () => {
+test('the averages of a steady rate equal that rate from the first sample', () => {
   const meter = new Meter(0)
   for (let at = 1; at <= 100; at++) meter.look(at * 5_000, at * 50)
   for (const rate of [
@@ -26,7 +26,7 @@ test('the averages of a steady rate are that rate from the first look on', () =>
 test('the rates of a counter that has stopped fall by a factor of e in one, five and fifteen minutes, as in the beans of Kafka', () => {
   const meter = new Meter(0)
   meter.look(5_000, 500)
-  // Looks at irregular times do not change the result.
+  // Irregular sampling does not change the result.
   for (const nowMs of [5_000, 10_000, 31_000, 5_000 + minutes(1)]) meter.look(nowMs, 500)
   expect(meter.oneMinuteRate).toBeCloseTo(100 / Math.E, 9)
   expect(meter.fiveMinuteRate).toBeCloseTo(100 * Math.exp(-1 / 5), 9)

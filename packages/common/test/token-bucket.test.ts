@@ -16,7 +16,7 @@ test('a debt outlives a change of the rate', () => {
   expect(bucket.waitMs(1000)).toBe(10_000)
 })
 
-test('keys beyond the limit share a bucket, until idle ones have made room', () => {
+test('keys beyond the limit share a bucket until idle buckets are evicted', () => {
   const buckets = new TokenBuckets()
   const get = (key: string, nowMs: number) =>
     buckets.get(key, 'others', nowMs, () => new TokenBucket(1, 1, nowMs))

@@ -1,21 +1,24 @@
 /**
- * No node knows that another was killed, paused or cut off: each sees a link break or a heartbeat stay out. This puts
- * what all of them saw, and what the node itself has told, together into one event, `node.away`.
+ * No node can know that a peer was killed, paused or partitioned: it only sees a broken link or
+ * missed heartbeats. This module merges those observations, and the affected node's own events,
+ * into one synthetic `node.away` event per absence.
  */
 import type { ClusterEvent, EventId, EventOf, NodeId } from '@trimaran/common'
 import { ascending } from './words.ts'
 
 export interface AbsenceFacts {
-  /** `silent` is all that the others can see of a node that is paused, cut off or without power. */
+  /**
+   * `silent` (unresponsive) is how a paused, partitioned or powered-off node looks to its peers.
+   */
   readonly how: 'shutDown' | 'died' | 'killed' | 'paused' | 'cutOff' | 'silent'
   readonly seenBy: readonly NodeId[]
-  /** The last words of a node that has died. */
+  /** The fatal error, if the node exited with one. */
   readonly error: string | null
-  /** When the node was back, or null if it is still away. */
+  /** When the node returned, or null if it is still down. */
   readonly backTime: number | null
 }
 
-/** Only readers make this event. It has the id of the first event that it stands for, if there is one. */
+/** Created by readers and never stored. It reuses the id of the first event it replaces, if any. */
 export interface Absence extends Omit<EventOf<'node.paused'>, 'kind' | 'facts'> {
   readonly kind: 'node.away'
   readonly facts: AbsenceFacts
@@ -25,9 +28,11 @@ export type StoryEvent = ClusterEvent | Absence
 
 export interface Absences {
   readonly absences: readonly Absence[]
-  /** The absence that stands for an event. */
+  /** Maps an event to the absence that replaces it. */
   readonly standsFor: ReadonlyMap<EventId, EventId>
-  /** The absence that an event follows from or ends, if it names no cause of its own. */
+  /**
+   * Maps an event to the absence that caused it or that it ends. Used if the event has no cause.
+   */
   readonly explains: ReadonlyMap<EventId, EventId>
 }
 
@@ -35,21 +40,21 @@ interface Draft {
   readonly node: NodeId
   startMs: number
   endMs: number | null
-  /** What shows that the node is away. */
+  /** The events that show the node to be down. */
   signs: ClusterEvent[]
-  /** What the node has told meanwhile of its peers and the quorum. */
+  /** What the node itself reported about its peers and the quorum during the absence. */
   readonly ownView: ClusterEvent[]
   readonly returns: ClusterEvent[]
 }
 
-/** Signs of one absence come this much apart, by their time-outs and by clocks that differ. */
+/** Timeouts and clock skew can spread the evidence of one absence over this interval. */
 const slackMs = 3000
-/** A heartbeat comes every two seconds, and a link times out after four or more. */
+/** Heartbeats are sent every two seconds, and a link times out after four or more. */
 const silenceMs = 3500
 
 export const subjectOf = ({ about, node }: StoryEvent): NodeId => about.nodes?.[0] ?? node
 
-/** `paused` has the nodes whose processes are known to be stopped by a signal now. */
+/** `paused` lists the nodes whose processes are known to be suspended by a signal. */
 export function absencesOf(
   events: readonly ClusterEvent[],
   paused: readonly NodeId[],
@@ -82,10 +87,10 @@ export function absencesOf(
   return { absences, standsFor, explains }
 }
 
-/** A node remembers a slow write for ten seconds. */
+/** A node keeps reporting a slow write for ten seconds. */
 const alarmWithinMs = 10_000 + slackMs
 
-/** A write that was under way when the process stood still seems to have taken the whole pause. */
+/** A write that was in flight when the process paused appears to have taken the whole pause. */
 function isFalseAlarm(event: ClusterEvent, { time, facts, cost }: Absence): boolean {
   if (event.kind !== 'disk.slow' && event.kind !== 'disk.reported') return false
   const { waitMs } = event.facts
@@ -93,11 +98,11 @@ function isFalseAlarm(event: ClusterEvent, { time, facts, cost }: Absence): bool
   return isNear && waitMs !== null && waitMs < (cost.pauseMs ?? 0) + slackMs
 }
 
-/** Fencings and elections have effects, and so stay events of their own. */
+/** Fencings and elections have effects of their own, so they remain separate events. */
 const isOnlyASign = ({ kind }: ClusterEvent): boolean =>
   kind.startsWith('node.') || kind.startsWith('peer.') || kind === 'broker.stopping'
 
-/** Returns the node that an event shows to be away. */
+/** Returns the node that the event shows to be down, if any. */
 function absenteeOf(event: ClusterEvent): NodeId | null {
   switch (event.kind) {
     case 'node.stopping':
@@ -139,7 +144,7 @@ function draftsOf(events: readonly ClusterEvent[], nowMs: number): Draft[] {
       const draft = returnKinds.has(event.kind) ? latest.get(subjectOf(event)) : undefined
       if (draft !== undefined && mayEnd(draft, event)) noteReturn(draft, event)
       else if (isUnnoticedRestart(event)) {
-        // The node was back before any other had missed it.
+        // The node restarted before any peer noticed that it was down.
         const [id, { time }] = [subjectOf(event), event]
         const own = {
           node: id,
@@ -163,12 +168,12 @@ function draftsOf(events: readonly ClusterEvent[], nowMs: number): Draft[] {
       drafts.push(draft)
     }
     draft.signs.push(event)
-    // The others know only when they have last heard the node.
+    // A node's own pause event has the exact start. Peers only know their last contact.
     draft.startMs = event.kind === 'node.paused' ? startMs : Math.min(draft.startMs, startMs)
     if (event.kind === 'node.paused') draft.endMs = event.time
   }
   for (const draft of latest.values()) endIfBrief(draft, nowMs)
-  // A node that is not started yet when its cluster is founded has not gone away.
+  // A node that had not started yet when the cluster was bootstrapped was never down.
   return drafts.filter(
     ({ signs, returns }) =>
       signs.some(({ kind }) => kind !== 'peer.unreachable') ||
@@ -176,10 +181,13 @@ function draftsOf(events: readonly ClusterEvent[], nowMs: number): Draft[] {
   )
 }
 
-/** A node that stays away loses its links and its session within this time. */
+/** A node that stays down loses its links and its session within this time. */
 const confirmedWithinMs = 30_000
 
-/** A leader of the quorum is replaced after two seconds of silence. Nothing tells of its return if that was all. */
+/**
+ * An unresponsive quorum leader is replaced after two seconds. If it recovers before anything else
+ * times out, no event marks its return.
+ */
 function endIfBrief(draft: Draft, nowMs: number): void {
   const lastMs = draft.signs.at(-1)?.time ?? nowMs
   const isOnlyElection = draft.signs.every(each => isOfLinks(each) && !isOfPeer(each))
@@ -189,7 +197,7 @@ function endIfBrief(draft: Draft, nowMs: number): void {
 function belongsTo({ endMs, signs }: Draft, sign: ClusterEvent, startMs: number): boolean {
   if (endMs === null || startMs < endMs) return true
   if (sign.kind === 'broker.fenced' && sign.facts.reason === 'restarted') return true
-  // The others may act on a pause just when it has ended.
+  // Peers may react to a pause just after it has ended.
   const isOwn = sign.node === subjectOf(sign) || sign.kind === 'broker.stopping'
   return !isOwn && startMs < endMs + slackMs && signs.at(-1)?.kind === 'node.paused'
 }
@@ -197,10 +205,10 @@ function belongsTo({ endMs, signs }: Draft, sign: ClusterEvent, startMs: number)
 const isUnnoticedRestart = (event: ClusterEvent): boolean =>
   event.kind === 'broker.registered' && ['unclean', 'newDisk'].includes(event.facts.previous)
 
-/** A node may recover its logs for this long between its start and its registration. */
+/** Log recovery can take this long between a node's start and its registration. */
 const returnsWithinMs = 3_600_000
 
-/** Says whether an event is a step of the node's return from this absence, and not from a later one. */
+/** Returns true if the event is part of the node's return from this absence, not a later one. */
 function mayEnd({ endMs, signs, returns }: Draft, { kind, time }: ClusterEvent): boolean {
   if (kind !== 'peer.back' && returns.some(each => each.kind === kind)) return false
   if (endMs === null) return true
@@ -214,7 +222,10 @@ function mayEnd({ endMs, signs, returns }: Draft, { kind, time }: ClusterEvent):
   return !hasRunOn && time - endMs < (isRestart ? returnsWithinMs : confirmedWithinMs)
 }
 
-/** Only the process that has missed a peer tells of its return. The next one misses it anew if it is still away. */
+/**
+ * Only the process that lost a peer reports its return. After a restart, the new process reports
+ * the peer again if it is still down.
+ */
 function endIfUnwitnessed(draft: Draft, start: ClusterEvent): void {
   if (draft.signs.every(each => isOfPeer(each) && each.node === start.node))
     draft.endMs ??= start.time
@@ -222,7 +233,7 @@ function endIfUnwitnessed(draft: Draft, start: ClusterEvent): void {
 
 function noteReturn(draft: Draft, event: ClusterEvent): void {
   draft.returns.push(event)
-  // A link can come back while the node is still fenced, or is shutting down.
+  // A link can be restored while the node is still fenced or shutting down.
   if (event.kind !== 'peer.back' || draft.signs.every(isOfLinks)) draft.endMs ??= event.time
 }
 
@@ -233,20 +244,23 @@ const isOfLinks = (event: ClusterEvent): boolean =>
 const witnessesOf = ({ node, signs }: Draft): NodeId[] =>
   ascending(signs.map(each => each.node).filter(id => id !== node))
 
-/** The word of a quorum, or of the node itself, counts more than that of any number of peers. */
+/** Evidence from the quorum or the node itself outweighs that of any number of peers. */
 const weightOf = (draft: Draft): number =>
   draft.signs.every(isOfPeer) ? witnessesOf(draft).length : Infinity
 
 const isDuring = ({ startMs, endMs }: Draft, timeMs: number): boolean =>
   startMs <= timeMs && timeMs <= (endMs ?? Infinity) + slackMs
 
-/** To a node that is cut off, all others seem gone. Those absences are its view of its own. */
+/**
+ * To a partitioned node, all peers appear to be down. Those false absences are folded into the
+ * node's own absence.
+ */
 function withoutMirrors(drafts: readonly Draft[], events: readonly ClusterEvent[]): Draft[] {
   const byNode = Map.groupBy(drafts, ({ node }) => node)
   const ownAbsenceAt = ({ node, time }: ClusterEvent): Draft | undefined => {
     const draft = byNode.get(node)?.findLast(({ startMs }) => startMs <= time)
     if (draft === undefined || !isDuring(draft, time)) return undefined
-    // A node that has been started again sees the world as it is.
+    // After a restart, the node's observations no longer belong to this absence.
     return draft.returns.some(each => each.kind === 'node.started' && each.time <= time)
       ? undefined
       : draft
@@ -304,7 +318,7 @@ function howOf({ signs, ownView, returns }: Draft): AbsenceFacts['how'] {
   const previous = returns.find(each => each.kind === 'node.started')?.facts.previous
   if (has('node.died') || previous === 'died') return 'died'
   if (has('node.paused')) return 'paused'
-  // What was noticed first counts: a node that hangs is often stopped or killed afterwards.
+  // The first evidence wins, because a hung node is often stopped or killed afterwards.
   const first = signs.map(mannerOf).find(each => each !== null) ?? 'silent'
   return first !== 'shutDown' && ownView.length > 0 ? 'cutOff' : first
 }

@@ -1,6 +1,7 @@
 /**
- * Infers the causes that no single node could know (`local-causes.ts` has those that it can). A leader sees that a follower lags, and only the follower knows
- * that its disk is slow. Each rule names a state that went on at the time.
+ * Infers causes that no single node can know. For example, a leader sees that a follower lags, but
+ * only the follower knows that its disk is slow. Each rule looks for a condition that was active at
+ * the time. The journal package's `local-causes.ts` covers single-node causes.
  */
 import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { subjectOf, type StoryEvent } from './absences.ts'
@@ -11,9 +12,15 @@ export interface Link {
   readonly certainty: StoryEvent['certainty']
 }
 
-/** A state is noticed this much after its first effects, and its last ones come this much after its end. */
+/**
+ * A condition can be detected this long after its first effects, and its effects can outlast it by
+ * as much.
+ */
 const slackMs = 2000
-/** The rules look at so many states and changes before an event, which bounds the work for each event. */
+/**
+ * The rules examine at most this many earlier conditions or events, which bounds the work per
+ * event.
+ */
 const lookBackMax = 200
 
 const faultsWithEffect = new Map([
@@ -23,10 +30,12 @@ const faultsWithEffect = new Map([
 ])
 const endKinds = /\.(freed|recovered|resumed|released|found)$/
 
-/** One fencing names a thousand topics, and is compared with an event for each of them. */
+/**
+ * A cache, because one fencing can list a thousand topics and is compared with an event for each.
+ */
 const topicsByName = new WeakMap<About, ReadonlyMap<string, TopicPartitions['partitions']>>()
 
-/** Says whether two events concern a common partition. */
+/** Returns true if two events have a partition in common. */
 export function overlap(a: About, b: About): boolean {
   const others = topicsByName.get(b) ?? new Map(b.topics?.map(each => [each.name, each.partitions]))
   topicsByName.set(b, others)
@@ -74,7 +83,7 @@ export class Causes {
       if (endedBy !== null && endKinds.test(endedBy.kind)) this.#ended.set(endedBy.id, event.id)
   }
 
-  /** This is for an event that names no cause. */
+  /** Infers the cause of an event that has none. */
   of(event: StoryEvent): Link | null {
     const begun = this.#ended.get(event.id)
     if (begun !== undefined) return { cause: begun, certainty: 'known' }
@@ -88,7 +97,7 @@ export class Causes {
     }
   }
 
-  /** Returns the fault of a chaos run or the lab that the event's node had at the time, if it has this effect. */
+  /** Returns the injected fault that was active on the event's node and can have this effect. */
   #injected(event: StoryEvent): StoryEvent | undefined {
     const kind = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
     const actions = faultsWithEffect.get(kind)
@@ -98,7 +107,7 @@ export class Causes {
       subjectOf(fault) === subjectOf(event) &&
       actions.test(fault.facts.action) &&
       (this.#faultEndsMs.get(fault.id) ?? Infinity) + slackMs >= event.time
-    // A silent node counts as away since its last heartbeat, which came before the fault.
+    // An unresponsive node's absence starts at its last heartbeat, which precedes the fault.
     const untilMs = event.time + (kind === 'node.away' ? 2 * slackMs : 0)
     const faults = (this.#events.get('fault.injected') ?? []).filter(
       each => each.time <= untilMs && lasted(each),
@@ -215,7 +224,7 @@ export class Causes {
   }
 }
 
-/** Some events name their reason, and only the id of the event that tells of it is inferred. */
+/** These events state their reason, so the link is certain even though its id is inferred. */
 function isProven(event: StoryEvent): boolean {
   switch (event.kind) {
     case 'disk.low':

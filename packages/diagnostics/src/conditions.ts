@@ -1,4 +1,4 @@
-/** Pairs the events that begin a bad state with those that end it. */
+/** Pairs the events that start an unhealthy condition with the events that end it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { subjectOf, type StoryEvent } from './absences.ts'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
@@ -19,20 +19,20 @@ export type ConditionKind =
 
 export interface Condition {
   readonly kind: ConditionKind
-  /** The node that is in this state, or that has told of it. */
+  /** The affected node, or the one that reported the condition. */
   readonly node: NodeId
   readonly event: StoryEvent
-  /** The last event of those that have told of this state. */
+  /** The most recent event that reported this condition. */
   latest: StoryEvent
-  /** Both are null while it goes on. An absence has an end without an event. */
+  /** Both are null while the condition is active. An absence ends without an event. */
   endMs: number | null
   endedBy: StoryEvent | null
 }
 
-/** The number that stands for a state that is not one of a partition. */
+/** The partition number used for a condition that is not specific to a partition. */
 const whole = -1
 
-/** What a node tells of itself or of its clients holds only as long as its process does. */
+/** Conditions that end when the reporting process does. */
 const ofProcess: ReadonlySet<ConditionKind> = new Set([
   'diskLow',
   'diskFull',
@@ -43,7 +43,7 @@ const ofProcess: ReadonlySet<ConditionKind> = new Set([
   'stalled',
   'hanging',
 ])
-/** Another node takes these over from one that is away. */
+/** Conditions that end when the reporting node is fenced, because another leader takes over. */
 const ofLeader: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
 
 const slowReportHoldsMs = 30_000
@@ -52,9 +52,9 @@ const reportedKinds = { low: 'diskLow', full: 'diskFull', slow: 'diskSlow' } as 
 type Topics = readonly TopicPartitions[] | undefined
 
 export class Conditions {
-  /** They are in the order of their events. */
+  /** In event order. */
   readonly all: Condition[] = []
-  /** What goes on, by the kind and its subject, then by topic and partition. */
+  /** Active conditions, keyed by kind and subject, then by topic, then by partition. */
   readonly #open = new Map<string, Map<string, Map<number, Condition>>>()
   readonly #placeCounts = new Map<Condition, number>()
 
@@ -70,7 +70,7 @@ export class Conditions {
     return [...this.#placeCounts.keys()]
   }
 
-  /** Returns the partitions that are still in one of these states. */
+  /** Returns the partitions that these conditions still affect. */
   partitionsIn(conditions: readonly Condition[]): TopicPartitions[] {
     const wanted = new Set(conditions)
     const found = new Map<string, number[]>()
@@ -115,7 +115,7 @@ export class Conditions {
       case 'disk.reported': {
         const kind = reportedKinds[event.facts.state]
         if (kind !== 'diskSlow') return this.#begin(kind, node, event)
-        // The controller does not hear when a disk is fast again.
+        // The controller is not notified when a slow disk recovers.
         const endMs = event.time + slowReportHoldsMs
         this.all.push({ kind, node, event, latest: event, endMs, endedBy: null })
         return
@@ -183,7 +183,7 @@ export class Conditions {
     }
   }
 
-  /** A partition that is in this state already stays with its earlier condition. */
+  /** A partition that is already in this state keeps its earlier condition. */
   #begin(kind: ConditionKind, subject: NodeId | string, event: StoryEvent, topics?: Topics): void {
     const node = typeof subject === 'number' ? subject : event.node
     const condition: Condition = { kind, node, event, latest: event, endMs: null, endedBy: null }
@@ -231,7 +231,7 @@ export class Conditions {
   #leave(places: Map<number, Condition>, partition: number, event: StoryEvent): void {
     const condition = places.get(partition)
     if (condition === undefined) return
-    // Repeats are folded, so the last beginning may lie after the last end.
+    // Repeats are folded into one event, so the latest start may be after the latest end.
     const { count = 1, lastTime = 0 } = condition.event
     if (count > 1 && lastTime > (event.lastTime ?? event.time) && event.node === condition.node)
       return
@@ -245,7 +245,7 @@ export class Conditions {
   }
 }
 
-/** No cluster has this many partitions in a topic, so a longer run is from a damaged file. */
+/** No topic has this many partitions, so a longer range comes from a corrupt file. */
 const runLengthMax = 1_000_000
 
 const numbersIn = ({ partitions }: TopicPartitions): number[] | undefined =>

@@ -1,4 +1,4 @@
-/** The rules of a verdict. Each says what clients feel, and names the events that show why. */
+/** The health rules. Each finding states the impact on clients and lists the events behind it. */
 import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
 import type { Find, Finding, Rule } from './findings/finding.ts'
@@ -47,13 +47,13 @@ export function statusOf(findings: readonly Finding[], isAllChecked: boolean): H
   return findings.length === 0 && isAllChecked ? 'healthy' : 'unknown'
 }
 
-/** An older loss must not hide an outage that goes on now. */
+/** After this long, a current outage takes precedence over a data loss. */
 const freshLossMs = 300_000
 
-/** Returns all that is wrong, the worst first. */
+/** Returns all findings, most severe first. */
 export function findingsOf(situation: Situation, remedies: Remedies): Finding[] {
   const found = Object.values(rules).flatMap(find => find(situation, remedies) ?? [])
-  // A busy disk matters less than a node that is away.
+  // A slow disk matters less than a node that is down.
   if (situation.away.length > 0)
     found.sort((a, b) => Number(a.rule === 'slowDisk') - Number(b.rule === 'slowDisk'))
   const [first, second, ...rest] = found

@@ -1,12 +1,14 @@
 /**
  * The input of the health rules. Collectors fill it from the Kafka protocol, from `/status` or from
- * a node's memory, and draw no conclusions.
+ * a node's memory, without interpreting it.
  */
 import type { NodeId } from '@trimaran/common'
 
 export interface HealthSnapshot {
   readonly nowMs: number
-  /** The node through which all others are queried, as by its console. */
+  /**
+   * The node through which the cluster is observed, for example the one that serves the console.
+   */
   readonly via: NodeId | null
   readonly nodes: readonly NodeSnapshot[]
   /** Null if the cluster does not describe its quorum to the caller. */
@@ -19,7 +21,7 @@ export interface HealthSnapshot {
 export interface QuorumSnapshot {
   readonly voters: readonly NodeId[]
   readonly hasLeader: boolean
-  /** The voters that the collector knows not to take part in the quorum. */
+  /** The voters that are known not to be participating in the quorum. */
   readonly missing: readonly NodeId[]
 }
 
@@ -33,7 +35,7 @@ export type UncheckedReason =
 
 export interface NodeSnapshot {
   readonly id: NodeId
-  /** The name under which the other nodes reach it. */
+  /** The host name that other nodes use to reach it. */
   readonly host: string | null
   readonly rack: string | null
   /** Null for a node that was not queried, such as a controller without a client listener. */
@@ -76,13 +78,16 @@ export interface PartitionSnapshot {
   readonly leader: NodeId
   readonly replicas: readonly NodeId[]
   readonly isr: readonly NodeId[]
-  /** The leader's own report, for a caller who may not know `minInSync`. */
+  /** The leader's own report, for callers that are not authorized to read `minInSync`. */
   readonly isBelowMinimum?: boolean
-  /** Why the controller elects no leader, as each replica last heard it (`ElectionBlocker`). */
+  /** Why the controller elects no leader, as last reported to each replica (`ElectionBlocker`). */
   readonly blockers?: readonly { readonly reason: string; readonly nodes: readonly NodeId[] }[]
 }
 
-/** Takes a Raft role. A node that stands for election still names its last leader. */
+/**
+ * Takes a Raft role. The leader id is not enough, because a candidate still reports its last
+ * leader.
+ */
 export const knowsQuorumLeader = (role: string): boolean => role === 'leader' || role === 'follower'
 
 interface NodeReport {

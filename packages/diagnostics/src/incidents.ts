@@ -1,4 +1,4 @@
-/** An incident is an event without a known cause, and the tree of all that followed from it. */
+/** An incident is a root cause together with the tree of its effects. */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
 import { tellingOf, type Severity, type Telling } from './sentences.ts'
@@ -7,46 +7,46 @@ import { ascending } from './words.ts'
 
 export interface Step extends Telling {
   readonly event: StoryEvent
-  /** The first cause has depth 0. */
+  /** The root cause has depth 0. */
   readonly depth: number
-  /** The link to its cause is inferred. */
+  /** True if the link to its cause is inferred. */
   readonly isProbable: boolean
-  /** The state that the event began still goes on. */
+  /** True if the condition that the event started is still active. */
   readonly isOngoing: boolean
-  /** So many further effects of the same kind and cause are left out after this one. */
+  /** The number of omitted effects with the same kind and cause that follow this one. */
   readonly omitted: number
 }
 
 export interface Incident {
-  /** The id of its first cause. */
+  /** The id of the root cause. */
   readonly id: EventId
-  /** The first step that is bad, or else the first one. Its sentence is the title. */
+  /** The first step with severity `bad`, or else the first step. Its sentence is the title. */
   readonly mainId: EventId
   readonly title: string
-  /** The worst of its steps. */
+  /** The highest severity among its steps. */
   readonly severity: Severity
   readonly startMs: number
   readonly lastMs: number
   readonly isOngoing: boolean
-  /** The nodes that decided or saw its events. */
+  /** The nodes that reported its events. */
   readonly tellers: readonly NodeId[]
   readonly eventCount: number
-  /** The tree from top to bottom: each step is followed by its effects. */
+  /** The tree in depth-first order: each step is followed by its effects. */
   readonly steps: readonly Step[]
 }
 
-/** What a reader asks about. */
+/** The topic, node or group to filter by. */
 export type Subject =
   | { readonly topic: string; readonly partition?: number | undefined }
   | { readonly node: NodeId }
   | { readonly group: string }
 
 export interface Selection {
-  /** Only events about this are shown, each with its causes. */
+  /** Selects the events about this subject, together with their causes. */
   readonly about?: Subject | undefined
-  /** Only incidents that went on at this time or later are shown. */
+  /** Selects the incidents that were active at or after this time. */
   readonly sinceMs?: number | undefined
-  /** Only the incident of this event is shown. */
+  /** Selects the incident that contains this event. */
   readonly event?: EventId | undefined
 }
 
@@ -59,11 +59,11 @@ export function isAbout({ about }: StoryEvent, subject: Subject): boolean {
 
 export const severities: readonly Severity[] = ['good', 'plain', 'warn', 'bad']
 
-/** An event has at most so many effects of one kind in a tree, and a tree so many steps. */
+/** Limits on the effects of one kind per event, and on the steps per tree. */
 const alikeMax = 4
 const stepsMax = 200
 
-/** Returns the incidents in the order of their beginnings. */
+/** Returns the incidents, sorted by start time. */
 export function incidentsOf(
   events: Story | Iterable<ClusterEvent>,
   { about, sinceMs = -Infinity, event: wanted }: Selection = {},
@@ -92,7 +92,7 @@ function withCauses(story: Story, subject: Subject): StoryEvent[] {
   return story.events.filter(({ id }) => kept.has(id)).map(event => narrowed(event, subject))
 }
 
-/** A reader who asks about a topic sees only its partitions in an event. */
+/** When filtering by topic, removes the other topics' partitions from an event. */
 function narrowed(event: StoryEvent, subject: Subject): StoryEvent {
   if (!('topic' in subject) || !isAbout(event, subject) || !/^(partition|isr)\./.test(event.kind))
     return event
@@ -151,7 +151,9 @@ export const stepOf = (event: StoryEvent, depth: number, isOngoing: boolean): St
   omitted: 0,
 })
 
-/** Returns what the effects that make one row have in common. Each leader, or each node, tells those by itself. */
+/**
+ * Returns the key that groups effects into one row. Each leader or node reports these separately.
+ */
 function rowKeyOf(event: StoryEvent): string {
   switch (event.kind) {
     case 'writes.refused':
@@ -171,7 +173,7 @@ function rowKeyOf(event: StoryEvent): string {
   }
 }
 
-/** Effects that are further apart are not of one moment. */
+/** Effects that are further apart get separate rows. */
 const rowSpanMs = 60_000
 
 function rowsOf(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
@@ -200,7 +202,7 @@ function rowsOf(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
   return rows
 }
 
-/** Returns the first event, with the partitions and the refusals of all. */
+/** Returns the first event, with the partitions and rejected requests of all events merged in. */
 export function summed(events: readonly StoryEvent[]): StoryEvent {
   const first = events[0] as StoryEvent
   if (events.length === 1 || first.about.topics === undefined) return first

@@ -1,4 +1,4 @@
-/** The story on one axis of time: a lane for each node, and one for each kind of change. */
+/** Lays events out on a timeline, with one lane per node and one per kind of change. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { subjectOf } from './absences.ts'
 import type { Condition } from './conditions.ts'
@@ -7,7 +7,7 @@ import { tellingOf, type Severity } from './sentences.ts'
 import { storyOf, type Story, type StoryEvent } from './story.ts'
 import { ascending, clause, figure, named, partitionCount } from './words.ts'
 
-/** A moment. */
+/** A point in time. */
 export interface Mark {
   readonly eventId: EventId
   readonly time: number
@@ -15,9 +15,11 @@ export interface Mark {
   readonly severity: Severity
 }
 
-/** A state, from its event on. Spans of one lane may overlap; the worse ones come later. */
+/**
+ * The duration of a condition. Spans in a lane may overlap, and are sorted by ascending severity.
+ */
 export interface Span extends Mark {
-  /** Null if it still goes on. */
+  /** Null while the condition is active. */
   readonly endMs: number | null
 }
 
@@ -32,11 +34,11 @@ export interface LaneOptions {
   readonly sinceMs?: number | undefined
   readonly untilMs?: number | undefined
   readonly about?: Subject | undefined
-  /** These nodes have a lane even if no event names them. */
+  /** These nodes get a lane even if no event mentions them. */
   readonly nodes?: readonly NodeId[] | undefined
 }
 
-/** No screen has room for more. The newest are kept. */
+/** More items would not fit on a screen. The newest are kept. */
 const itemsPerLaneMax = 300
 
 const sharedLanes = {
@@ -49,11 +51,11 @@ const sharedLanes = {
 
 const awayLabels = {
   shutDown: 'shut down',
-  died: 'died',
+  died: 'crashed',
   killed: 'down',
   paused: 'paused',
-  cutOff: 'cut off',
-  silent: 'silent',
+  cutOff: 'isolated',
+  silent: 'unresponsive',
 }
 
 type Placed<Item> = readonly [lane: string, item: Item]
@@ -61,7 +63,7 @@ type Placed<Item> = readonly [lane: string, item: Item]
 export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOptions = {}): Lane[] {
   const { sinceMs = -Infinity, untilMs = Infinity, about } = options
   const story = storyOf(events)
-  // Nodes and the quorum matter to every subject.
+  // Node and quorum events are relevant to every subject.
   const isShown = (event: StoryEvent): boolean =>
     about === undefined ||
     isAbout(event, about) ||
@@ -92,7 +94,7 @@ export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOpt
   }))
 }
 
-/** Returns the time of each leader of the quorum. */
+/** Returns one span per quorum leader epoch. */
 function termsOf({ events }: Story): Placed<Span>[] {
   const elections = events.filter(event => event.kind === 'quorum.leader')
   return elections.map(({ id, time, facts }, at) => [
@@ -111,18 +113,18 @@ function spanOf({ kind, node, event, endMs }: Condition): Placed<Span> {
   const count = figure(partitionCount(event.about.topics))
   const own = `node-${node}`
   const [lane, label] = {
-    away: [own, event.kind === 'node.away' ? awayLabels[event.facts.how] : 'away'],
-    diskLow: [own, 'disk runs low'],
+    away: [own, event.kind === 'node.away' ? awayLabels[event.facts.how] : 'down'],
+    diskLow: [own, 'low disk space'],
     diskFull: [own, 'disk full'],
     diskSlow: [own, 'disk slow'],
     diskHung: [own, 'disk hung'],
     noQuorum: ['quorum', 'no leader'],
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],
-    refused: ['inSync', 'writes refused'],
-    stalled: ['groups', `${named(event.about.group ?? '')} stands still`],
-    hanging: ['groups', 'a transaction stays open'],
-    moving: ['changes', `${count} being moved`],
+    refused: ['inSync', 'writes rejected'],
+    stalled: ['groups', `${named(event.about.group ?? '')} stalled`],
+    hanging: ['groups', 'open transaction'],
+    moving: ['changes', `${count} being reassigned`],
   }[kind] as [string, string]
   const { severity } = tellingOf(event)
   return [lane, { eventId: event.id, time: event.time, endMs, label, severity }]
@@ -154,7 +156,7 @@ function shortLabelOf(event: StoryEvent): string | null {
     case 'node.started':
       return 'started'
     case 'partition.leader':
-      return `${figure(partitionCount(event.about.topics))} ${event.facts.from.length === 0 ? 'led again' : 'moved'}`
+      return `${figure(partitionCount(event.about.topics))} ${event.facts.from.length === 0 ? 'back online' : 'moved'}`
     case 'group.rebalanced':
       return `${named(event.about.group ?? '')}: ${tellingOf(event).detail}`
     default:

@@ -8,8 +8,8 @@ import { figure } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
 
 /**
- * Explains why a partition has no leader, and what an operator may do about it. This is pure and loads nothing of a
- * node, because the CLI needs it for tables of any Kafka cluster.
+ * Explains why a partition has no leader, and what an operator can do about it. Pure and
+ * independent of the server, because the CLI also uses it for other Kafka clusters.
  */
 
 export interface LeaderlessPartition {
@@ -19,23 +19,23 @@ export interface LeaderlessPartition {
   readonly isr: readonly BrokerId[]
   readonly elr?: readonly BrokerId[]
   readonly lastKnownElr?: readonly BrokerId[]
-  /** This flag may be absent, because Kafka's protocol does not report it. */
+  /** Optional, because the Kafka protocol does not report it. */
   readonly recovering?: boolean
-  /** The brokers that the controller counts as alive. */
+  /** The brokers that the controller considers alive. */
   readonly up: readonly BrokerId[]
-  /** This is false if there is no active controller, so that no leader can be elected. */
+  /** False if there is no active controller, in which case no leader can be elected. */
   readonly hasController?: boolean
   readonly copies: readonly KnownCopy[]
 }
 
-/** What a node reports of its replica, even if it is cut off from the controller. */
+/** A node's report of its own replica, available even without contact with the controller. */
 export interface KnownCopy {
   readonly nodeId: BrokerId
-  /** The offset is absent if only the size is known, as in Kafka's protocol. */
+  /** Absent if only the size is known, as over the Kafka protocol. */
   readonly logEndOffset?: Offset
   readonly highWatermark?: Offset
   readonly sizeBytes: number
-  /** The copy is damaged or shorter than it was, and lacks at least so many offsets. */
+  /** The minimum number of offsets that the replica has lost to corruption or missing files. */
   readonly missingCount?: number
   /** The controller's response to this node's last report. Kafka and older nodes have none. */
   readonly electionBlocker?: ElectionBlocker
@@ -45,13 +45,15 @@ export interface KnownCopy {
 export type LeaderlessState =
   /** The cluster has no active controller. */
   | 'noController'
-  /** A replica that has all committed records is up, and leads in a moment. */
+  /** A replica with all committed records is up and about to be elected. */
   | 'electing'
-  /** All replicas that have all committed records are down. The first one that is back leads. */
+  /** All replicas with all committed records are down. The first to return is elected. */
   | 'waitsForWhole'
-  /** Every replica that had all committed records may have lost some. They are compared when all are back. */
+  /**
+   * Every previously complete replica may have lost records. They are compared once all are back.
+   */
   | 'waitsForAll'
-  /** No replica leads before an operator has chosen one. */
+  /** Only an unclean election requested by an operator can choose a leader. */
   | 'needsChoice'
 
 /** The description of a partition without a leader. */
@@ -60,15 +62,15 @@ export interface LeaderlessReport {
   readonly partition: number
   readonly state: LeaderlessState
   readonly why: string
-  /** This is null while no replica is up that could be chosen. */
+  /** Null while no replica is up that could be elected. */
   readonly choice: {
-    /** What is kept, and what is lost. */
+    /** What an unclean election would keep and lose. */
     readonly means: string
     readonly command: string
   } | null
 }
 
-/** `bootstrapServers` goes into the suggested command. It is null if the command finds the cluster by itself. */
+/** `bootstrapServers` goes into the suggested command. Null if the command does not need it. */
 export function explainLeaderless(
   partition: LeaderlessPartition,
   bootstrapServers: string | null,
@@ -86,7 +88,7 @@ export function explainLeaderless(
   }
 }
 
-/** Explains a partition whose leader has met damage in its log, while no other replica is in sync. */
+/** Explains a partition whose leader has a corrupt log and no other in-sync replica. */
 export function explainDamagedLeader(
   {
     topic,
@@ -99,9 +101,9 @@ export function explainDamagedLeader(
     topic,
     partition,
     state: 'needsChoice',
-    why: `${topic}-${partition} has damaged records on ${nodes([leader])}, and no other replica is in sync. Consumers cannot read past them.`,
+    why: `${topic}-${partition} has corrupt records on ${nodes([leader])}, and no other replica is in sync. Consumers cannot read past them.`,
     choice: {
-      means: `To go on with what is whole on ${nodes([leader])}, and without the damaged records`,
+      means: `To keep the intact records on ${nodes([leader])} and lose the corrupt ones`,
       command: electCommand(topic, partition, bootstrapServers),
     },
   }
@@ -125,10 +127,10 @@ export function explainStatus(options: {
   return explainLeaderless({ ...partition, ...known, up: up.map(({ id }) => id) }, bootstrapServers)
 }
 
-/** With more partitions than this, only the first are explained, and there is one command for each topic. */
+/** Above this many partitions, only the first are explained, and commands are given per topic. */
 const explainedMax = 3
 
-/** Returns the lines that stand below a table; empty if there is nothing to say. */
+/** Returns the explanatory lines to print below a table of partitions. */
 export function leaderlessLines(
   reports: readonly LeaderlessReport[],
   bootstrapServers: string | null,
@@ -157,7 +159,7 @@ function commandsByTopic(
   if (topics.length === 0) return []
   const more = topics.length - explainedMax
   return [
-    'To go on with the best copies that are up, and without what only others have or had:',
+    'To elect the most complete running replicas and lose the records that they lack:',
     ...topics
       .slice(0, explainedMax)
       .map(topic => `  ${electCommand(topic, null, bootstrapServers)}`),
@@ -167,7 +169,10 @@ function commandsByTopic(
 
 const rank = ({ state }: LeaderlessReport): number => (state === 'needsChoice' ? 0 : 1)
 
-/** Returns the command for an unclean election of one partition, or of all leaderless ones of a topic. */
+/**
+ * Returns the command for an unclean election of one partition, or of all leaderless ones of a
+ * topic.
+ */
 function electCommand(
   topic: string,
   partition: number | null,
@@ -185,20 +190,23 @@ interface Diagnosis {
   readonly state: LeaderlessState
   /** Continues the sentence after "has no leader". */
   readonly why: string
-  /** What an election would lose, or null if there is nothing to choose. */
+  /** What an unclean election would lose, or null if none applies. */
   readonly loss: string | null
 }
 
 function diagnose(partition: LeaderlessPartition): Diagnosis {
   if (partition.hasController === false) {
-    const why = ', and gets none while the cluster has no active controller.'
+    const why = ', and none can be elected while the cluster has no active controller.'
     return { state: 'noController', why, loss: null }
   }
   const blocker = reportedBlocker(partition)
   return (blocker && describeBlocker(partition, blocker)) ?? describeMetadata(partition)
 }
 
-/** Nodes learn the reason up to a second apart, so one that awaits a running node is stale. */
+/**
+ * Nodes receive the reason up to a second apart, so a reason that waits for a running node is
+ * stale.
+ */
 function reportedBlocker({ copies, up }: LeaderlessPartition): ElectionBlocker | undefined {
   const awaitsNodes = ['eligibleDown', 'inDoubtDown', 'recordsMayBeMissing']
   const current = copies
@@ -247,7 +255,7 @@ function describeMetadata(partition: LeaderlessPartition): Diagnosis {
   )
   const ready = whole.filter(id => !isDown(id))
   if (ready.length > 0) {
-    const why = `: ${nodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records and will lead in a moment.`
+    const why = `: ${nodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records, and an election is in progress.`
     return { state: 'electing', why, loss: null }
   }
   if (whole.length > 0) return waitsForWhole(partition, whole)
@@ -264,15 +272,15 @@ const inDoubtOf = ({ replicas, lastKnownElr = [] }: LeaderlessPartition): Broker
 function waitsForMore(partition: LeaderlessPartition, down: readonly BrokerId[]): Diagnosis {
   const inDoubt = inDoubtOf(partition)
   const lacking = partition.up.filter(id => missingCountOf(partition, id) > 0)
-  const cause = partition.recovering === true ? 'with a disk' : 'in a crash or with a disk'
+  const cause = partition.recovering === true ? 'in a disk failure' : 'in a crash or disk failure'
   const evidence =
     lacking.length > 0
       ? describeLosses(partition, lacking)
       : `${capital(nodes(inDoubt))} may have lost records ${cause}.${othersHave(partition, [])}`
   return {
     state: 'waitsForAll',
-    why: `: it waits for ${nodes(down)}, which may have more. ${evidence}`,
-    loss: `what only ${nodes(down)} may have`,
+    why: `: it is waiting for ${nodes(down)}, which may have more records. ${evidence}`,
+    loss: `any records stored only on ${nodes(down)}`,
   }
 }
 
@@ -283,7 +291,7 @@ function lacksRecords(partition: LeaderlessPartition, lacking: readonly BrokerId
   return {
     state: 'needsChoice',
     why: `. ${describeLosses(partition, lacking)}`,
-    loss: isAlone ? 'the lost offsets' : 'what that copy lacks',
+    loss: isAlone ? 'the missing records' : 'the records missing from that replica',
   }
 }
 
@@ -292,7 +300,7 @@ function describeLosses(partition: LeaderlessPartition, lacking: readonly Broker
     const count = missingCountOf(partition, id)
     return `${nodes([id])} has lost ${count > 0 ? offsets(count) : 'records'}`
   })
-  return `${capital(listed(losses))} to missing or damaged files.${othersHave(partition, lacking)}`
+  return `${capital(listed(losses))} to missing or corrupt files.${othersHave(partition, lacking)}`
 }
 
 const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
@@ -304,12 +312,12 @@ const offsets = (count: number): string =>
 function waitsForWhole(partition: LeaderlessPartition, whole: readonly BrokerId[]): Diagnosis {
   const whom =
     whole.length === 1
-      ? `${nodes(whole)}, the only one known to have all of its records`
+      ? `${nodes(whole)}, the only replica known to have all of its records`
       : `one of ${nodes(whole)}, which have all of its records`
   return {
     state: 'waitsForWhole',
-    why: `: it waits for ${whom}.${othersHave(partition, whole)}`,
-    loss: `what only ${nodes(whole)} ${whole.length === 1 ? 'has' : 'have'}${knownLoss(partition)}`,
+    why: `: it is waiting for ${whom}.${othersHave(partition, whole)}`,
+    loss: `the records stored only on ${nodes(whole)}${knownLoss(partition)}`,
   }
 }
 
@@ -317,12 +325,12 @@ function waitsForAll(partition: LeaderlessPartition, away: readonly BrokerId[]):
   const inDoubt = inDoubtOf(partition)
   const doubt =
     partition.recovering === true
-      ? 'may have lost them with a disk.'
-      : `may have lost the last ones. When ${inDoubt.length === 1 ? 'it is' : 'all of them are'} back, the copy with most will lead.`
+      ? 'may have lost them in a disk failure.'
+      : `may have lost the latest ones. When ${inDoubt.length === 1 ? 'it is' : 'all of them are'} back, the replica with the longest log will be elected.`
   return {
     state: 'waitsForAll',
-    why: `: it waits for ${nodes(away)}. ${capital(nodes(inDoubt))} had all of its records, and ${doubt}${othersHave(partition, inDoubt)}`,
-    loss: `what only ${nodes(away)} may have${knownLoss(partition)}`,
+    why: `: it is waiting for ${nodes(away)}. ${capital(nodes(inDoubt))} had all of its records, but ${doubt}${othersHave(partition, inDoubt)}`,
+    loss: `any records stored only on ${nodes(away)}${knownLoss(partition)}`,
   }
 }
 
@@ -333,29 +341,30 @@ function needsChoice(partition: LeaderlessPartition, inDoubt: readonly BrokerId[
   const away = replicas.filter(id => !up.includes(id))
   if (inDoubt.length === 0) {
     const why = `, and no node is known to have all of its records.${othersHave(partition, [])}`
-    return { state: 'needsChoice', why, loss: 'what only others had' }
+    return { state: 'needsChoice', why, loss: 'the records that only other replicas had' }
   }
   const isEmpty = inDoubt.every(id => hasRecords(partition, id) === false)
   const empty = isOne && recovering === true ? 'with an empty disk' : 'without them'
   const fate = isEmpty
     ? `came back ${empty}`
-    : 'cannot lead: a copy is empty, damaged or still being examined'
+    : 'cannot be elected: a replica is empty, corrupt or still being checked'
   const hidden =
     away.length === 0
       ? ''
-      : ` ${capital(nodes(away))} ${away.length === 1 ? 'is' : 'are'} down and may have some.`
+      : ` ${capital(nodes(away))} ${away.length === 1 ? 'is' : 'are'} down and may have some of the records.`
   const isOneMoreUp = replicas.some(
     id => up.includes(id) && !inDoubt.includes(id) && hasRecords(partition, id) !== false,
   )
-  const lost = isEmpty || isOneMoreUp ? `what only ${nodes(inDoubt)} had` : 'what is lost'
+  const lost =
+    isEmpty || isOneMoreUp ? `the records that only ${nodes(inDoubt)} had` : 'the missing records'
   return {
     state: 'needsChoice',
     why: `. ${capital(nodes(inDoubt))}, which had all of its records, ${fate}.${othersHave(partition, inDoubt)}${hidden}`,
-    loss: away.length === 0 ? lost : `${lost} or ${nodes(away)} may have`,
+    loss: away.length === 0 ? lost : `${lost} and any stored only on ${nodes(away)}`,
   }
 }
 
-/** Returns what an unclean election would do; null if there is no replica to elect. */
+/** Describes the effect of an unclean election. Null if there is no replica to elect. */
 function meansOf(partition: LeaderlessPartition, loss: string): string | null {
   const { replicas, up } = partition
   const electable = replicas.filter(id => up.includes(id))
@@ -363,13 +372,13 @@ function meansOf(partition: LeaderlessPartition, loss: string): string | null {
   const filled = electable.filter(id => hasRecords(partition, id) !== false)
   const kept =
     filled.length === 0
-      ? 'an empty partition'
+      ? 'an empty replica'
       : filled.length === 1
         ? filled.some(id => missingCountOf(partition, id) > 0)
-          ? `what is whole on ${nodes(filled)}`
-          : `what ${nodes(filled)} has`
-        : `the best copy of ${nodes(filled)}`
-  return `To go on with ${kept}, and without ${loss}`
+          ? `${nodes(filled)} with its intact records`
+          : nodes(filled)
+        : `the most complete replica among ${nodes(filled)}`
+  return `To elect ${kept} and lose ${loss}`
 }
 
 const copyOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownCopy | undefined =>
@@ -381,7 +390,7 @@ function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | nul
   return copy === undefined ? null : (copy.logEndOffset ?? copy.sizeBytes) > 0
 }
 
-/** Returns a sentence on the copies that are up, as far as they are known. */
+/** Returns a sentence that describes the running replicas, as far as they are known. */
 function othersHave(partition: LeaderlessPartition, except: readonly BrokerId[]): string {
   const told = partition.replicas
     .filter(id => partition.up.includes(id) && !except.includes(id))
@@ -393,7 +402,7 @@ function othersHave(partition: LeaderlessPartition, except: readonly BrokerId[])
 }
 
 function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownCopy): string {
-  if (missingCount > 0) return `a copy that lacks ${offsets(missingCount)}`
+  if (missingCount > 0) return `a replica that is missing ${offsets(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined
     ? `${figure(sizeBytes)} bytes of records`
@@ -401,8 +410,9 @@ function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownCopy): str
 }
 
 /**
- * Returns the offsets that are certainly lost. They are known if some node reports a high watermark, and if only one
- * replica can be elected: what lies between the end of its log and the high watermark.
+ * Describes the offsets that an election is certain to lose: those between the elected replica's
+ * log end offset and the high watermark. They are known only if a node reports a high watermark and
+ * exactly one replica can be elected.
  */
 function knownLoss(partition: LeaderlessPartition): string {
   const { copies, up } = partition

@@ -1,4 +1,4 @@
-/** Makes one list of what several nodes tell. */
+/** Merges the events of several nodes into one ordered list. */
 import type { ClusterEvent, EventId } from '@trimaran/common'
 import { lastTimeOf, offsetOf } from '@trimaran/journal/file-format'
 
@@ -15,8 +15,8 @@ function placeOf(id: EventId): readonly [sequence: string, major: number, minor:
 }
 
 /**
- * Keeps the newest form of each event. Clocks differ and jump, so the order within a sequence and that of cause and
- * effect count before the time.
+ * Keeps the newest version of each event. Clocks can be skewed or jump, so sequence order and
+ * causal order take precedence over timestamps.
  */
 export function merged(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const newest = new Map<EventId, ClusterEvent>()
@@ -27,14 +27,14 @@ export function merged(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const byTime = Array.from(newest.values(), event => ({ event, place: placeOf(event.id) })).sort(
     (a, b) => a.event.time - b.event.time || (a.event.id < b.event.id ? -1 : 1),
   )
-  // Each sequence keeps the places that its times give it, and fills them in its own order.
+  // Each sequence keeps the positions that its timestamps give it, but fills them in its own order.
   const sequences = Map.groupBy(byTime, ({ place }) => place[0])
   for (const members of sequences.values())
     members.sort((a, b) => b.place[1] - a.place[1] || b.place[2] - a.place[2])
   return causesFirst(byTime.flatMap(({ place }) => sequences.get(place[0])?.pop()?.event ?? []))
 }
 
-/** Moves each cause in front of its effects. A circle, which only a damaged file has, is cut. */
+/** Moves each cause before its effects. Breaks cycles, which only a corrupt file can contain. */
 export function causesFirst<Event extends Linked>(events: readonly Event[]): Event[] {
   const waiting = new Map(events.map(event => [event.id, event]))
   const ordered: Event[] = []

@@ -1,4 +1,4 @@
-/** What ends a trouble, with a command that fits the way the cluster was started. */
+/** Suggested fixes, with commands that match how the cluster was started. */
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
 import type { StoryEvent } from './story.ts'
@@ -9,13 +9,16 @@ export interface Remedy {
   readonly command: string | null
 }
 
-/** How the reader's commands reach the cluster. */
+/** How suggested commands should address the cluster. */
 export interface Setting {
-  /** `cluster up` stands for every cluster that `trimaran cluster` finds, so for our compose file too. */
+  /**
+   * `cluster up` covers every cluster that `trimaran cluster` can find, including the bundled
+   * compose file.
+   */
   readonly startedBy?: 'cluster up' | 'container' | 'unknown' | undefined
   /** The `--dir` of `trimaran cluster`, if it needs one. */
   readonly directory?: string | undefined
-  /** The words that name the cluster to a client, such as `-b` and an address. */
+  /** The arguments that select the cluster in a client command, such as `-b` and an address. */
   readonly clientWords?: readonly string[] | undefined
 }
 
@@ -31,7 +34,7 @@ export class Remedies {
     this.#setting = setting
   }
 
-  /** A name may begin with a dash, so it comes after `--` if it does. */
+  /** Builds a client command. A name that starts with a dash is placed after `--`. */
   client(verb: string, name: string | null, ...options: readonly (string | number)[]): string {
     const words = [...options, ...(this.#setting.clientWords ?? [])]
     const rest =
@@ -39,7 +42,9 @@ export class Remedies {
     return commandOf(['trimaran', ...verb.split(' '), ...rest])
   }
 
-  /** Returns a command that works on the files of the cluster, which only one of `cluster up` has in one place. */
+  /**
+   * Builds a command that needs the cluster's files. Null unless `cluster up` started the cluster.
+   */
   local(...words: readonly (string | number)[]): string | null {
     const { startedBy, directory } = this.#setting
     if (startedBy !== 'cluster up') return null
@@ -59,13 +64,16 @@ export class Remedies {
 
   #onNode(verb: 'restart' | 'resume' | 'logs', node: NodeId): string | null {
     if (this.#setting.startedBy !== 'container') return this.local('cluster', verb, node)
-    // In a compose file, the name of a node's host is that of its service.
+    // In a compose file, a node's host name is its service name.
     const host = this.#situation.view?.nodes.find(({ id }) => id === node)?.host ?? ''
     if (!/^[a-z][\w-]*$/i.test(host) || host === 'localhost') return null
     return commandOf(['docker', 'compose', verb === 'resume' ? 'unpause' : verb, host])
   }
 
-  /** Returns what brings a node back. A stopped cluster is started as a whole, so it gets only what comes before. */
+  /**
+   * Returns the steps that bring a node back. A stopped cluster is started as a whole, so it gets
+   * only the preparatory steps.
+   */
   forAway(node: NodeId): Remedy[] {
     const { story, view } = this.#situation
     const absence = story.find(
@@ -85,38 +93,41 @@ export class Remedies {
         : []),
     ]
     if (how === 'cutOff') {
-      const text = `Mend the network between node ${node} and the others. It then comes back by itself.`
+      const text = `Repair the network between node ${node} and the other nodes. It then rejoins automatically.`
       return [{ text, command: null }]
     }
     if (view === null) return before
     if (how === 'paused')
-      return [{ text: `Let node ${node} go on.`, command: this.#onNode('resume', node) }]
+      return [{ text: `Resume node ${node}.`, command: this.#onNode('resume', node) }]
     if (how !== 'silent' && view.nodes.some(({ id, answers }) => id === node && answers === true))
       return [
         {
-          text: `Node ${node} runs and is not ready yet. If that lasts, read its log.`,
+          text: `Node ${node} is running but not ready yet. If this persists, check its log.`,
           command: this.#onNode('logs', node),
         },
       ]
     const text =
       how === 'silent'
-        ? `Look at the machine of node ${node} and its network. If its process hangs, restart it.`
+        ? `Check the machine and network of node ${node}. If its process hangs, restart it.`
         : `${before.length === 0 ? 'Start' : 'Then start'} node ${node}.`
     return [...before, { text, command: this.#onNode('restart', node) }]
   }
 
   forFullDisk(node: NodeId): Remedy[] {
-    const text = `Make room on the disk of node ${node}: grow it, or delete records of the largest topics.`
+    const text = `Free up disk space on node ${node}: expand the volume, or delete records from the largest topics.`
     return [{ text, command: this.client('topics list', null, '--size') }]
   }
 
   forSlowDisk(node: NodeId): Remedy[] {
     return [
-      { text: `Find what keeps the disk of node ${node} busy, or replace it.`, command: null },
+      {
+        text: `Find out what is keeping the disk of node ${node} busy, or replace the disk.`,
+        command: null,
+      },
     ]
   }
 
-  /** Returns what undoes an event of a disk or a change of settings; nothing for any other. */
+  /** Returns the fix for a disk event or a config change, and nothing for other events. */
   forCause(event: StoryEvent): Remedy[] {
     const node = event.about.nodes?.[0] ?? event.node
     const state = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
@@ -124,7 +135,7 @@ export class Remedies {
     if (state === 'disk.slow') return this.forSlowDisk(node)
     if (event.kind !== 'config.changed') return []
     const { resource, changes } = event.facts
-    // A long value is cut in the event, and a secret is not in it.
+    // Events truncate long values and omit secrets, so those cannot be reverted.
     const words = (changes ?? [])
       .filter(({ isSecret, from }) => !isSecret && from?.endsWith('…') !== true)
       .flatMap(({ key, from }) => (from === null ? ['--delete', key] : ['--set', `${key}=${from}`]))
@@ -138,6 +149,6 @@ export class Remedies {
       name,
       ...words,
     )
-    return [{ text: 'If the change was not meant, take it back.', command }]
+    return [{ text: 'If the change was unintended, revert it.', command }]
   }
 }

@@ -1,4 +1,4 @@
-/** The report's style sheet has the console's colours and shapes. */
+/** The report's style sheet, which matches the console's look. */
 export const reportStyle = `
 :root {
   color-scheme: light dark;

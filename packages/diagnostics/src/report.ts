@@ -1,4 +1,6 @@
-/** A story as one HTML file without scripts or outside assets, to be attached to a ticket or kept by CI. */
+/**
+ * Renders incidents as one self-contained HTML file without scripts, for a ticket or CI artifact.
+ */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { printableLines } from '@trimaran/common/printable'
 import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
@@ -15,7 +17,7 @@ export interface ReportTable {
 }
 
 export interface Report extends Pick<Selection, 'about'> {
-  /** What the report is of, such as `Chaos run leader-kill, seed 7`. */
+  /** For example `Chaos run leader-kill, seed 7`. */
   readonly title: string
   readonly headline: string
   readonly severity: Severity
@@ -28,7 +30,7 @@ export interface Report extends Pick<Selection, 'about'> {
   readonly untilMs: number
 }
 
-/** With up to 200 steps each, so many incidents make a file of some megabytes. The newest are kept. */
+/** At up to 200 steps each, this many incidents take a few megabytes. The newest are kept. */
 const incidentsMax = 300
 const tickCount = 6
 
@@ -49,11 +51,11 @@ function markupOf(part: Part): string {
   return printableLines(String(part)).replaceAll(/[&<>"']/g, each => `&#${each.charCodeAt(0)};`)
 }
 
-/** Whatever is put in is text, unless this function has made it. */
+/** A template tag that escapes every interpolated value, except nested `Markup`. */
 const markup = (pieces: TemplateStringsArray, ...parts: readonly Part[]): Markup =>
   new Markup(pieces.map((piece, at) => piece + markupOf(parts[at] ?? null)).join(''))
 
-// Swedish writes dates as ISO 8601 does.
+// The Swedish locale formats dates as ISO 8601.
 const utc = new Intl.DateTimeFormat('sv', {
   timeZone: 'UTC',
   year: 'numeric',
@@ -64,7 +66,7 @@ const utc = new Intl.DateTimeFormat('sv', {
   second: '2-digit',
   fractionalSecondDigits: 3,
 })
-/** Writes `2026-12-26 02:50:56.413`. */
+/** Formats a time as `2026-12-26 02:50:56.413`. */
 const stamp = (timeMs: number): string => utc.format(timeMs).replace(',', '.')
 const clock = (timeMs: number): string => stamp(timeMs).slice(11, 23)
 const sign = (severity: Severity): Markup => markup`<i class="sign ${severity}"></i>`
@@ -104,7 +106,7 @@ ${paragraphs.map(text => markup`<p class="lead">${text}</p>`)}
 ${figures.length > 0 && markup`<dl class="card figures">${figures.map(([label, value, isBad]) => markup`<div><dt>${label}</dt><dd class="${isBad === true && 'bad'}">${value}</dd></div>`)}</dl>`}
 ${timeline(lanesOf(story, report), report, shown)}
 ${tables.map(table)}
-<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${left > 0 && `; the first ${figure(left)} are left out`}</small></h2>
+<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${left > 0 && `; the first ${figure(left)} are omitted`}</small></h2>
 ${incidents.map(incident)}
 </section>
 </main>
@@ -158,7 +160,7 @@ function step({
   )
   const notes = [
     detail,
-    isOngoing && 'still going on',
+    isOngoing && 'ongoing',
     omitted > 0 && `and ${figure(omitted)} more like it`,
   ]
   const line = markup`<time>${clock(event.time)}</time><span class="what" style="--depth:${Math.min(depth, 8)}">${sign(severity)} ${isProbable && markup`<small>probably</small> `}<bdi>${sentence}</bdi></span><small>${notes.filter(Boolean).join(', ')}</small>`

@@ -1,4 +1,4 @@
-/** Events hold facts. This says them in words. */
+/** Turns the structured facts of an event into a human-readable description. */
 import type { StoryEvent } from './absences.ts'
 import { changeTellers } from './descriptions/changes.ts'
 import { clientTellers } from './descriptions/clients.ts'
@@ -10,7 +10,7 @@ import { named } from './words.ts'
 
 export type { Severity, Telling } from './descriptions/teller.ts'
 
-/** A new kind of event does not compile until it has its sentence. */
+/** A new event kind does not compile until it has a description. */
 const tellers: Tellers<StoryEvent['kind']> = {
   ...nodeTellers,
   ...partitionTellers,
@@ -19,7 +19,7 @@ const tellers: Tellers<StoryEvent['kind']> = {
   ...faultTellers,
 }
 
-/** Says whether nodes tell events of this kind. */
+/** Returns true for the event kinds that nodes emit. */
 export const isKind = (kind: unknown): boolean =>
   typeof kind === 'string' && Object.hasOwn(tellers, kind) && !/^fault\.|^node\.away$/.test(kind)
 
@@ -40,9 +40,12 @@ export function tellingOf(event: StoryEvent): Telling {
 const isSummed = ({ kind }: StoryEvent): boolean =>
   kind === 'writes.refused' || kind === 'segments.deleted' || kind === 'share.archived'
 
-/** A later release adds kinds and reasons, and a file may have been edited. Such an event is told by its kind. */
+/**
+ * Newer releases add kinds and reasons, and a file may have been edited. Such an event is described
+ * by its kind alone.
+ */
 function toldOf(event: StoryEvent): Told {
-  const plain = { sentence: `Node ${event.node} tells of ${named(event.kind)}` }
+  const plain = { sentence: `Node ${event.node} reported ${named(event.kind)}` }
   if (!Object.hasOwn(tellers, event.kind)) return plain
   try {
     return (tellers[event.kind] as (event: StoryEvent) => Told)(event)

@@ -1,4 +1,4 @@
-/** The events of all nodes as one story: each thing is told once, and has its cause as far as that can be known. */
+/** The cluster's history: the events of all nodes, deduplicated and linked to their causes. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { absencesOf, subjectOf, type StoryEvent } from './absences.ts'
 import { Causes } from './causes.ts'
@@ -8,11 +8,11 @@ import { causesFirst, merged } from './merge.ts'
 export type { StoryEvent } from './absences.ts'
 
 export interface StoryOptions {
-  /** The nodes whose processes are known to be stopped by a signal now. */
+  /** Nodes whose processes are known to be suspended by a signal. */
   readonly paused?: readonly NodeId[]
-  /** The events were read at this time. The default is the time of the last one. */
+  /** When the events were read. Defaults to the time of the last event. */
   readonly nowMs?: number
-  /** The story ends before this time. Later events only help to understand the earlier ones. */
+  /** The exclusive end of the history. Later events are only used to interpret earlier ones. */
   readonly untilMs?: number
 }
 
@@ -40,7 +40,7 @@ export class Story {
     this.conditions = new Conditions(events)
     const causes = new Causes(events, this.conditions.all)
     const linked = events.map((event): StoryEvent => {
-      // What began a rebalance is the cause of the whole rebalance.
+      // A completed rebalance inherits the cause of the event that started it.
       const first = standsFor.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')
       const { cause: named, certainty } = first || event
       const cause = standsFor.get(named ?? '') ?? named
@@ -56,12 +56,12 @@ export class Story {
     this.#standsFor = standsFor
   }
 
-  /** Finds an event, or the one that stands for it. */
+  /** Finds an event, or the one that replaced it. */
   find(id: EventId | null): StoryEvent | undefined {
     return id === null ? undefined : this.#byId.get(this.#standsFor.get(id) ?? id)
   }
 
-  /** Returns an event after its causes, the first cause first. */
+  /** Returns the causal chain of an event, root cause first. */
   chainOf(id: EventId): StoryEvent[] {
     const chain: StoryEvent[] = []
     for (let at = this.find(id); at !== undefined; at = this.find(at.cause)) chain.push(at)
@@ -95,7 +95,10 @@ function until(event: StoryEvent, untilMs: number): StoryEvent[] {
 /** A broker reports its disk to the controller within a few heartbeats. */
 const reportedWithinMs = 30_000
 
-/** Finds what another event tells better: a rebalance's beginning, a new topic's settings, the controller's note of a disk. */
+/**
+ * Maps redundant events to the ones that replace them: the start of a rebalance, the configs of a
+ * new topic, and the controller's copy of a disk report.
+ */
 function doubles(events: readonly ClusterEvent[]): Map<EventId, EventId> {
   const better = new Map<EventId, EventId>()
   const begun = new Set<EventId>()
@@ -114,7 +117,7 @@ function doubles(events: readonly ClusterEvent[]): Map<EventId, EventId> {
     const past = (own.get(subjectOf(event)) ?? []).filter(({ time }) => time <= event.time + 1000)
     const told = past.findLast(each => each.kind === `disk.${event.facts.state}`)
     if (told === undefined) continue
-    // The controller hears of a slow disk again and again while it lasts.
+    // A slow disk is reported to the controller repeatedly while it stays slow.
     const lasts =
       past.findLast(each => /^(disk\.(slow|recovered)|node\.started)$/.test(each.kind)) === told
     if (lasts || event.time - (told.lastTime ?? told.time) < reportedWithinMs)

@@ -1,4 +1,4 @@
-/** Incidents and verdicts for a terminal, or for the message of a failed test. */
+/** Formats incidents as text, for a terminal or the message of a failed test. */
 import type { ClusterEvent } from '@trimaran/common'
 import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
 import type { Severity } from './sentences.ts'
@@ -7,9 +7,9 @@ import { clause, counted, duration, figure } from './words.ts'
 
 export interface TextStyle {
   readonly columns?: number
-  /** Writes a time in at most eight characters. The default is the time of day in UTC. */
+  /** Formats a time in at most eight characters. Defaults to the time of day in UTC. */
   readonly clock?: (timeMs: number) => string
-  /** Returns the date of a time. It is written above the first incident of each day that is not `today`. */
+  /** Formats a date. It is printed above the first incident of each day other than `today`. */
   readonly day?: (timeMs: number) => string
   readonly today?: string
   readonly paint?: (text: string, as: Severity | 'faint') => string
@@ -20,7 +20,7 @@ const utcClock = (timeMs: number): string =>
     .map(part => String(Math.floor(part)).padStart(2, '0'))
     .join(':')
 
-/** Breaks a text between words. A longer word stays whole, so that it can be copied. */
+/** Wraps text at spaces. An overlong word is not split, so that it can be copied. */
 export function wrapped(text: string, columns: number): string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
@@ -32,12 +32,12 @@ export function wrapped(text: string, columns: number): string[] {
 }
 
 const timeWidth = 8
-/** Deeper steps are not indented further, which leaves room for their sentences. */
+/** Deeper steps are not indented further, to leave space for their text. */
 const indentedDepthMax = 8
-/** A step that follows its moment within this time shows the difference, and a later one the time of day. */
+/** A step within this time of its parent's timestamp shows an offset instead of the time of day. */
 const momentMs = 10_000
 
-/** Draws steps as a tree: the time, the sentence, and at the right edge its detail. */
+/** Renders steps as a tree: time, sentence, and the detail aligned to the right. */
 export function treeLines(steps: readonly Step[], style: TextStyle = {}): string[] {
   const { columns = 80, clock = utcClock, paint = text => text } = style
   const moments: number[] = []
@@ -72,7 +72,7 @@ export function treeLines(steps: readonly Step[], style: TextStyle = {}): string
   })
 }
 
-/** Draws incidents one below the other. Trees stand apart, and single events together. */
+/** Renders a list of incidents. Blank lines separate trees, but not single events. */
 export function incidentLines(incidents: readonly Incident[], style: TextStyle = {}): string[] {
   let day = style.today
   return incidents.flatMap((incident, at) => {
@@ -85,7 +85,7 @@ export function incidentLines(incidents: readonly Incident[], style: TextStyle =
   })
 }
 
-/** Tells the last incidents with their causes, in 80 columns. The text is empty if there is no event. */
+/** Renders the latest incidents with their causes, in 80 columns. Empty if there are no events. */
 export function textOf(
   events: Story | Iterable<ClusterEvent>,
   options: TextStyle & Selection & { readonly incidentsMax?: number } = {},
@@ -93,6 +93,6 @@ export function textOf(
   const incidents = incidentsOf(events, options)
   const shown = incidents.slice(-(options.incidentsMax ?? incidents.length))
   const left = incidents.length - shown.length
-  const note = left === 0 ? [] : [`(${counted(left, 'earlier incident')} left out)`]
+  const note = left === 0 ? [] : [`(${counted(left, 'earlier incident')} omitted)`]
   return [...note, ...incidentLines(shown, options)].join('\n')
 }

@@ -1,4 +1,6 @@
-/** The first sentence: what clients feel, then why, then what is safe, and what ends it. */
+/**
+ * The health verdict: the impact on clients, its cause, whether data is safe, and suggested fixes.
+ */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { subjectOf, type Absence } from './absences.ts'
 import { offsetOf } from '@trimaran/journal/file-format'
@@ -21,41 +23,45 @@ export interface Verdict {
   readonly unchecked: readonly string[]
   /** Every rule that applies, including those that follow from the first. */
   readonly conditions: readonly Pick<Finding, 'rule' | 'severity' | 'sentence' | 'topics'>[]
-  /** The first rule that applies. With `well` none does, and `status` is healthy or unknown. */
+  /**
+   * The first rule that applies. `well` means that none does, and `status` is healthy or unknown.
+   */
   readonly rule: Rule | 'well'
   readonly severity: Severity
-  /** Two or three words for the bar. */
+  /** Two or three words for the console's status bar. */
   readonly label: string
   readonly sentence: string
-  /** The cause in a sentence or two. It is null if the sentence is its own cause, or none is known. */
+  /** The cause, in a sentence or two. Null if it is unknown or `sentence` already states it. */
   readonly why: string | null
-  /** That nothing is lost, if the journal shows it. */
+  /** A statement that no data was lost, if the journal proves it. */
   readonly safe: string | null
-  /** What else clients feel, and what one more failure would stop. */
+  /** Further impact on clients, and the impact of one more failure. */
   readonly risk: string | null
-  /** The time that the verdict is about, and when its trouble began. */
+  /** The time the verdict applies to. `sinceMs` is when the problem started. */
   readonly atMs: number
   readonly sinceMs: number | null
-  /** The way from the first cause to what clients feel. */
+  /** The causal chain from the root cause to the symptom. */
   readonly chain: readonly Step[]
-  /** The incident of the chain. */
+  /** The incident that contains the chain. */
   readonly incidentId: EventId | null
   readonly remedies: readonly Remedy[]
-  /** What else is wrong, and does not follow from the same causes. */
+  /** Other problems with unrelated causes. */
   readonly others: readonly Pick<Finding, 'rule' | 'severity' | 'sentence'>[]
 }
 
-/** Judges a running cluster. A cluster without a journal has no events, and gets a verdict without a chain. */
+/** Evaluates a running cluster. Without a journal, the verdict has no causal chain. */
 export const verdictOf = (
   view: HealthSnapshot,
   events: Story | Iterable<ClusterEvent>,
   setting: Setting = {},
 ): Verdict => judge(situationOfView(storyOf(events), view), setting)
 
-/** The nodes of a cluster that is stopped as a whole begin to stop within this time. */
+/** When a whole cluster is stopped, all its nodes begin to stop within this time. */
 const stopSpanMs = 2000
 
-/** Judges a cluster by its events alone, as it was before its last nodes stopped. */
+/**
+ * Evaluates a stopped cluster from its events alone, as it was just before the last nodes stopped.
+ */
 export function lastVerdictOf(
   events: readonly ClusterEvent[],
   setting: Setting = {},
@@ -68,7 +74,9 @@ export function lastVerdictOf(
   return judge(situationOfEvents(story, untilMs ?? lastMs), setting)
 }
 
-/** Returns when the last nodes began to stop together; null if the events end without that. */
+/**
+ * Returns when the last nodes began to stop together, or null if the events do not end that way.
+ */
 function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: number): number | null {
   const absences = openOf(story, 'away').flatMap(({ event }) =>
     event.kind === 'node.away' ? [event] : [],
@@ -78,7 +86,7 @@ function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: numb
   )
   const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
   const isAllAway = events.every(({ id, node }) => offsetOf(id) !== null || away.has(node))
-  // A node whose disk is full may die of its shutdown.
+  // A node with a full disk may exit with an error during its shutdown.
   const stopping = new Set(
     events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => story.find(id)?.id),
   )
@@ -86,7 +94,7 @@ function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: numb
     facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
   const stops = absences.filter(isStop).map(({ time }) => time)
   const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
-  // Nodes that are killed together see each other go, and no quorum is left to fence them.
+  // Nodes that are killed together report each other as gone, but no quorum remains to fence them.
   const wave = absences.filter(
     each =>
       each.time > endMs - stopSpanMs &&
@@ -97,11 +105,11 @@ function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: numb
   return wave.length === 0 ? null : Math.min(...wave.map(({ time }) => time))
 }
 
-/** Says whether a node has lived long enough after this time to miss the quorum. */
+/** Returns true if a node survived long enough after this time to report the loss of the quorum. */
 const isMissed = (story: Story, timeMs: number): boolean =>
   openOf(story, 'noQuorum').some(({ event }) => event.time >= timeMs)
 
-/** These follow from a node that is away, and say nothing new after a worse finding. */
+/** These rules follow from a node being down, and add nothing to a more severe finding. */
 const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
 const outages: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
@@ -162,7 +170,7 @@ function judge(situation: Situation, setting: Setting): Verdict {
 }
 
 const remediesMax = 4
-/** The sentences of these have their time, or are about a moment. */
+/** These rules have no start time: their sentence includes it, or describes a single event. */
 const untimed: ReadonlySet<Rule> = new Set([
   'recordsLost',
   'hanging',
@@ -181,15 +189,16 @@ function withoutFindings(
   const count = view?.nodes.length ?? 0
   const isAllKnown =
     view?.quorum != null && view.topics.every(({ minInSync }) => minInSync !== null)
-  const spare = count > 1 && risk === null && isAllKnown ? ' Any one node may fail.' : ''
+  const spare =
+    count > 1 && risk === null && isAllKnown ? ' It can tolerate the failure of any one node.' : ''
   const isHealthy = status === 'healthy'
   const live = isHealthy
-    ? `All is well.${spare}`
+    ? `The cluster is healthy.${spare}`
     : view?.nodes.some(each => each.unchecked === 'unauthorized')
-      ? 'Health is unknown. Nothing that you may see is wrong.'
+      ? 'Health is unknown. No problem was found in the resources you are authorized to describe.'
       : 'Health is unknown. The checks that could run found no problem.'
   const risks = [
-    count === 1 ? 'The cluster has one node, which may not fail.' : risk,
+    count === 1 ? 'The cluster has only one node, so it cannot tolerate a failure.' : risk,
     rackRiskOf(situation),
   ]
   const total = (view?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
@@ -199,8 +208,8 @@ function withoutFindings(
     conditions: [],
     rule: 'well',
     severity: isHealthy ? 'good' : 'plain',
-    label: isHealthy ? 'All is well' : 'Health unknown',
-    sentence: view === null ? 'The journal shows nothing that was wrong.' : live,
+    label: isHealthy ? 'Healthy' : 'Health unknown',
+    sentence: view === null ? 'The journal shows no problems.' : live,
     why:
       total === 0
         ? null
@@ -216,7 +225,7 @@ function withoutFindings(
   }
 }
 
-/** The last step stands for all symptoms of its kind and cause. */
+/** The last step summarizes all symptoms with the same kind and cause. */
 function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
   const [first] = symptoms
   if (first === undefined) return []
@@ -238,13 +247,17 @@ function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
 
 const causesMax = 3
 
-/** Names the first cause of each symptom. A node that is away is always named, since that is what one sees first. */
+/**
+ * States the root cause of each symptom. A node that is down is always mentioned, because operators
+ * notice that first.
+ */
 function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story): string | null {
   const told = new Map<EventId, string>()
   for (const symptom of symptoms) {
     if (told.size >= causesMax) break
     const chain = story.chainOf(symptom.id)
-    // The latest storage fault is the cause, not an earlier warning or the restart that revealed it.
+    // The latest storage fault is the cause, not an earlier warning or the restart that revealed
+    // it.
     const at = Math.max(
       0,
       chain.findLastIndex(({ kind }) => kind.startsWith('disk.') || kind === 'replica.damaged'),
@@ -272,19 +285,19 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
   return [...told.values()].join(' ') || (finding.why ?? null)
 }
 
-/** A symptom without a cause is no reason for itself. */
+/** Returns true if stating the root cause would only repeat the finding. */
 const saysItself = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
   root.kind.startsWith('disk.')
     ? rule === 'diskFull' || rule === 'diskHung' || rule === 'slowDisk'
     : root === symptom &&
       !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 
-/** With these rules a reader may fear for records. */
+/** The rules for which an operator may suspect data loss. */
 const feared: ReadonlySet<Rule> = new Set(['writesRefused', 'diskFull', 'slowDisk', 'fragile'])
 
 /**
- * Only a partition with a leader that was in sync or eligible is sure to have every committed record. Without the
- * journal of the whole time, nobody knows how the leaders were chosen.
+ * A partition is only certain to have every committed record if its leader was elected from the ISR
+ * or ELR. That can be verified only if the journal covers the whole incident.
  */
 function safeOf(
   { story, view, away, offline, lacksQuorum }: Situation,
@@ -294,7 +307,7 @@ function safeOf(
   const [root] = chain
   if (root === undefined || !feared.has(finding.rule) || lacksQuorum || partitionCount(offline) > 0)
     return null
-  // Only a fencing shows what has become of the partitions of a node.
+  // Only a fencing shows what happened to a node's partitions.
   const isFenced = (node: NodeId): boolean =>
     story.events.findLast(
       ({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node,

@@ -1,4 +1,4 @@
-/** The state of a cluster that a verdict is about: as its nodes tell it now, or as its events leave it. */
+/** The cluster state behind a verdict, derived from a live snapshot or from events alone. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import type { Condition, ConditionKind } from './conditions.ts'
 import type {
@@ -12,19 +12,19 @@ import { rangesOf } from '@trimaran/journal/partition-ranges'
 import type { Story } from './story.ts'
 import { ascending, isInternal } from './words.ts'
 
-/** What the rules of a verdict look at. */
+/** The input of each health rule. */
 export interface Situation {
   readonly story: Story
-  /** This is null if only the events are known. */
+  /** Null if only events are available. */
   readonly view: HealthSnapshot | null
   readonly nowMs: number
   readonly voters: readonly NodeId[]
   readonly lacksQuorum: boolean
-  /** The nodes that the cluster does without. */
+  /** The nodes that the cluster considers down. */
   readonly away: readonly NodeId[]
   readonly offline: readonly TopicPartitions[]
   readonly refusing: readonly TopicPartitions[]
-  /** The partitions with replicas that are out of sync, and the nodes of those replicas. */
+  /** The under-replicated partitions. `behind` lists the nodes of their out-of-sync replicas. */
   readonly short: readonly TopicPartitions[]
   readonly behind: readonly NodeId[]
 }
@@ -47,9 +47,10 @@ export function situationOfView(story: Story, view: HealthSnapshot): Situation {
   const isGone = ({ id, answers }: NodeSnapshot): boolean =>
     answers !== true && (missed.has(id) || missing.includes(id))
   const goneVoters = view.nodes.filter(each => voters.includes(each.id) && isGone(each))
-  // A leader that has lost its majority needs some seconds to notice.
+  // A leader that has lost its majority takes a few seconds to notice.
   const lacksQuorum = !hasLeader || (voters.length > 0 && goneVoters.length * 2 >= voters.length)
-  // While there is a controller, it decides which broker is away, and not what this reader can reach.
+  // While there is a controller, its fencing decides which brokers are down, regardless of which
+  // ones this client can reach.
   const away = view.nodes
     .filter(
       each =>
@@ -59,7 +60,7 @@ export function situationOfView(story: Story, view: HealthSnapshot): Situation {
   const full = new Set(view.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
   const lacking = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
-  // The new replicas of a move are not in sync yet, and nothing is wrong with them.
+  // The new replicas of a reassignment are expected to be out of sync.
   const moving = story.conditions.partitionsIn(openOf(story, 'moving'))
   const moved = new Map(moving.map(({ name, partitions = [] }) => [name, partitions]))
   const behind = new Set<NodeId>()

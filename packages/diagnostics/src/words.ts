@@ -1,4 +1,4 @@
-/** Numbers, durations and names as sentences write them. */
+/** Formats numbers, durations and names for use in sentences. */
 import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
 import { capitalize, formatBytes, formatList, formatNodes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
@@ -29,20 +29,20 @@ export function nodes(ids: readonly NodeId[], word = 'and'): string {
 /** A group id may have 32,000 characters. The event keeps the whole name. */
 const nameLengthMax = 64
 
-/** Returns a text of a client for a sentence. */
+/** Shortens and escapes client-supplied text for use in a sentence. */
 export const named = (name: string, lengthMax = nameLengthMax): string =>
   printable(name.length > lengthMax ? `${name.slice(0, lengthMax - 1).toWellFormed()}…` : name)
 
-/** This is for our own words only: a name keeps its letters. */
+/** Not for user-supplied names, which are case-sensitive. */
 export const capital = capitalize
 
 const ownFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Retention|Transaction) /
 
-/** Turns a sentence into a part of another. */
+/** Turns a sentence into a clause that can be embedded in another. */
 export const clause = (sentence: string): string =>
   sentence.replace(ownFirstWord, word => word.toLowerCase()).replace(/\.$/, '')
 
-/** Writes `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min` or `12 days`. */
+/** Formats a duration as `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min` or `12 days`. */
 export function duration(ms: number): string {
   if (ms < 999.5) return `${Math.max(0, Math.round(ms))} ms`
   if (ms < 9950) return `${Number((ms / 1000).toFixed(1))} s`
@@ -57,7 +57,7 @@ export function duration(ms: number): string {
 const withRest = (large: string, rest: number, unit: string): string =>
   rest === 0 ? large : `${large} ${rest} ${unit}`
 
-/** Writes only the largest unit, for an estimate. */
+/** Formats only the largest unit, for estimates. */
 export const roughly = (ms: number): string =>
   duration(Math.max(1000, Math.round(ms / 1000) * 1000))
     .split(' ', 2)
@@ -67,7 +67,7 @@ export const sizeText = (bytes: number): string => formatBytes(Math.max(0, bytes
 
 export const isInternal = (topic: string): boolean => topic.startsWith('__')
 
-/** Users' topics come before the cluster's own. */
+/** Sorts user topics before internal topics. */
 export const usersFirst = <Topic extends { readonly name: string }>(
   topics: readonly Topic[],
 ): Topic[] => topics.toSorted((a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)))
@@ -83,13 +83,13 @@ export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): st
         max,
       )
 
-/** Up to so many partitions of one topic are named by their numbers. */
+/** Up to this many partitions of a topic are listed by number. */
 const numbersMax = 3
 
 const numbersOf = (ranges: readonly PartitionRange[]): number[] =>
   ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, at) => first + at))
 
-/** Writes `orders-3`, `orders 0 and 1`, `8 partitions of orders` or `35 partitions`. */
+/** Returns `orders-3`, `orders 0 and 1`, `8 partitions of orders` or `35 partitions`. */
 export function partitions(topics: readonly TopicPartitions[] = []): string {
   const count = partitionCount(topics)
   const [only] = topics
@@ -100,7 +100,7 @@ export function partitions(topics: readonly TopicPartitions[] = []): string {
   return `${name}${count === 1 ? '-' : ' '}${listed(numbersOf(only.partitions ?? []))}`
 }
 
-/** Writes `partitions` with the verb that fits their number. */
+/** Like `partitions`, followed by the singular or plural verb. */
 export function partitionsThat(
   topics: readonly TopicPartitions[] | undefined,
   one: string,
@@ -110,7 +110,7 @@ export function partitionsThat(
   return `${partitions(topics)} ${count > 1 ? many : one}`
 }
 
-/** Writes `clicks (8), orders 1, 4 and 20 more topics`. */
+/** Returns `clicks (8) · orders 1, 4 · 20 more topics`. */
 export function partitionList(topics: readonly TopicPartitions[] = [], max = 6): string {
   const items = usersFirst(topics).map(({ name, partitions: ranges = [] }) => {
     const count = countOf(ranges)

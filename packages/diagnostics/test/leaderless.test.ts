@@ -33,7 +33,7 @@ interface Case extends Partial<LeaderlessPartition> {
   readonly state: string
   /** The text after "orders-0 has no leader". */
   readonly why: string
-  /** The text after "To go on with", or null if there is nothing to choose. */
+  /** The text after "To elect", or null if no replica can be elected. */
   readonly means: string | null
 }
 
@@ -45,33 +45,33 @@ const cases: readonly Case[] = [
     up: [1],
     copies: [{ nodeId: 1, sizeBytes: 9000, missingCount: 1200 }],
     state: 'needsChoice',
-    why: '. Node 1 has lost at least 1,200 offsets to missing or damaged files.',
-    means: 'what is whole on node 1, and without the lost offsets',
+    why: '. Node 1 has lost at least 1,200 offsets to missing or corrupt files.',
+    means: 'node 1 with its intact records and lose the missing records',
   },
   {
-    it: 'the last whole replica has lost its files, and another one is down',
+    it: 'the last complete replica has lost its files, and another one is down',
     lastKnownElr: [1],
     up: [1, 2],
     copies: [{ nodeId: 1, sizeBytes: 0, missingCount: 1000 }, ...ends({ 2: 900 })],
     state: 'waitsForAll',
-    why: ': it waits for node 3, which may have more. Node 1 has lost at least 1,000 offsets to missing or damaged files. Node 2 has records up to offset 899.',
-    means: 'what node 2 has, and without what only node 3 may have',
+    why: ': it is waiting for node 3, which may have more records. Node 1 has lost at least 1,000 offsets to missing or corrupt files. Node 2 has records up to offset 899.',
+    means: 'node 2 and lose any records stored only on node 3',
   },
   {
-    it: 'the last whole replica is down',
+    it: 'the last complete replica is down',
     up: [2, 3],
     copies: ends({ 2: 900, 3: 0 }),
     state: 'waitsForWhole',
-    why: ': it waits for node 1, the only one known to have all of its records. Node 2 has records up to offset 899 and node 3 has no records.',
-    means: 'what node 2 has, and without what only node 1 has',
+    why: ': it is waiting for node 1, the only replica known to have all of its records. Node 2 has records up to offset 899 and node 3 has no records.',
+    means: 'node 2 and lose the records stored only on node 1',
   },
   {
-    it: 'the last whole replica is cut off, and tells what it has committed',
+    it: 'the last complete replica is isolated, and reports its high watermark',
     up: [2],
     copies: [...ends({ 2: 900 }), { ...ends({ 1: 1000 })[0]!, highWatermark: 990 }],
     state: 'waitsForWhole',
-    why: ': it waits for node 1, the only one known to have all of its records. Node 2 has records up to offset 899.',
-    means: 'what node 2 has, and without what only node 1 has (at least offsets 900 to 989)',
+    why: ': it is waiting for node 1, the only replica known to have all of its records. Node 2 has records up to offset 899.',
+    means: 'node 2 and lose the records stored only on node 1 (at least offsets 900 to 989)',
   },
   {
     it: 'several whole replicas are down, and nothing is known of the last copy',
@@ -79,22 +79,22 @@ const cases: readonly Case[] = [
     elr: [3],
     up: [2],
     state: 'waitsForWhole',
-    why: ': it waits for one of nodes 1 and 3, which have all of its records.',
-    means: 'what node 2 has, and without what only nodes 1 and 3 have',
+    why: ': it is waiting for one of nodes 1 and 3, which have all of its records.',
+    means: 'node 2 and lose the records stored only on nodes 1 and 3',
   },
   {
     it: 'every replica is down',
     isr: [1, 2, 3],
     state: 'waitsForWhole',
-    why: ': it waits for one of nodes 1, 2 and 3, which have all of its records.',
+    why: ': it is waiting for one of nodes 1, 2 and 3, which have all of its records.',
     means: null,
   },
   {
-    it: 'a whole replica has just come back',
+    it: 'a complete replica has just come back',
     elr: [2],
     up: [2, 3],
     state: 'electing',
-    why: ': node 2 has all of its records and will lead in a moment.',
+    why: ': node 2 has all of its records, and an election is in progress.',
     means: null,
   },
   {
@@ -103,16 +103,17 @@ const cases: readonly Case[] = [
     up: [1, 2],
     copies: ends({ 1: 950, 2: 700 }),
     state: 'waitsForAll',
-    why: ': it waits for node 3. Nodes 1 and 3 had all of its records, and may have lost the last ones. When all of them are back, the copy with most will lead. Node 2 has records up to offset 699.',
-    means: 'the best copy of nodes 1 and 2, and without what only node 3 may have',
+    why: ': it is waiting for node 3. Nodes 1 and 3 had all of its records, but may have lost the latest ones. When all of them are back, the replica with the longest log will be elected. Node 2 has records up to offset 699.',
+    means:
+      'the most complete replica among nodes 1 and 2 and lose any records stored only on node 3',
   },
   {
     it: 'the only copy in doubt is down',
     lastKnownElr: [1],
     up: [2],
     state: 'waitsForAll',
-    why: ': it waits for node 1. Node 1 had all of its records, and may have lost the last ones. When it is back, the copy with most will lead.',
-    means: 'what node 2 has, and without what only node 1 may have',
+    why: ': it is waiting for node 1. Node 1 had all of its records, but may have lost the latest ones. When it is back, the replica with the longest log will be elected.',
+    means: 'node 2 and lose any records stored only on node 1',
   },
   {
     it: 'the replica that lost its disk is down again',
@@ -120,11 +121,11 @@ const cases: readonly Case[] = [
     recovering: true,
     up: [2],
     state: 'waitsForAll',
-    why: ': it waits for node 1. Node 1 had all of its records, and may have lost them with a disk.',
-    means: 'what node 2 has, and without what only node 1 may have',
+    why: ': it is waiting for node 1. Node 1 had all of its records, but may have lost them in a disk failure.',
+    means: 'node 2 and lose any records stored only on node 1',
   },
   {
-    it: 'the last whole replica has lost its disk',
+    it: 'the last complete replica has lost its disk',
     replicas: [1, 2],
     lastKnownElr: [1],
     recovering: true,
@@ -132,17 +133,17 @@ const cases: readonly Case[] = [
     copies: ends({ 1: 0, 2: 1000 }),
     state: 'needsChoice',
     why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 has records up to offset 999.',
-    means: 'what node 2 has, and without what only node 1 had',
+    means: 'node 2 and lose the records that only node 1 had',
   },
   {
-    it: 'the last whole replica has lost its disk, as seen through the protocol of Kafka',
+    it: 'the last complete replica has lost its disk, as seen through the protocol of Kafka',
     replicas: [1, 2],
     lastKnownElr: [1],
     up: [1, 2],
     copies: sizes({ 1: 0, 2: 15_230 }),
     state: 'needsChoice',
     why: '. Node 1, which had all of its records, came back without them. Node 2 has 15,230 bytes of records.',
-    means: 'what node 2 has, and without what only node 1 had',
+    means: 'node 2 and lose the records that only node 1 had',
   },
   {
     it: 'only the empty disk is up',
@@ -152,17 +153,18 @@ const cases: readonly Case[] = [
     up: [1],
     copies: ends({ 1: 0 }),
     state: 'needsChoice',
-    why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 is down and may have some.',
-    means: 'an empty partition, and without what only node 1 had or node 2 may have',
+    why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 is down and may have some of the records.',
+    means:
+      'an empty replica and lose the records that only node 1 had and any stored only on node 2',
   },
   {
-    it: 'all copies are damaged',
+    it: 'all replicas are corrupt',
     replicas: [1, 2],
     lastKnownElr: [1, 2],
     up: [1, 2],
     state: 'needsChoice',
-    why: '. Nodes 1 and 2, which had all of its records, cannot lead: a copy is empty, damaged or still being examined.',
-    means: 'the best copy of nodes 1 and 2, and without what is lost',
+    why: '. Nodes 1 and 2, which had all of its records, cannot be elected: a replica is empty, corrupt or still being checked.',
+    means: 'the most complete replica among nodes 1 and 2 and lose the missing records',
   },
   {
     it: 'an older Kafka has an empty ISR',
@@ -170,14 +172,14 @@ const cases: readonly Case[] = [
     up: [2],
     state: 'needsChoice',
     why: ', and no node is known to have all of its records.',
-    means: 'what node 2 has, and without what only others had',
+    means: 'node 2 and lose the records that only other replicas had',
   },
   {
     it: 'there is no controller',
     up: [1, 2],
     hasController: false,
     state: 'noController',
-    why: ', and gets none while the cluster has no active controller.',
+    why: ', and none can be elected while the cluster has no active controller.',
     means: null,
   },
 ]
@@ -193,13 +195,13 @@ test.each(cases)('$it', ({ it: _, state, why, means, ...what }) => {
       means === null
         ? null
         : {
-            means: `To go on with ${means}`,
+            means: `To elect ${means}`,
             command: 'trimaran elect --type unclean --topic orders --partition 0',
           },
   })
 })
 
-test('nodes of 0.1.0 tell less on /status, and a partition that has a leader needs no explanation', () => {
+test('handles the smaller /status of 0.1.0, and does not explain a partition that has a leader', () => {
   const told = {
     ...orders({ isr: [1, 2] }),
     topicId: uuidFromBytes(new Uint8Array(16)),
@@ -218,13 +220,13 @@ test('nodes of 0.1.0 tell less on /status, and a partition that has a leader nee
     })
   expect(explain(told)).toMatchObject({
     state: 'waitsForWhole',
-    why: 'orders-0 has no leader: it waits for one of nodes 1 and 2, which have all of its records.',
+    why: 'orders-0 has no leader: it is waiting for one of nodes 1 and 2, which have all of its records.',
     choice: null,
   })
   expect(explain({ ...told, leader: 1 })).toBe(null)
 })
 
-test('the command finds the cluster that was asked, whatever a shell makes of its address', () => {
+test('the suggested command includes the bootstrap servers, quoted for the shell', () => {
   const commandWith = (servers: string): string | undefined =>
     explainLeaderless(orders({ up: [2] }), servers).choice?.command
   expect(commandWith('a:1,b:2')).toMatch(/ -b a:1,b:2$/)
@@ -241,7 +243,7 @@ test('a few partitions are explained one by one, each with its command', () => {
   const lines = leaderlessLines([...many('orders', 1), ...many('quiet', 1, { up: [] })], 'a:1')
   expect(lines).toEqual([
     expect.stringMatching(/^orders-0 has no leader: /),
-    '  To go on with what node 2 has, and without what only node 1 has: trimaran elect --type unclean --topic orders --partition 0 -b a:1',
+    '  To elect node 2 and lose the records stored only on node 1: trimaran elect --type unclean --topic orders --partition 0 -b a:1',
     expect.stringMatching(/^quiet-0 has no leader: /),
   ])
 })
@@ -254,7 +256,7 @@ test('of many partitions a few are explained, first those that need a choice, an
     expect.stringMatching(/^orders-0 has no leader/),
     expect.stringMatching(/^orders-1 has no leader/),
     '15 more partitions have no leader.',
-    'To go on with the best copies that are up, and without what only others have or had:',
+    'To elect the most complete running replicas and lose the records that they lack:',
     '  trimaran elect --type unclean --topic orders -b a:1',
     '  trimaran elect --type unclean --topic lost -b a:1',
   ])
@@ -266,7 +268,7 @@ test('of many partitions a few are explained, first those that need a choice, an
 })
 
 test.each([
-  ['recordsMayBeMissing', [3], 'waitsForAll', 'it waits for node 3, which may have more'],
+  ['recordsMayBeMissing', [3], 'waitsForAll', 'it is waiting for node 3, which may have more'],
   ['diverged', [1, 2], 'needsChoice', 'The logs of nodes 1 and 2 diverge'],
   ['corrupt', [2], 'needsChoice', 'Node 2 has lost records'],
   ['unreported', [2], 'electing', 'replica report of node 2'],

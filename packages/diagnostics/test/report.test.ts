@@ -16,14 +16,14 @@ const event = (id, time, kind, about, facts, cause = null) => ({
 })
 const frame = {
   title: 'A run',
-  headline: 'All is well.',
+  headline: 'The cluster is healthy.',
   severity: 'good',
   nodes: [1, 2],
   sinceMs: 0,
   untilMs: 10_000,
 }
 
-test('a fault is the first cause of what the nodes tell', () => {
+test('an injected fault is the root cause of the events that nodes report', () => {
   const page = reportOf({
     ...frame,
     events: [
@@ -35,7 +35,7 @@ test('a fault is the first cause of what the nodes tell', () => {
   expect(page).toMatch(/class="span bad" style="left:50\.02%;width:49\.98%"[^>]* href="#m9\.1"/)
 })
 
-test("users' text stays text, wherever it stands", () => {
+test('user-supplied text is escaped everywhere', () => {
   const text = '"><script>x</script>\x1b[2J\u202e'
   const page = reportOf({
     ...frame,

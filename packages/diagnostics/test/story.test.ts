@@ -13,7 +13,7 @@ import { lastVerdictOf, verdictOf } from '../src/verdict.ts'
 const second = 1000
 const hour = 3600 * second
 
-/** Returns a function that makes events, each with the next id of its teller. The teller `m` is the metadata log. */
+/** Returns an event factory that assigns sequential ids. The reporter `m` is the metadata log. */
 function journal() {
   let count = 0
   return (teller, time, kind, about, facts = {}, more = {}) => ({
@@ -98,8 +98,8 @@ function viewOf({
 
 const titles = events => incidentsOf(events).map(({ title }) => title)
 
-describe('the story', () => {
-  test('offsets and causes count before clocks, and the newest form of an event before earlier ones', () => {
+describe('the event history', () => {
+  test('offsets and causes take precedence over clocks, and the newest version of an event wins', () => {
     const tell = journal()
     const first = tell('m', 5000, 'topic.created', of('orders'))
     const next = tell('m', 1000, 'topic.deleted', of('orders'))
@@ -121,28 +121,28 @@ describe('the story', () => {
     ]
     expect(textOf(events)).toMatchInlineSnapshot(`
       "00:00:00  the disk of node 2 is full                                  31 MB free
-      00:09:26  └ probably: node 2 stopped without a shutdown          seen by 1 and 3
+      00:09:26  └ probably: node 2 crashed or was killed          seen by 1 and 3
         +50 ms    └ node 2 is fenced, because its link is gone
         +50 ms      └ 10,000 partitions of clicks moved from node 2 to node 1
         +50 ms      └ 10,000 partitions of clicks lost node 2 from their ISR
                                                                              2 in sync"
     `)
     expect(verdictOf(viewOf({ down: [2] }), events).why).toBe(
-      'Node 2 stopped without a shutdown, probably because the disk of node 2 is full.',
+      'Node 2 crashed or was killed, probably because the disk of node 2 is full.',
     )
   })
 
-  test('the peers that a cut-off node misses are not away', () => {
+  test('the peers that an isolated node cannot reach are not reported as down', () => {
     const tell = journal()
     const others = fencing(tell, 2, 0, { reason: 'sessionTimeout' })
     const own = [1, 3].map(peer => tell(2, 9 * second, 'peer.gone', peer, { isRefused: false }))
-    expect(titles(others)).toEqual(['Node 2 went silent'])
-    expect(titles([...others, ...own])).toEqual(['Node 2 is cut off from the other nodes'])
+    expect(titles(others)).toEqual(['Node 2 stopped responding'])
+    expect(titles([...others, ...own])).toEqual(['Node 2 is isolated from the other nodes'])
     const pause = tell(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 19 * second } })
-    expect(titles([...others, pause])).toEqual(['Node 2 stood still for 19 s'])
+    expect(titles([...others, pause])).toEqual(['Node 2 was paused for 19 s'])
   })
 
-  test('a leader of the quorum that was silent only until the election is not away for ever', () => {
+  test('a quorum leader that was unresponsive only until the election is not down forever', () => {
     const tell = journal()
     const lost = tell('m', 0, 'node.lost', 2, { reason: 'silent' })
     const facts = { leader: 1, epoch: 2, former: 2, reason: 'silent', votes: [1, 3] }
@@ -150,12 +150,12 @@ describe('the story', () => {
     const isOngoingAt = nowMs => incidentsOf(new Story(events, { nowMs }))[0].isOngoing
     expect([isOngoingAt(5 * second), isOngoingAt(hour)]).toEqual([true, false])
     expect(titles([...events, ...fencing(tell, 2, hour)])).toEqual([
-      'Node 2 went silent',
-      'Node 2 stopped without a shutdown',
+      'Node 2 stopped responding',
+      'Node 2 crashed or was killed',
     ])
   })
 
-  test('a restart that nobody has noticed is an absence, and not the end of an earlier pause', () => {
+  test('an unnoticed restart is a new absence, not the end of an earlier pause', () => {
     const tell = journal()
     const pause = tell(2, 2 * second, 'node.paused', 2, {}, { cost: { pauseMs: 2 * second } })
     const registered = tell('m', hour / 2, 'broker.registered', 2, { previous: 'unclean' })
@@ -168,20 +168,20 @@ describe('the story', () => {
       { cause: registered.id },
     )
     expect(titles([pause, registered, fenced])).toEqual([
-      'Node 2 stood still for 2 s',
-      'Node 2 stopped without a shutdown',
+      'Node 2 was paused for 2 s',
+      'Node 2 crashed or was killed',
     ])
   })
 
-  test('a write that a pause has held up does not make the disk slow', () => {
+  test('a write delayed by a process pause is not reported as a slow disk', () => {
     const tell = journal()
     const slow = waitMs => tell(2, 20 * second, 'disk.slow', 2, { waitMs })
     const pause = tell(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 9 * second } })
-    expect(titles([pause, slow(9800)])).toEqual(['Node 2 stood still for 9 s'])
+    expect(titles([pause, slow(9800)])).toEqual(['Node 2 was paused for 9 s'])
     expect(titles([pause, slow(15_000)])).toContain('The disk of node 2 is slow')
   })
 
-  test('an incident goes on until the last replica is back, and the next absence is another', () => {
+  test('an incident lasts until the last replica is back, and the next absence is a new one', () => {
     const tell = journal()
     const events = fencing(tell, 2, 0, { about: of('orders', 0, 1) })
     const back = tell('m', 60 * second, 'broker.unfenced', 2, { awayMs: 60 * second })
@@ -198,7 +198,7 @@ describe('the story', () => {
     ])
   })
 
-  test('10,000 effects of one kind are four rows, and the one that is asked for is among the rows', () => {
+  test('10,000 effects of one kind are four rows, which include the requested event', () => {
     const tell = journal()
     const events = fencing(tell, 2, 0)
     const facts = { type: 'classic', members: 1, partition: 0 }
@@ -209,7 +209,7 @@ describe('the story', () => {
     expect(textOf(story, { event: events.at(-1).id })).toContain('group g9999 has')
   })
 
-  test('a short retention is a harmful change only if it is a change', () => {
+  test('a short retention is reported only if it was lowered after creation', () => {
     const tell = journal()
     const created = tell('m', hour, 'topic.created', of('orders'), {
       partitions: 1,
@@ -234,13 +234,13 @@ describe('the story', () => {
     ])
   })
 
-  test('an event of a later release is told by its kind', () => {
+  test('an event from a newer release is described by its kind', () => {
     const tell = journal()
     for (const kind of ['share.expired', 'constructor', 'partition.leader'])
-      expect(tellingOf(tell(2, 0, kind, {})).sentence).toBe(`Node 2 tells of ${kind}`)
+      expect(tellingOf(tell(2, 0, kind, {})).sentence).toBe(`Node 2 reported ${kind}`)
   })
 
-  test('whatever the order, the clocks and the causes, each cause is told before its effects', () => {
+  test('causes precede their effects for any order, clock skew and cause links', () => {
     const kinds = fc.constantFrom(
       ['peer.gone', { isRefused: true }],
       ['peer.back', { awayMs: 5 }],
@@ -314,16 +314,22 @@ describe('the verdict', () => {
   })
 
   test.each([
-    [{}, 'All is well. Any one node may fail.'],
-    [{ silent: [1] }, 'Node 1 does not answer, and leads 1 partition.'],
+    [{}, 'The cluster is healthy. It can tolerate the failure of any one node.'],
+    [{ silent: [1] }, 'Node 1 is not responding, and leads 1 partition.'],
     [
       { down: [2], leader: -1, replicas: [2], isr: [] },
-      'orders-0 has no leader. It waits for node 2.',
+      'orders-0 has no leader. It is waiting for node 2.',
     ],
-    [{ down: [2], isr: [1], isBelowMinimum: true }, 'orders refuses writes.'],
-    [{ silent: [2, 3], hasLeader: false }, 'No leader can be elected: 1 of 3 voters answers.'],
-    [{ silent: [2, 3], hasLeader: false, via: 1 }, 'Node 1 reaches no other node.'],
-    [{ hasLeader: false }, 'The quorum has no leader, although a majority of its voters runs.'],
+    [{ down: [2], isr: [1], isBelowMinimum: true }, 'orders rejects writes.'],
+    [
+      { silent: [2, 3], hasLeader: false },
+      'No quorum leader can be elected: 1 of 3 voters is available.',
+    ],
+    [{ silent: [2, 3], hasLeader: false, via: 1 }, 'Node 1 cannot reach any other node.'],
+    [
+      { hasLeader: false },
+      'The quorum has no leader, although a majority of its voters is running.',
+    ],
   ])('without a journal, %j is: %s', (state, sentence) => {
     expect(verdictOf(viewOf(state), []).sentence).toBe(sentence)
   })
@@ -427,7 +433,7 @@ describe('the verdict', () => {
     })
   })
 
-  test('the replicas of a move are not behind', () => {
+  test('the new replicas of a reassignment are not reported as out of sync', () => {
     const move = journal()('m', 0, 'reassign.started', of('orders'), { adding: [3], removing: [] })
     const view = viewOf({ isr: [1, 2] })
     expect([verdictOf(view, []).rule, verdictOf(view, [move]).rule]).toEqual(['fragile', 'well'])
@@ -453,20 +459,20 @@ describe('the verdict', () => {
     expect([rule, remedies[0]]).toEqual(['recordsLost', remedy])
   })
 
-  test('a disk is soon full only until its estimate has passed, and an old report of a slow one says nothing', () => {
+  test('a disk-full estimate expires, and an old slow-disk report is ignored', () => {
     const tell = journal()
     const events = [
       tell('m', 0, 'disk.reported', 3, { state: 'slow', waitMs: 2000 }),
       tell(2, hour, 'disk.low', 2, { usableBytes: 1e9, fullInMs: 600 * second }),
     ]
     expect(verdictOf(viewOf({ nowMs: hour + 60 * second }), events)).toMatchObject({
-      sentence: 'At this rate, the disk of node 2 is full in about 9 min.',
+      sentence: 'At this rate, the disk of node 2 will be full in about 9 min.',
       others: [],
     })
     expect(verdictOf(viewOf({ nowMs: 2 * hour }), events).rule).toBe('well')
   })
 
-  test('a slow disk does not hide a node that is away', () => {
+  test('a slow disk does not hide a node that is down', () => {
     const slow = journal()(1, hour, 'disk.slow', 1, { waitMs: 1100 })
     expect(verdictOf(viewOf(), [slow]).rule).toBe('slowDisk')
     expect(verdictOf(viewOf({ down: [2] }), [slow])).toMatchObject({
@@ -475,22 +481,22 @@ describe('the verdict', () => {
     })
   })
 
-  test('a node that has died alone is told with its error and no promise, unless it died of its shutdown', () => {
+  test('a single crashed node is reported with its error and no safety claim, unless it was shutting down', () => {
     const tell = journal()
     const stopping = tell(1, 0, 'node.stopping', 1)
     const died = tell(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
     expect(lastVerdictOf([died])).toMatchObject({
-      why: 'Node 1 ended with an error: fsync failed.',
+      why: 'Node 1 exited with an error: fsync failed.',
       safe: null,
     })
     expect(lastVerdictOf([stopping, died]).rule).toBe('well')
   })
 
-  test('the stop of the whole cluster is not what was wrong with it', () => {
+  test('a shutdown of the whole cluster is not reported as the problem', () => {
     const tell = journal()
     const stops = (...nodes) => nodes.map(node => tell(node, hour + node, 'node.stopping', node))
     expect(lastVerdictOf([...fencing(tell, 2, 0), ...stops(1, 3)])).toMatchObject({
-      why: 'Node 2 stopped without a shutdown.',
+      why: 'Node 2 crashed or was killed.',
       atMs: hour + 1,
     })
     expect(lastVerdictOf(stops(1, 2, 3)).rule).toBe('well')

@@ -1,4 +1,4 @@
-/** Events in the making: records of one change that differ only in their partition are gathered into one event. */
+/** Draft events. Records of one change that differ only by partition are merged into one event. */
 import type {
   About,
   Asked,
@@ -14,22 +14,25 @@ import { rangesOf } from './partition-ranges.ts'
 type Kind = keyof ReplicatedFacts
 type Growing<T> = { -readonly [K in keyof T]: T[K] }
 
-/** A client may choose a name of 1 kB, and a list of throttled replicas may have megabytes. Every topic's name fits. */
+/**
+ * A client-chosen name can be 1 kB, and a list of throttled replicas several megabytes. Any topic
+ * name fits.
+ */
 const textLengthMax = 255
 
 export const cut = <T extends string | null>(text: T): T | string =>
   text === null || text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}…`
 
-/** The cause of a draft is another draft of its change, or else what the stamp names. */
+/** A draft's cause: another draft of the same change, or the motive in the entry's stamp. */
 export type Origin = Draft | Motive
 
 export class Draft<K extends Kind = Kind> {
   readonly kind: K
   readonly facts: Growing<ReplicatedFacts[K]>
   readonly origin: Origin
-  /** The place among the drafts of its change. */
+  /** The index among the drafts of its change. */
   readonly number: number
-  /** The partitions of each topic. An empty list stands for the whole topic. */
+  /** The partitions of each topic. An empty list means the whole topic. */
   readonly topics = new Map<string, number[]>()
   nodes: readonly NodeId[] = []
   group: string | null = null
@@ -48,7 +51,7 @@ export class Draft<K extends Kind = Kind> {
     if (partition !== undefined) partitions.push(partition)
   }
 
-  /** Adds nodes to `about`, and returns a list of the facts with them. */
+  /** Adds `nodes` to `about`, and returns their union with `list`. */
   withNodes(list: readonly NodeId[], nodes: readonly NodeId[]): readonly NodeId[] {
     this.nodes = union(this.nodes, nodes)
     return union(list, nodes)
@@ -73,10 +76,13 @@ const union = (list: readonly NodeId[], nodes: readonly NodeId[]): readonly Node
 
 export class Drafts {
   readonly asker: Asker | null
-  /** The part of the facts that names the client. */
+  /** The facts that identify the requesting client. */
   readonly asked: Asked
   readonly #drafts = new Map<string, Draft>()
-  /** Thousands of records in a row want the same drafts, and a fail-over should not wait for their keys to be hashed. */
+  /**
+   * Caches the last draft of each kind. Thousands of consecutive records share a draft, and hashing
+   * their keys would delay a failover.
+   */
   readonly #last = new Map<Kind, { origin: Origin; key: string; draft: Draft }>()
 
   constructor(asker: Asker | null) {
@@ -84,7 +90,7 @@ export class Drafts {
     this.asked = asker === null ? {} : { client: { id: asker.clientId, host: asker.host } }
   }
 
-  /** Returns the draft of this kind, origin and key. If it is new, `facts` makes its first facts. */
+  /** Returns the draft with this kind, origin and key. `facts` initializes a new one. */
   of<K extends Kind>(
     kind: K,
     origin: Origin,
@@ -104,7 +110,7 @@ export class Drafts {
     return draft
   }
 
-  /** Appends the events to those that the entry at `offset` has already. A cause comes before its effects. */
+  /** Appends the drafts to the events of the entry at `offset`, causes before their effects. */
   end({ time, node }: Stamp, offset: Offset, events: ClusterEvent[]): void {
     const drafts = [...this.#drafts.values()]
     const settings = drafts.filter(({ kind }) => kind === 'config.changed')
@@ -135,7 +141,10 @@ export class Drafts {
   }
 }
 
-/** The events of settings are made last, so an election that a setting has allowed finds its cause only now. */
+/**
+ * Config events are drafted last, so an election enabled by a config change can only be linked to
+ * it here.
+ */
 function originOf({ origin, topics }: Draft, settings: readonly Draft[]): Origin {
   if (origin instanceof Draft || origin.reason !== 'configChanged') return origin
   const [topic = ''] = topics.keys()

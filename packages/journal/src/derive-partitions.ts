@@ -1,4 +1,4 @@
-/** The events of a record that changes a partition: its reassignment, its leader and its ISR. */
+/** Derives reassignment, leader and ISR events from a partition change record. */
 import { type NodeId, noLeader, type PartitionReason, type ReplicatedFacts } from '@trimaran/common'
 import {
   type Image,
@@ -24,7 +24,7 @@ interface Why {
 const without = (ids: readonly NodeId[], others: readonly NodeId[]): readonly NodeId[] =>
   ids.filter(id => !others.includes(id))
 
-/** `time` is that of the record's entry. */
+/** `time` is the timestamp of the record's entry. */
 export function derivePartitionChange(
   drafts: Drafts,
   record: PartitionChangeRecord,
@@ -39,7 +39,8 @@ export function derivePartitionChange(
   const stamped: Why = { origin: motive, reason: motive.reason ?? 'unknown' }
   const asked = motive.reason === 'reassignment' ? deriveMoveAsked(changed) : null
   const why = asked === null ? stamped : { ...stamped, origin: asked }
-  // A replica that catches up may end a move, which then takes the leadership and the old replicas away.
+  // A replica that catches up may complete a reassignment, which in turn moves leadership and
+  // removes the old replicas.
   const isrAfter = record.isr ?? before.isr
   if (why.reason === 'caughtUp') deriveIsr(changed, 'isr.expanded', isrAfter, why)
   const ended = asked?.kind === 'reassign.cancelled' ? null : deriveMoveEnd(changed, why)
@@ -95,7 +96,9 @@ function deriveMoveEnd({ drafts, topic, before, record }: Changed, why: Why): Dr
   return draft
 }
 
-/** Returns the draft of an election. A record that names the same leader again only begins a new epoch. */
+/**
+ * Returns the draft of an election. A record that repeats the current leader only bumps the epoch.
+ */
 function deriveLeader(changed: Changed, image: Image, { origin, reason }: Why): Draft | null {
   const { drafts, topic, before, record } = changed
   const { leader = before.leader } = record
@@ -129,7 +132,8 @@ function electionRule(
   if (isWhole && (record.isr ?? isr).length > 1) return 'isr'
   if (isWhole && isr.includes(leader)) return 'isr'
   if (elr?.includes(leader) === true) return 'elr'
-  // After a lost disk the partition is `recovering` already, and only an unclean election gives it a leader.
+  // After a lost disk the partition is `recovering` already, and only an unclean election gives it
+  // a leader.
   if (recovering) return 'outOfSync'
   // A recovery election may also choose a replica that was out of sync.
   return isWhole && former !== noLeader ? 'isr' : 'compared'
@@ -173,7 +177,7 @@ function deriveIsr(
   if (nodes.length === 0) return
   const inSync = isr.length
   let draft: Draft<'isr.shrunk'> | Draft<'isr.expanded'>
-  // Readers follow each replica, so all partitions of an event have lost, or gained, the same nodes.
+  // Readers track each replica, so all partitions in an event must lose or gain the same nodes.
   const same = nodes.toSorted((a, b) => a - b).join()
   if (kind === 'isr.shrunk') {
     draft = drafts.of(kind, origin, same, () => ({ removed: [], reason, inSync }))

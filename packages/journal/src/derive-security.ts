@@ -1,9 +1,12 @@
-/** The events of ACLs, users, quotas, tokens and the format. Facts are copied field by field, so no key of a credential is among them. */
+/**
+ * Derives events for ACLs, users, quotas, tokens and the metadata format. Facts are copied field by
+ * field, so that credential keys can never leak into an event.
+ */
 import type { AclFacts } from '@trimaran/common'
 import { type Image, type MetadataRecord, quotaEntityKey } from '@trimaran/metadata'
 import { cut, type Drafts } from './derive-drafts.ts'
 
-/** One request may write 10,000 of them. An event names so many, and counts all. */
+/** One request may write 10,000 records. An event lists this many and counts all of them. */
 const namedMax = 20
 
 const withOne = <T>(list: readonly T[], item: T): readonly T[] =>

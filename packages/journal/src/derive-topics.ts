@@ -1,4 +1,4 @@
-/** The events of topics that are created, grown or deleted, and of settings. */
+/** Derives events for created, expanded and deleted topics, and for config changes. */
 import type { ConfigChangeFacts, ReplicatedFacts } from '@trimaran/common'
 import {
   configDefOf,
@@ -17,7 +17,10 @@ import {
 } from '@trimaran/metadata'
 import { cut, type Draft, type Drafts } from './derive-drafts.ts'
 
-/** A topic has fewer keys. A broker has any number, since a key may name a listener. */
+/**
+ * More than a topic has keys. A broker can have any number, because keys can include listener
+ * names.
+ */
 const changesMax = 100
 
 interface Settings {
@@ -26,7 +29,10 @@ interface Settings {
   readonly changes: ConfigChangeFacts[]
 }
 
-/** A topic or a resource is many records, so their events are drafted at the end of the change. Equal ones are one event. */
+/**
+ * One topic or resource spans many records, so its event is drafted at the end of the change.
+ * Identical changes are merged into one event.
+ */
 export class TopicChanges {
   readonly #drafts: Drafts
   readonly #partitions = new Map<string, { from: number; to: number; replicationFactor: number }>()
@@ -44,7 +50,7 @@ export class TopicChanges {
     else if (record.kind === 'removeTopic') this.#remove(record.topicId, before)
     else if (record.kind === 'replicaDeletion') this.#addDeletion(record, before, motive)
     else if (record.kind === 'config') {
-      // What a new controller writes by itself repeats its own configuration, and changes nothing.
+      // Ignore the records in which a new controller only repeats its static configuration.
       const isOfNewTopic = record.resourceType === 'topic' && this.#created.has(record.resourceName)
       if (isOfNewTopic || motive.reason === 'configChanged') this.#addSetting(record, before)
     }

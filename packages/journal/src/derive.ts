@@ -19,15 +19,20 @@ interface Change {
 }
 
 /**
- * Turns committed entries into events. They depend on nothing but the log, so every node gives an event the same id and
- * the same facts. An entry without a stamp, which a controller of an earlier release wrote, has no time and gives none.
+ * Turns committed metadata entries into events. Events depend only on the log, so their ids and
+ * facts are the same on every node. Entries from older releases have no stamp, hence no time, and
+ * produce no events.
  *
- * The events that a stamp names come at once. Those of the records come with the last entry of their change, so that a
- * fencing of any size is one event of each kind. If a controller is lost before that, its successor's first entry ends it.
+ * Events listed in a stamp are emitted immediately. Events derived from records are emitted with
+ * the last entry of their change, so a fencing of any size yields one event of each kind. If the
+ * controller fails mid-change, its successor's first entry ends the change.
  */
 export class EventDeriver implements EntryObserver {
   readonly #emit: (event: ClusterEvent) => void
-  /** Changes that go on in a later entry, by the offset of their first. A controller has two for each broker at most. */
+  /**
+   * Changes that continue in a later entry, keyed by their first offset. A controller has at most
+   * two per broker.
+   */
   readonly #open = new Map<Offset, Change>()
   #entry: { readonly stamp: Stamp; readonly change: Change; index: number } | null = null
 
@@ -35,12 +40,14 @@ export class EventDeriver implements EntryObserver {
     this.#emit = emit
   }
 
-  /** True between the entries of one change. A node that began to read here would miss a part of it. */
+  /**
+   * True between the entries of one change. A node that started reading here would miss part of it.
+   */
   get isInChange(): boolean {
     return this.#open.size > 0
   }
 
-  /** The next entry does not follow the last one. */
+  /** Called when the next entry will not be contiguous with the last one. */
   reset(): void {
     this.#open.clear()
     this.#entry = null

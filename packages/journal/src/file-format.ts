@@ -1,7 +1,9 @@
-/** The journal's files and DescribeEvents have one event a line, as JSON (docs/internals/journal.md). */
+/** Journal files and DescribeEvents hold one JSON event per line (docs/internals/journal.md). */
 import type { ClusterEvent, EventId, Offset } from '@trimaran/common'
 
-/** Each stream has room of its own, so that 10,000 restless groups cannot push the story of a node out. */
+/**
+ * Each stream has its own size limit, so that 10,000 rebalancing groups cannot evict node events.
+ */
 export const streams = ['metadata', 'node', 'clients'] as const
 export type Stream = (typeof streams)[number]
 
@@ -28,8 +30,8 @@ export function parseFileName(name: string): { stream: Stream; number: number } 
 }
 
 /**
- * Returns the events in the order of their lines. Files are not synced, so a line may be torn or zeroed. Such a line is
- * passed over, like one of a later format. An event of an unknown kind is kept.
+ * Returns the events in line order. Journal files are not fsynced, so a line may be torn or zeroed.
+ * Such lines are skipped, as are those of a newer format. Events of unknown kinds are kept.
  */
 export const parseLines = (text: string): ClusterEvent[] =>
   text.split('\n').flatMap(line => parseLine(line) ?? [])
@@ -44,11 +46,13 @@ function parseLine(line: string): ClusterEvent | null {
   }
 }
 
-/** An event that has gone on is written again under its id, and the later line replaces the earlier one. */
+/**
+ * An updated event is written again with the same id, and the later line replaces the earlier one.
+ */
 export function latestOfEach(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const byKey = new Map<string, ClusterEvent>()
   for (const event of events) {
-    // A recovered quorum may use an offset a second time.
+    // After a quorum recovery, an offset can be reused.
     const key = `${event.id} ${event.time}`
     const known = byKey.get(key)
     if (known === undefined || lastTimeOf(event) >= lastTimeOf(known)) byKey.set(key, event)

@@ -1,17 +1,20 @@
-/** Folds the repeats of a local event into one, so that a flapping link or a restless group cannot flood a journal. */
+/**
+ * Folds repeats of a local event into one, so that a flapping link or an unstable group cannot
+ * flood the journal.
+ */
 import type { About, ClusterEvent, Cost, EventKind, PartitionRange } from '@trimaran/common'
 
 export interface Folding {
   /** Events with the same key are repeats of each other. */
   readonly key: string
-  /** So many repeats within the window are events of their own. The last of them takes in the rest. */
+  /** This many repeats per window are separate events. The last one absorbs the rest. */
   readonly apartCount: number
   readonly windowMs: number
 }
 
 const minuteMs = 60_000
 const usual = { apartCount: 5, windowMs: minuteMs }
-/** One cause may strike thousands of partitions, which are then one event for each topic. */
+/** One cause may affect thousands of partitions, which are folded into one event per topic. */
 const atOnce = { apartCount: 1, windowMs: minuteMs }
 
 const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
@@ -23,7 +26,7 @@ const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
   'segments.deleted': { apartCount: 1, windowMs: 60 * minuteMs },
 }
 
-/** These facts are added up. All others are those of the last repeat. */
+/** These facts are summed. All others are taken from the last repeat. */
 const sums = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as const
 
 export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding {
@@ -34,13 +37,16 @@ export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding 
   return { key, ...(rule ?? usual) }
 }
 
-/** Each repeat costs as much as the event is long, so thousands of scattered partitions become several events. */
+/**
+ * Each repeat rewrites the whole event, so thousands of scattered partitions are split into several
+ * events.
+ */
 const runsMax = 64
 
 export const mayTakeIn = ({ about }: ClusterEvent): boolean =>
   (about.topics?.[0]?.partitions?.length ?? 0) < runsMax
 
-/** Returns `earlier` with `later` taken in. It keeps its id, its time and its cause. */
+/** Merges `later` into `earlier`, which keeps its id, time and cause. */
 export function amended(
   earlier: ClusterEvent,
   later: ClusterEvent,

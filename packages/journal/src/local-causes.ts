@@ -1,6 +1,7 @@
 /**
- * Finds the cause of a local event among those that its node has seen. A broker acts on metadata and not on events, so
- * it cannot name the cause itself. But the last change of a partition that the node has applied is the one it acts on.
+ * Finds the cause of a local event among the events its node has seen. A broker acts on metadata
+ * rather than events, so it cannot name the cause itself. However, it always acts on the last
+ * partition change that the node has applied.
  */
 import type {
   About,
@@ -17,13 +18,13 @@ import type { Stream } from './file-format.ts'
 export interface Past {
   readonly nodeId: NodeId
   readonly time: number
-  /** Returns the newest event of a stream that fulfils the condition. */
+  /** Returns the newest event of a stream that matches the predicate. */
   find(stream: Stream, fulfils: (event: ClusterEvent) => boolean): ClusterEvent | undefined
 }
 
 export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['certainty'] } | null
 
-/** A change of the retention explains the deletions of this time. */
+/** Deletions within this time of a retention change are attributed to it. */
 const retentionChangeMs = 3_600_000
 
 export function causeOf(event: NewEvent, past: Past): Cause {
@@ -117,7 +118,7 @@ function endOfRefusal(
   )
 }
 
-/** True if the event has changed the partition's ISR in that way, or the least size that the ISR must have. */
+/** True if the event changed the partition's ISR in that direction, or its min.insync.replicas. */
 function changesMinIsr(event: ClusterEvent, about: About, way: EventKind): boolean {
   if (event.kind === way || event.kind === 'topic.created') return hasPartition(event, about)
   return changesSetting(event, about, /^min\.insync\.replicas$/)
@@ -135,7 +136,10 @@ function retentionChangeOf(about: About, past: Past): Cause {
     : null
 }
 
-/** The event does not have the default, so a limit that replaces it, or that it replaces, counts as a shorter one. */
+/**
+ * The event does not include the default value, so a change from or to the default counts as
+ * shortening.
+ */
 function shortensRetention({ key, from, to }: ConfigChangeFacts): boolean {
   if (!/retention\.(ms|bytes)$/.test(key) || Number(to) < 0) return false
   return from === null || to === null || Number(from) < 0 || Number(to) < Number(from)
@@ -147,7 +151,9 @@ const changesSetting = (event: ClusterEvent, about: About, key: RegExp): boolean
   Array.isArray(event.facts.changes) &&
   event.facts.changes.some((change: { key?: string } | null) => key.test(change?.key ?? ''))
 
-/** Thousands of local events may each search one event that names thousands of topics. */
+/**
+ * An index, because thousands of local events may each search an event with thousands of topics.
+ */
 const indexes = new WeakMap<ClusterEvent, ReadonlyMap<string, TopicPartitions>>()
 const indexedFrom = 16
 

@@ -1,4 +1,6 @@
-/** The lines of a node's log that follow from its events. Operators and programs search for the phrases, so they stay. */
+/**
+ * Maps events to log lines. Operators and tools search for these phrases, so avoid changing them.
+ */
 import type {
   ClusterEvent,
   EventFacts,
@@ -16,7 +18,7 @@ export interface LogLine {
   readonly fields: Fields
 }
 
-export const diskRemedy = 'delete topics or records, shorten their retention, or grow the volume'
+export const diskRemedy = 'delete topics or records, shorten their retention, or expand the volume'
 
 const damagePhrases = {
   corrupt: 'replica damaged',
@@ -27,11 +29,16 @@ const damagePhrases = {
   missingEnd: 'end of a log is missing',
 } as const
 
-/** What a loss of power has taken from a log's unsynced end is only a warning: the other replicas have it. */
+/**
+ * Losing the unflushed tail of a log in a power failure is only a warning, because other replicas
+ * have it.
+ */
 const levelOfLoss = (details: Fields): LogLevel =>
   details['isOfUnsyncedTail'] === true ? 'warn' : 'error'
 
-/** A kind that is missing here has no line, or one that the process, its links or the asked broker write with more knowledge. */
+/**
+ * Kinds that are missing here are either not logged, or logged with more detail where they occur.
+ */
 const wordsOf: {
   readonly [Kind in EventKind]?:
     | Words
@@ -45,7 +52,7 @@ const wordsOf: {
   'controller.resigned': ({ epoch }) => ['info', 'controller resigned', { quorumEpoch: epoch }],
   'broker.registered': ['info', 'broker registered'],
   'broker.unfenced': ['info', 'broker unfenced'],
-  'broker.stopping': ['info', 'broker hands over'],
+  'broker.stopping': ['info', 'broker began controlled shutdown'],
   'broker.fenced': ({ reason }) => [
     'info',
     'broker fenced',
@@ -59,14 +66,14 @@ const wordsOf: {
   'isr.expanded': ['info', 'isr expanded'],
   'records.lost': ({ reason }) => [
     'warn',
-    reason === 'diskLost' ? 'a lost disk had the last whole replica' : 'unclean leader elected',
+    reason === 'diskLost' ? 'last complete replica was on a lost disk' : 'unclean leader elected',
   ],
   'reassign.completed': ['info', 'reassignment completed'],
   'node.died': ({ code }) => [
     'fatal',
     code === 'AssertionError' ? 'invariant broken, node halts' : 'node halts',
   ],
-  'node.paused': ['warn', 'node stood still'],
+  'node.paused': ['warn', 'node was paused'],
   'peer.gone': ['info', 'peer is gone'],
   'disk.low': ({ usableBytes, reserveBytes }) =>
     (usableBytes ?? 0) < 2 * (reserveBytes ?? 0)
@@ -74,33 +81,31 @@ const wordsOf: {
       : ['info', 'disk is filling up'],
   'disk.full': ({ state }) => [
     'error',
-    state === 'full'
-      ? 'disk is full, producers are refused'
-      : 'disk is full, its reserve is used up',
+    state === 'full' ? 'disk is full, writes are rejected' : 'disk is full, its reserve is used up',
     { hint: diskRemedy },
   ],
-  'disk.freed': ({ was }) => (was === 'full' ? ['info', 'disk has room again'] : null),
+  'disk.freed': ({ was }) => (was === 'full' ? ['info', 'disk has free space again'] : null),
   'disk.slow': ['warn', 'disk is slow'],
   'disk.hung': ['error', 'disk is hung'],
   'disk.resumed': ['info', 'disk has resumed'],
   'storage.error': ['warn', 'storage error'],
   'disk.recovered': ['info', 'disk is fast again'],
-  'writes.refused': ['warn', 'writes are refused'],
-  'writes.resumed': ['info', 'writes are no longer refused'],
+  'writes.refused': ['warn', 'writes are rejected'],
+  'writes.resumed': ['info', 'writes are accepted again'],
   'log.truncated': ['info', 'follower truncated its log'],
   'replica.damaged': ({ reason }, details) => [levelOfLoss(details), damagePhrases[reason]],
   'replica.readable': ['info', 'replica is readable again'],
-  'replica.reset': ['warn', 'damaged replica begins anew'],
+  'replica.reset': ['warn', 'rebuilding corrupt replica'],
   'replica.salvaged': ({ reason }, details) =>
     reason === 'missing'
-      ? [levelOfLoss(details), 'partition goes on without its missing records']
+      ? [levelOfLoss(details), 'partition continues without its missing records']
       : null,
   'segments.deleted': ['debug', 'segments deleted'],
   'group.rebalancing': ['info', 'group rebalance begins'],
   'group.rebalanced': ({ members }) => ['info', members > 0 ? 'group is stable' : 'group is empty'],
   'group.stalled': ['warn', 'group commits no progress'],
   'group.resumed': ['info', 'group is no longer stalled'],
-  'share.archived': ['warn', 'poison archived'],
+  'share.archived': ['warn', 'records archived at delivery limit'],
   'share.reset': ({ reason }) => [
     'warn',
     reason === 'stateLost'
@@ -114,15 +119,15 @@ const wordsOf: {
     reason === 'timeout' ? 'transaction timed out' : 'transaction fenced',
   ],
   'transaction.slow': ['warn', 'transaction is slow to complete'],
-  'transaction.hanging': ['warn', 'open transaction holds readers back'],
-  'transaction.released': ['info', 'transaction no longer holds readers back'],
+  'transaction.hanging': ['warn', 'open transaction blocks consumers'],
+  'transaction.released': ['info', 'transaction no longer blocks consumers'],
   'journal.gap': ['info', 'journal has a gap'],
 }
 
 type Logged = Pick<ClusterEvent, 'kind' | 'about' | 'facts'> &
   Partial<Pick<ClusterEvent, 'id' | 'cause' | 'by' | 'cost'>>
 
-/** Returns null for an event without a line. The fields are flat, and `details` come last. */
+/** Returns null for an event that is not logged. Fields are flat, and `details` override facts. */
 export function logLineOf(event: Logged, details: Fields = {}): LogLine | null {
   const entry = wordsOf[event.kind]
   const words = typeof entry === 'function' ? entry(event.facts as never, details) : entry
@@ -139,7 +144,7 @@ export function logLineOf(event: Logged, details: Fields = {}): LogLine | null {
 
 const isNested = (value: unknown): boolean => Array.isArray(value) && typeof value[0] === 'object'
 
-/** A line names at most this many topics, and of each this many runs of partitions. */
+/** A line lists at most this many topics, and this many partition ranges per topic. */
 const namedMax = 10
 
 function subjectOf({ kind, about }: Logged): Fields {

@@ -1,4 +1,4 @@
-/** Events name partitions as runs of numbers, so that 10,000 of one topic take a few bytes. */
+/** Events list partitions as ranges, so that 10,000 partitions of a topic take a few bytes. */
 import type { About, PartitionRange } from '@trimaran/common'
 
 export function rangesOf(partitions: Iterable<number>): PartitionRange[] {
@@ -14,7 +14,7 @@ export function rangesOf(partitions: Iterable<number>): PartitionRange[] {
 export const countOf = (ranges: readonly PartitionRange[]): number =>
   ranges.reduce((count, [first, last]) => count + last - first + 1, 0)
 
-/** Says whether an event concerns a topic, or one partition of it. */
+/** Returns true if an event concerns the topic, or the given partition of it. */
 export const concerns = (about: About, topic: string, partition?: number): boolean =>
   (about.topics ?? []).some(
     ({ name, partitions }) =>

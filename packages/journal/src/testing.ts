@@ -1,7 +1,10 @@
 import type { LogEvent, NewEvent, Tell } from '@trimaran/common'
 import { logLineOf } from './log-lines.ts'
 
-/** The port for the test of a part without its node: it writes the log's lines, and keeps the events in `told`. */
+/**
+ * An event port for testing a component without a node. It logs each event and appends it to the
+ * array.
+ */
 export const tellTo =
   (logEvent: LogEvent, told: NewEvent[] = []): Tell =>
   event => {

@@ -30,7 +30,7 @@ const events = fc.array(
   fc.tuple(text, text).map(([group, reason]) => ({ ...base, about: { group }, facts: { reason } })),
 )
 
-test('the promised line is read, with a kind and a fact that come later', () => {
+test('parses the stable format, including unknown kinds and facts', () => {
   const line =
     '{"v":1,"id":"m48211.1","time":1798339856465,"node":3,"kind":"of.tomorrow","about":{"topics":[{"name":"a","partitions":[[0,7]]}]},' +
     '"cause":"m48211.0","certainty":"known","by":null,"facts":{"new":true},"cost":{"pauseMs":52}}\n'
@@ -77,7 +77,7 @@ test.each([
   expect(parseLines(JSON.stringify({ ...base, ...change }))).toEqual([])
 })
 
-test('the latest form of an event counts, and an offset that is used again is another event', () => {
+test('the latest version of an event wins, and a reused offset is a separate event', () => {
   const later = { ...base, lastTime: 2000 }
   const again = { ...base, time: 5000 }
   expect(latestOfEach([base, later, base, again])).toEqual([later, again])

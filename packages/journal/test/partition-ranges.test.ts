@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { concerns, countOf, rangesOf } from '../src/partition-ranges.ts'
 
-test('neighbours become one run, in any order and with repeats', () => {
+test('adjacent partitions merge into one range, in any order and with duplicates', () => {
   expect(rangesOf([7, 1, 2, 0, 2, 10])).toEqual([
     [0, 2],
     [7, 7],

@@ -1,4 +1,4 @@
-/** Reads what a plan is made from: the brokers with their racks and room, and the partitions with their sizes. */
+/** Reads the planner's input: brokers with racks and free space, and partitions with sizes. */
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { permittedTopics } from '../client.ts'
@@ -12,21 +12,24 @@ export interface LaidBroker extends Target {
   readonly isCordoned: boolean
 }
 
-/** For a partition that is moving, `replicas` is its target. Otherwise they are equal to `from`. */
+/** During a reassignment, `replicas` is the target assignment. Otherwise it equals `from`. */
 export interface LaidPartition extends PlannedMove {
-  /** All its replicas, those that come and those that go. */
+  /** All current replicas, including those being added or removed. */
   readonly holders: readonly number[]
   readonly leader: number
   readonly isMoving: boolean
 }
 
 export interface Layout {
-  /** The registered brokers, and those that only partitions still name. */
+  /** The registered brokers, plus unregistered ones that still appear in an assignment. */
   readonly brokers: readonly LaidBroker[]
   readonly partitions: readonly LaidPartition[]
 }
 
-/** A plan leaves an eighth of a volume free, and at most this much. A node's default reserve is never larger. */
+/**
+ * A plan leaves an eighth of each volume free, up to this limit. A node's default disk reserve is
+ * never larger.
+ */
 const keptFreeBytesMax = 512 * 1024 * 1024
 
 export async function readLayout(client: ClusterClient): Promise<Layout> {
@@ -40,7 +43,8 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   for (const each of stored)
     sizes.set(nameOf(each), Math.max(each.sizeBytes, sizes.get(nameOf(each)) ?? 0))
   const partitions = await readPartitions(client, null, sizes)
-  // Metadata leaves out the topics that the user may not describe, and a node with those would seem to be empty.
+  // Metadata omits topics that the user may not describe, so a node that hosts only such topics
+  // would appear empty.
   const seen = new Set(partitions.map(({ topic }) => topic))
   const unseen = new Set(stored.map(({ topic }) => topic).filter(topic => !seen.has(topic)))
   if (unseen.size > 0) await permittedTopics(client, [...unseen])
@@ -79,13 +83,16 @@ export async function logDirsOf(
   return new Map(await Promise.all(ids.map(ask)))
 }
 
-/** Reads the partitions of these topics, or of all. One that `sizes` lacks counts as empty. */
+/**
+ * Reads the partitions of the given topics, or of all. One missing from `sizes` counts as empty.
+ */
 export async function readPartitions(
   client: ClusterClient,
   names: readonly string[] | null,
   sizes: ReadonlyMap<string, number> = new Map(),
 ): Promise<LaidPartition[]> {
-  // In the other order, a move that ends between the two answers would seem to have kept its old replicas.
+  // List reassignments before fetching metadata. In the other order, a reassignment that completes
+  // between the two responses would appear to have kept its old replicas.
   const moving = await listReassignments(client, null)
   return (await permittedTopics(client, names)).flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex: partition, replicaNodes, leaderId }) => {
@@ -124,7 +131,10 @@ export function planInputOf({ brokers, partitions }: Layout): PlanInput {
   }
 }
 
-/** Joins a plan with the moves that are under way, which an earlier run may have left. Those come first. */
+/**
+ * Merges a plan with the reassignments in progress, which an earlier run may have started. Those
+ * come first.
+ */
 export function withMovesUnderWay(
   { partitions }: Layout,
   planned: readonly PlannedMove[],

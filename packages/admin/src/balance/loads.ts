@@ -1,52 +1,59 @@
-/** How much each broker carries, and the hand-overs that make that more even. Replicas and leaderships share this. */
+/** Tracks the load of each broker and evens it out. Used for both replicas and leadership. */
 
-/** A partition, as a weight. */
+/** A partition, treated as a weight to distribute. */
 export interface Item {
   readonly topic: string
   readonly sizeBytes: number
-  /** Its place among all partitions in the order of their sizes. */
+  /** The partition's index when all partitions are sorted by size. */
   readonly rank: number
 }
 
 export interface Load<T> {
   readonly id: number
   bytes: number
-  /** The items are in the order of their ranks. */
+  /** Sorted by rank. */
   readonly items: T[]
   readonly countByTopic: Map<string, number>
 }
 
 export interface Rules<T> {
   allows(item: T, from: number, to: number): boolean
-  /** True if the hand-over only changes or undoes an earlier one of the same plan. */
+  /** True if the transfer only changes or undoes an earlier transfer in the same plan. */
   isFree(item: T, from: number, to: number): boolean
   handOver(item: T, from: number, to: number): void
-  /** The brokers that `allows` the item, if they are few. Then it may be passed on through a third broker. */
+  /**
+   * The brokers that may accept the item, if there are only a few. Enables transfers through a
+   * third broker.
+   */
   takersOf?(item: T): readonly number[]
 }
 
-/** A difference of this share of a broker's mean bytes is not worth copying for. */
+/** An imbalance below this fraction of the mean bytes per broker is not worth copying data for. */
 const tolerance = 0.1
-/** Below this mean, sizes count less and less, and numbers decide. */
+/** Below this mean, sizes lose weight and item counts dominate. */
 const meanBytesMin = 1_000_000
-/** The best of this many items is handed over, so that the work for one does not grow with the cluster. */
+/** Each transfer picks the best of this many items, so its cost is independent of cluster size. */
 const choicesMax = 48
-/** Two brokers count as unable to trade if the rules allow none of this many items, as between most racks. */
+/**
+ * A pair of brokers is skipped once the rules have rejected this many items, which is typical for
+ * brokers in different racks.
+ */
 const looksMax = 128
 /** A prime stride visits each item of a range once, and spreads the first visits over all sizes. */
 const stride = 1_000_003
 
 /**
- * Unevenness is the sum over the brokers of (bytes / mean bytes)² + (count / mean count)². An item is handed over only if
- * that lowers the sum by more than its bytes cost. So the hand-overs end, and a second run finds none.
+ * Imbalance is the sum over all brokers of (bytes / mean bytes)² + (count / mean count)². An item
+ * is transferred only if that lowers the sum by more than the cost of copying its bytes. This
+ * guarantees termination, and a second run finds nothing to transfer.
  */
 export class Loads<T extends Item> {
   readonly #loads: ReadonlyMap<number, Load<T>>
   readonly #slackBytes: number
-  /** One more item weighs as much as this many bytes. */
+  /** The weight of one item, in bytes. */
   readonly #itemBytes: number
 
-  /** `total` is what the brokers will carry together. */
+  /** `total` is the combined load of all brokers after the plan. */
   constructor(ids: readonly number[], total: { readonly bytes: number; readonly count: number }) {
     this.#loads = new Map(ids.map(id => [id, { id, bytes: 0, items: [], countByTopic: new Map() }]))
     const meanBytes = Math.max(meanBytesMin, total.bytes / ids.length)
@@ -54,7 +61,7 @@ export class Loads<T extends Item> {
     this.#itemBytes = (meanBytes * ids.length) / Math.max(1, total.count)
   }
 
-  /** `add` and `remove` pass over brokers that take no part. */
+  /** `add` and `remove` ignore brokers that are not being balanced. */
   add(id: number, item: T): void {
     const load = this.#loads.get(id)
     if (load === undefined) return
@@ -69,7 +76,7 @@ export class Loads<T extends Item> {
     tally(load, item, -1)
   }
 
-  /** Says how much more uneven the item would make the loads on this broker. Only comparisons have a meaning. */
+  /** Scores how much imbalance the item would add on this broker. Only useful for comparisons. */
   burden(id: number, item: T): number {
     const load = this.#loads.get(id) as Load<T>
     const ofTopic = load.countByTopic.get(item.topic) ?? 0
@@ -80,10 +87,13 @@ export class Loads<T extends Item> {
     while (this.#sweep(rules) || this.#relay(rules));
   }
 
-  /** Says by how much a hand-over lowers the unevenness, beyond its cost, if the giver has that much more. */
+  /**
+   * Returns how much a transfer lowers the imbalance, net of its cost, given how many more bytes
+   * and items the source has than the destination.
+   */
   #gain({ sizeBytes }: T, moreBytes: number, moreItems: number): number {
     const ofBytes = sizeBytes * (moreBytes - sizeBytes - this.#slackBytes)
-    // Rounding must not make a gain of a hand-over that changes nothing.
+    // The epsilon keeps rounding errors from turning a neutral transfer into a gain.
     return ofBytes + (moreItems - 1 - 1e-9) * this.#itemBytes ** 2
   }
 
@@ -93,7 +103,10 @@ export class Loads<T extends Item> {
     rules.handOver(item, from.id, to.id)
   }
 
-  /** With few items, a heavy broker may have none that a light one can take. Then a third takes one and gives one. */
+  /**
+   * With few items, a heavily loaded broker may have none that a lightly loaded one can accept. A
+   * third broker then accepts one item and passes another on.
+   */
   #relay(rules: Rules<T>): boolean {
     const waysFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
       (load.items.length > choicesMax ? [] : load.items).flatMap(item =>
@@ -120,7 +133,10 @@ export class Loads<T extends Item> {
     return false
   }
 
-  /** Hands over from the heaviest to the lightest until each pair has failed once. Returns false if nothing moved. */
+  /**
+   * Transfers items from the most to the least loaded broker until every pair has failed once.
+   * Returns false if nothing moved.
+   */
   #sweep(rules: Rules<T>): boolean {
     const order = [...this.#loads.values()]
     const failed = new Map(order.map(load => [load, new Set([load])]))
@@ -146,11 +162,15 @@ export class Loads<T extends Item> {
     return hasMoved
   }
 
-  /** Prefers what costs nothing, then what spreads its topic, then the size that evens bytes and numbers at once. */
+  /**
+   * Prefers a free transfer, then one that spreads the item's topic, then the size that best
+   * balances both bytes and counts.
+   */
   #choose(from: Load<T>, to: Load<T>, rules: Rules<T>): T | null {
     const moreBytes = from.bytes - to.bytes
     const moreItems = from.items.length - to.items.length
-    // The gain is a parabola over the size, so the items that gain are one range around its top.
+    // The gain is a parabola in the item size, so the items with a positive gain form one range
+    // around its vertex.
     const topBytes = (moreBytes - this.#slackBytes) / 2
     const gains = (item: T): boolean => this.#gain(item, moreBytes, moreItems) > 0
     const start = firstWhere(from.items, item => item.sizeBytes >= topBytes || gains(item))
@@ -187,7 +207,10 @@ function tally(load: Load<Item>, { topic, sizeBytes }: Item, sign: 1 | -1): void
 const placeOf = ({ items }: Load<Item>, { rank }: Item): number =>
   firstWhere(items, each => each.rank >= rank)
 
-/** Finds the first index at which `holds` is true, if it stays true from there on; the length if there is none. */
+/**
+ * Binary search for the first index at which the monotonic predicate `holds` is true. Returns the
+ * length if there is none.
+ */
 function firstWhere<T>(items: readonly T[], holds: (item: T) => boolean): number {
   let [low, high] = [0, items.length]
   while (low < high) {

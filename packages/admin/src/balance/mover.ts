@@ -1,6 +1,6 @@
 /**
- * Carries out a plan, some moves at a time. It keeps no state outside of the cluster: after an interruption, a new plan
- * takes over the moves that are under way.
+ * Executes a plan in batches of reassignments. All state is in the cluster: after an interruption,
+ * a new plan adopts the reassignments in progress.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ConnectionError, outcomeText, type ClusterClient } from '@trimaran/client'
@@ -23,30 +23,40 @@ export interface MoveProgress {
   readonly doneCount: number
   readonly totalCount: number
   readonly copiedBytes: number
-  /** This grows while producers write to the partitions that move. */
+  /** Grows while producers write to the partitions being reassigned. */
   readonly totalBytes: number
-  /** The brokers that are down, and that moves under way need. */
+  /** Brokers that are down but needed by a reassignment in progress. */
   readonly down: readonly number[]
 }
 
 export interface MoveOptions {
-  /** Bytes per second that each broker may send, and fetch; null for no limit. */
+  /**
+   * The replication throttle per broker and direction, in bytes per second. Null means no limit.
+   */
   readonly throttle: number | null
   readonly onProgress: (progress: MoveProgress) => void
 }
 
-/** A partition has an additional replica while it moves, and an interruption leaves these moves running. */
+/**
+ * Limits concurrent reassignments, because each one needs an extra replica and continues if the
+ * command is interrupted.
+ */
 const movesMax = 1000
 const copiesPerBrokerMax = 100
-/** A broker is given a further copy while it has less than this to fetch. */
+/** A broker is assigned another replica only while it has less than this left to fetch. */
 const bytesPerBrokerMax = 1024 ** 3
 const pauseMsMin = 50
 const pauseMsMax = 1000
 const sizesTimeoutMs = 3000
-/** The broker that is asked may be behind the controller, so a move that seems to have vanished gets this long. */
+/**
+ * The queried broker may lag behind the controller, so a reassignment must be missing for this long
+ * before it counts as cancelled.
+ */
 const doubtMsMax = 5000
 
-/** Resolves when all partitions have arrived, and their first replicas lead if they can. */
+/**
+ * Resolves when all reassignments are complete and preferred leaders are elected where possible.
+ */
 export async function carryOut(
   client: ClusterClient,
   moves: readonly PlannedMove[],
@@ -56,14 +66,17 @@ export async function carryOut(
   try {
     await new Mover(client, moves, options).run()
   } catch (error) {
-    // If the cluster is out of reach, the first error says so, and the next run removes the throttle.
+    // If the cluster is unreachable, the original error reports that, and the next run removes the
+    // throttle.
     await endAnyThrottle(client).catch(() => {})
     throw error
   }
   await endAnyThrottle(client)
 }
 
-/** Removes the throttle unless something moves, also one that a killed run has left. */
+/**
+ * Removes the throttle, including one left by a killed run, unless a reassignment is in progress.
+ */
 async function endAnyThrottle(client: ClusterClient): Promise<void> {
   const { topics } = await client.metadata(null)
   await endThrottle(
@@ -72,7 +85,10 @@ async function endAnyThrottle(client: ClusterClient): Promise<void> {
   )
 }
 
-/** Cancels the moves under way that take a replica from one of these brokers, or all moves. Returns their number. */
+/**
+ * Cancels the reassignments that remove a replica from one of these brokers, or all of them if
+ * `ids` is null. Returns the number cancelled.
+ */
 export async function callOff(
   client: ClusterClient,
   ids: readonly number[] | null,
@@ -80,12 +96,16 @@ export async function callOff(
   const moves = [...(await listReassignments(client, null)).values()].filter(
     ({ removing }) => ids === null || removing.some(id => ids.includes(id)),
   )
-  if (moves.length > 0) requireAccepted(await cancelReassignments(client, moves), 'moved back')
+  if (moves.length > 0)
+    requireAccepted(await cancelReassignments(client, moves), 'restored to its original replicas')
   await endAnyThrottle(client)
   return moves.length
 }
 
-/** Lets first replicas lead. One that is not in sync is left to the controller's own rebalancing. */
+/**
+ * Elects preferred leaders. One that is out of sync is left to the controller's automatic leader
+ * rebalancing.
+ */
 export async function electPreferred(
   client: ClusterClient,
   partitions: readonly LaidPartition[],
@@ -114,7 +134,7 @@ class Mover {
   readonly #options: MoveOptions
   readonly #totalCount: number
   #waiting: readonly PlannedMove[]
-  /** The moves under way, each with the time at which the cluster last showed it. */
+  /** The reassignments in progress, each with the time it was last seen in the cluster. */
   readonly #running = new Map<PlannedMove, number>()
   #doneBytes = 0
   #hasSetRates = false
@@ -162,16 +182,17 @@ class Mover {
   async #begin(planned: readonly PlannedMove[]): Promise<void> {
     if (planned.length === 0) return
     const now = await this.#look(planned)
-    // A partition that has changed since the plan was made is left alone: its topic may be a new one.
+    // Skip a partition that has changed since planning: its topic may have been recreated.
     const moves = planned.filter(move => isSameSet(now.get(nameOf(move))?.from ?? [], move.from))
     const { throttle } = this.#options
     if (throttle !== null && bytesToCopy(moves) > 0) {
       await setThrottledReplicas(this.#client, moves)
-      // The rates are set once, so that `reassign --throttle` can change them meanwhile.
+      // Set the rates only once, so that `reassign --throttle` can change them during the run.
       if (!this.#hasSetRates) await setRates(this.#client, throttle)
       this.#hasSetRates = true
     }
-    if (moves.length > 0) requireAccepted(await startReassignments(this.#client, moves), 'moved')
+    if (moves.length > 0)
+      requireAccepted(await startReassignments(this.#client, moves), 'reassigned')
     for (const move of moves) this.#running.set(move, performance.now())
   }
 
@@ -180,7 +201,7 @@ class Mover {
     return new Map(partitions.map(each => [nameOf(each), each]))
   }
 
-  /** Returns true if a move has ended. */
+  /** Returns true if a reassignment has completed. */
   async #collect(): Promise<boolean> {
     const moves = [...this.#running.keys()]
     const now = await this.#look(moves)
@@ -199,7 +220,7 @@ class Mover {
         if (partition !== undefined) arrived.push(partition)
       } else if (performance.now() - seenMs > doubtMsMax) {
         throw new CliError(
-          `Somebody has cancelled or changed the move of ${nameOf(move)}, so no further moves begin. Give the command again to go on.`,
+          `The reassignment of ${nameOf(move)} was cancelled or changed by another client, so no further reassignments were started. Run the command again to continue.`,
         )
       }
     }
@@ -234,7 +255,10 @@ class Mover {
     }
   }
 
-  /** Returns sizes by `broker topic-partition`. They are only shown, so a broker that dies meanwhile ends nothing. */
+  /**
+   * Returns sizes keyed by `broker topic-partition`. They are only used to show progress, so
+   * connection errors are ignored.
+   */
   async #sizesOn(ids: number[], moves: PlannedMove[]): Promise<ReadonlyMap<string, number>> {
     const sizes = new Map<string, number>()
     try {

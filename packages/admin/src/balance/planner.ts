@@ -1,15 +1,15 @@
-/** Plans where replicas and leaders go. This is pure: the same layout gives the same plan. */
+/** Plans replica placement and leadership. Pure: the same layout always gives the same plan. */
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, count } from '@trimaran/common/tool'
 import { byPartition } from '../partitions.ts'
 import type { Move } from '../reassign-plan.ts'
 import { Loads, type Item } from './loads.ts'
 
-/** A broker that may get replicas. */
+/** A broker that can receive replicas. */
 export interface Target {
   readonly id: number
   readonly rack: string | null
-  /** It may be given so many bytes. A negative number means that it takes nothing. */
+  /** Free space available for new replicas. If negative, the broker accepts none. */
   readonly roomBytes: number
 }
 
@@ -20,7 +20,10 @@ export interface SizedPartition extends Move {
 export interface PlanInput {
   readonly partitions: readonly SizedPartition[]
   readonly targets: readonly Target[]
-  /** The racks of the other brokers. Their replicas stay where they are, unless the broker is drained. */
+  /**
+   * The racks of the other brokers. Their replicas stay where they are, unless the broker is
+   * drained.
+   */
   readonly otherRacks: ReadonlyMap<number, string | null>
 }
 
@@ -32,7 +35,7 @@ interface Slot extends Item, PlannedMove {
   readonly replicas: number[]
 }
 
-/** Spreads each partition over the racks, then replicas over the targets, then leaders. */
+/** Spreads each partition across racks, then balances replicas, then balances leaders. */
 export function planRebalance(input: PlanInput): PlannedMove[] {
   const plan = new Plan(input, [])
   plan.spreadOverRacks()
@@ -42,8 +45,9 @@ export function planRebalance(input: PlanInput): PlannedMove[] {
 }
 
 /**
- * Moves the replicas of the leaving brokers, and no others. A partition that every target has already loses a replica
- * if `mayShrink` is true. Otherwise that is an error, and so is a replica for which there is no room.
+ * Moves only the replicas of the leaving brokers. If every target already hosts a partition, its
+ * replication factor is reduced when `mayShrink` is true, and the plan fails otherwise. The plan
+ * also fails if no target has space for a replica.
  */
 export function planDrain(
   input: PlanInput,
@@ -68,7 +72,7 @@ class Plan {
   readonly #leaving: readonly number[]
   readonly #targets: readonly number[]
   readonly #racks: ReadonlyMap<number, string | null>
-  /** Replicas that leave give no room back, because they may leave last. */
+  /** Removing a replica does not add free space here, because the removal may happen last. */
   readonly #room: Map<number, number>
   readonly #loads: Loads<Slot>
 
@@ -105,7 +109,7 @@ class Plan {
     return loads
   }
 
-  /** The largest go first, so that the small ones can fill the gaps. */
+  /** Places the largest replicas first, so that small ones can fill the gaps. */
   drain(mayShrink: boolean): void {
     for (const slot of this.#slots.toReversed()) {
       for (const from of slot.from.filter(id => this.#leaving.includes(id))) {
@@ -121,14 +125,14 @@ class Plan {
     const full = this.#targets.filter(id => !slot.replicas.includes(id))
     if (full.length > 0) {
       throw new CliError(
-        `There is no room for ${name} (${count(slot.sizeBytes, 'byte')}) on node ${full.join(' or ')}. Delete records, grow the volumes, or add a node.`,
+        `There is not enough free space for ${name} (${count(slot.sizeBytes, 'byte')}) on node ${full.join(' or ')}. Delete records, expand the volumes, or add a node.`,
       )
     }
     if (this.#targets.length === 0)
-      throw new CliError(`No other node could take ${name}: none runs that is not cordoned.`)
+      throw new CliError(`No other node can host ${name}: all of them are down or cordoned.`)
     if (!mayShrink) {
       throw new CliError(
-        `${name} has ${slot.from.length} replicas, and only ${count(this.#targets.length, 'node')} could take them. Add a node first, or keep fewer with --fewer-copies.`,
+        `${name} has ${slot.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --fewer-copies.`,
       )
     }
     slot.replicas.splice(slot.replicas.indexOf(from), 1)
@@ -163,7 +167,7 @@ class Plan {
     })
   }
 
-  /** Another order of the replicas copies nothing. */
+  /** Only reorders replicas, which copies no data. */
   evenLeaders(mayChange: (slot: Slot) => boolean): void {
     this.#loadsOf(({ replicas }) => replicas.slice(0, 1)).even({
       allows: (slot, _, to) => slot.replicas.includes(to) && mayChange(slot),
@@ -183,7 +187,9 @@ class Plan {
       .toSorted(byPartition)
   }
 
-  /** Returns the target in the rack with the fewest replicas of the partition that the replica burdens least. */
+  /**
+   * Picks the rack with the fewest replicas of the partition, then the least loaded target in it.
+   */
   #bestTarget(slot: Slot, from: number): number | null {
     let best: { id: number; beside: number; burden: number } | null = null
     for (const id of this.#targets) {
@@ -204,7 +210,7 @@ class Plan {
     return this.#racks.get(id) ?? null
   }
 
-  /** Counts the replicas that stay in the rack, without the one on `except`. */
+  /** Counts the partition's replicas that stay in the rack, excluding the one on `except`. */
   #othersIn(rack: string | null, { replicas }: Slot, except: number): number {
     let others = 0
     for (const id of replicas)
@@ -212,7 +218,9 @@ class Plan {
     return others
   }
 
-  /** Says with how many more replicas of its partition a replica would share a rack after a move. */
+  /**
+   * Returns the change in how many other replicas of the partition share the moved replica's rack.
+   */
   #crowding(slot: Slot, from: number, to: number): number {
     const [left, entered] = [this.#rackOf(from), this.#rackOf(to)]
     if (left === entered) return 0

@@ -1,4 +1,4 @@
-/** The steps that take nodes out of a cluster. Each changes nothing if it is done already. */
+/** The steps of decommissioning nodes. Each step is idempotent. */
 import { outcomeText, type ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
@@ -16,12 +16,12 @@ import {
 } from './layout.ts'
 import { planDrain, type PlannedMove } from './planner.ts'
 
-/** An error has the commands for so many partitions. The next attempt names the next ones. */
+/** An error lists commands for at most this many partitions. The next attempt lists the rest. */
 const remediesMax = 50
 
 /**
- * Returns the moves that empty the nodes. Throws if they would lose records, or could not end.
- * `reach` has the options by which a suggested command finds the cluster.
+ * Returns the reassignments that drain the nodes. Throws if they would lose records or could not
+ * complete. `connectionFlags` is appended to suggested commands.
  */
 export function drainOf(
   layout: Layout,
@@ -36,8 +36,8 @@ export function drainOf(
     const others =
       leaderless.length > 1 ? ` (${count(leaderless.length, 'partition')} have none)` : ''
     throw new CliError(
-      `${nameOf(first)} has no leader to copy from${others}, and the only copy may be on node ${first.holders.join(' or ')}. ` +
-        'Start that node, or give up the records that only it has, and then repeat this command:' +
+      `${nameOf(first)} has no leader to copy from${others}, and its only data may be on node ${first.holders.join(' or ')}. ` +
+        'Start that node and repeat this command. To lose the records stored only there instead, first run:' +
         leaderless
           .slice(0, remediesMax)
           .flatMap(partition => commandsToGiveUp(partition, layout, ids))
@@ -50,14 +50,17 @@ export function drainOf(
     const blocked = partitions.find(({ replicas }) => replicas.includes(id))
     if (blocked === undefined) continue
     throw new CliError(
-      `Node ${id} is down, and ${nameOf(blocked)} cannot move without its replica there. Start node ${id}, or remove it too.`,
+      `Node ${id} is down, and ${nameOf(blocked)} cannot be reassigned without its replica there. Start node ${id}, or remove it too.`,
     )
   }
   const planned = planDrain(planInputOf(layout), ids, mayShrink)
   return withMovesUnderWay({ ...layout, partitions }, planned)
 }
 
-/** An unclean election needs a live replica, so a partition without one first gets empty ones. */
+/**
+ * An unclean election needs a live replica, so a partition without one is first reassigned to empty
+ * replicas.
+ */
 function commandsToGiveUp(
   { topic, partition, holders, replicas }: LaidPartition,
   { brokers }: Layout,
@@ -76,15 +79,15 @@ function commandsToGiveUp(
   return [`trimaran reassign ${name} --replicas ${ids} --no-wait`, elect]
 }
 
-/** Returns the voters; none for a Kafka with ZooKeeper. */
+/** Returns the quorum voters, or none for a Kafka cluster in ZooKeeper mode. */
 export async function votersOf(client: ClusterClient): Promise<readonly QuorumMember[]> {
   if ((await client.anyBroker()).versionOf(apis.describeQuorum) === null) return []
   return (await describedQuorum(client)).voters
 }
 
 /**
- * Keeps new partitions off the brokers (KIP-1066), or lets them have some again. Returns the reason if the cluster
- * cannot, as Kafka before 4.3 and earlier releases.
+ * Cordons or uncordons the brokers (KIP-1066). Returns the reason if the cluster does not support
+ * cordoning, as with Kafka before 4.3 and older Trimaran releases.
  */
 export async function setCordon(
   client: ClusterClient,
@@ -100,9 +103,9 @@ export async function setCordon(
   return refused === undefined ? null : outcomeText(refused.errorCode, refused.errorMessage ?? null)
 }
 
-/** Removes the nodes from the voters, one at a time. Returns those that had a vote. */
+/** Removes the nodes from the voter set, one at a time. Returns those that were voters. */
 export async function takeVotes(client: ClusterClient, ids: readonly number[]): Promise<number[]> {
-  // The voter that has been silent longest goes first, so that those which are left keep a majority.
+  // Remove the voter that has been unresponsive longest first, so that the rest keep a majority.
   const voters = (await votersOf(client))
     .filter(({ id }) => ids.includes(id))
     .toSorted((a, b) => a.lastFetchTimestampMs - b.lastFetchTimestampMs)
@@ -114,7 +117,7 @@ export async function takeVotes(client: ClusterClient, ids: readonly number[]): 
         if (!(error instanceof ResponseError)) throw error
         const { errorCode, errorMessage } = error.status
         if (errorCode === errorCodes.VOTER_NOT_FOUND) return
-        const why = `Node ${id} is drained, but the quorum does not let it go: ${errorMessage ?? ''}`
+        const why = `Node ${id} is drained, but could not be removed from the quorum: ${errorMessage ?? ''}`
         retryUnlessSuccess({ errorCode, errorMessage: why })
       }
     })
@@ -122,12 +125,14 @@ export async function takeVotes(client: ClusterClient, ids: readonly number[]): 
   return voters.map(({ id }) => id)
 }
 
-/** Forgets brokers that are down. Throws if a partition has come to one of them since it was drained. */
+/**
+ * Unregisters stopped brokers. Throws if one has been assigned a partition since it was drained.
+ */
 export async function unregister(client: ClusterClient, ids: readonly number[]): Promise<void> {
   const { partitions } = await readLayout(client)
   const late = partitions.find(({ holders }) => holders.some(id => ids.includes(id)))
   if (late !== undefined)
-    throw new CliError(`${nameOf(late)} has come to a drained node. Give the command again.`)
+    throw new CliError(`${nameOf(late)} was assigned to a drained node. Run the command again.`)
   // A later broker with the same id would inherit the cordon.
   await setCordon(client, ids, false)
   if ((await client.anyBroker()).versionOf(apis.unregisterBroker) === null) return

@@ -10,7 +10,7 @@ export interface MetricName {
   readonly type: string
   /** The bean's `name`. That of a counter ends in `PerSec`. */
   readonly name: string
-  /** What is counted, with the unit. The text of the family's first series is shown. */
+  /** Describes the metric and its unit. A family uses the text of its first series. */
   readonly help: string
 }
 
@@ -37,7 +37,7 @@ export interface Family {
 export interface Series {
   readonly labels: MetricLabels
   readonly metric: Counter | Histogram | (() => number)
-  /** This is null until the first look after the counter began to count. */
+  /** Null until the first sample after the counter became nonzero. */
   meter: Meter | null
   recent: RecentValues | null
 }

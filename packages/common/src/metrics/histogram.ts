@@ -1,4 +1,4 @@
-/** Upper ends of the buckets: `smallest`, then each twice the one before, `count` of them. */
+/** The upper bounds of `count` buckets, starting at `smallest` and doubling each time. */
 export interface Bounds {
   readonly smallest: number
   readonly count: number
@@ -6,22 +6,24 @@ export interface Bounds {
 
 /** The buckets are in milliseconds and range from 62.5 µs to 33 s. */
 export const timeBounds: Bounds = { smallest: 1 / 16, count: 20 }
-/** The buckets are in milliseconds and range from 4 µs to 2 s, for work that stays within a process. */
+/**
+ * The buckets are in milliseconds and range from 4 µs to 2 s, for work that stays within a process.
+ */
 export const shortTimeBounds: Bounds = { smallest: 1 / 256, count: 20 }
 /** The buckets are in bytes and range from 64 B to 64 MiB. */
 export const sizeBounds: Bounds = { smallest: 64, count: 21 }
 /** The buckets range from 1 to 1,048,576. */
 export const countBounds: Bounds = { smallest: 1, count: 21 }
 
-/** Counts values by size. Recording is two additions and a bucket that is computed, not looked for. */
+/** An exponential histogram. Recording computes the bucket directly instead of searching for it. */
 export class Histogram {
   count = 0
   sum = 0
   readonly bounds: Bounds
-  /** Values per bucket, not cumulative. The last bucket has those above every end. */
+  /** Counts per bucket, not cumulative. The last bucket holds values above every bound. */
   readonly counts: number[]
   readonly #perSmallest: number
-  /** The largest end, in steps of the smallest. */
+  /** The largest bound, as a multiple of the smallest. */
   readonly #stepsMax: number
 
   constructor(bounds: Bounds) {
@@ -44,7 +46,10 @@ export class Histogram {
     return this.bounds.smallest * 2 ** bucket
   }
 
-  /** Returns the end of the percentile's bucket (up to twice its value), Infinity above all buckets, 0 if empty. */
+  /**
+   * Returns the upper bound of the percentile's bucket, which is at most twice the true value.
+   * Returns Infinity above the last bucket, and 0 if empty.
+   */
   percentile(percent: number): number {
     if (this.count === 0) return 0
     let below = 0

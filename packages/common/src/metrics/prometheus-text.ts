@@ -4,12 +4,15 @@ import type { Histogram } from './histogram.ts'
 import { otherNames, prometheusName } from './published-names.ts'
 
 /**
- * A family of up to this many series is repeated under its other names. Above that a scrape would take too long, and
- * the other names have only the series over all topics.
+ * A family with up to this many series is repeated under its aliases. For larger families that
+ * would slow down scrapes, so aliases get only the all-topics series.
  */
 const renamedSeriesMax = 1_000
 
-/** The quantiles that the JMX exporter makes of a bean's percentiles: `0.` and the digits of `999thPercentile`. */
+/**
+ * The quantile labels that the JMX exporter derives from a bean's percentiles: `999thPercentile`
+ * becomes `0.999`.
+ */
 export const quantiles = [
   ['0.50', 0.5],
   ['0.75', 0.75],
@@ -47,7 +50,7 @@ export function familiesText(families: Iterable<Family>): string {
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`
 }
 
-/** Quantiles are estimates, so more digits would say nothing. */
+/** Quantiles are estimates, so more digits would be noise. */
 const rounded = (value: number): number => Number(value.toPrecision(4))
 
 function pushRenamed(
@@ -59,12 +62,13 @@ function pushRenamed(
   const shown =
     samples.length > renamedSeriesMax ? samples.filter(text => text.startsWith(' ')) : samples
   if (shown.length === 0) return
-  // Kafka counts a consumer's fetch as FetchConsumer, too. Here each fetch is one: followers use another channel.
+  // Kafka also counts consumer fetches as FetchConsumer. Here every Fetch is from a consumer,
+  // because followers use the inter-node link.
   const ofFetch = shown.filter(text => text.startsWith(fetchLabels))
   const ofConsumers = ofFetch.map(text => text.replace('"Fetch"', '"FetchConsumer"'))
   for (const other of otherNames(name, kind)) {
     const isTyped = kind === 'gauge' || other.endsWith('_total')
-    pushHead(lines, other, isTyped ? kind : 'untyped', `Another name of ${ownName}`)
+    pushHead(lines, other, isTyped ? kind : 'untyped', `Alias of ${ownName}`)
     for (const sample of shown) lines.push(other + sample)
     for (const sample of ofConsumers) lines.push(other + sample)
   }

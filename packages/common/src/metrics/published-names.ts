@@ -1,15 +1,16 @@
 import type { MetricKind, MetricName } from './families.ts'
 
 /**
- * Kafka has beans and no Prometheus names. Each exporter's rules make names of their own, and a published dashboard
- * queries those of one set of rules. `prometheusName` follows the example of the JMX exporter and Strimzi. The other
- * names of a bean are here: `…persec` of Confluent and Grafana Cloud, `…persec_total` of exporters since version 1,
- * `…persec_count` and `…_value` of Bitnami's charts. In Kafka a percentage is a meter, and the rules differ in which of
- * its attributes they take.
+ * Kafka exposes JMX beans, not Prometheus names. Each exporter's rules derive different names, and
+ * each published dashboard depends on one rule set. `prometheusName` follows the JMX exporter's
+ * example and Strimzi. This returns the aliases: `…persec` for Confluent and Grafana Cloud,
+ * `…persec_total` for exporters since version 1, and `…persec_count` and `…_value` for Bitnami's
+ * charts. Kafka implements percentages as meters, and rule sets differ in which attribute they
+ * export.
  */
 export function otherNames(name: MetricName, kind: MetricKind): readonly string[] {
   const { domain, type } = name
-  // Kafka's own metrics, as `raft-metrics`, lose their hyphens in some rules and get underscores in others.
+  // For types such as `raft-metrics`, some rule sets drop the hyphens and others use underscores.
   if (type.includes('-')) return [text(domain, type.replaceAll('-', ''), name.name)]
   const percent = name.name.endsWith('Percent') ? text(domain, type, name.name) : null
   if (percent !== null) return [percent.replace(/percent$/, '_percent'), `${percent}_oneminuterate`]

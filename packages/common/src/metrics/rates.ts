@@ -5,8 +5,8 @@ const msPerSecond = 1000
 const smallestRate = 1e-9
 
 /**
- * How fast a counter grows, in events per second, with the moving averages of Kafka's meters. Each look moves an
- * average towards the rate since the last look, and moves it further the longer ago that was.
+ * The rate of a counter in events per second, with the moving averages of Kafka's meters. Each
+ * sample is weighted by the time since the previous one.
  */
 export class Meter {
   oneMinuteRate = 0
@@ -22,7 +22,7 @@ export class Meter {
     this.#lastMs = startMs
   }
 
-  /** The average rate from the counter's beginning to the last look. */
+  /** The average rate from the counter's start to the last sample. */
   get meanRate(): number {
     const elapsedMs = this.#lastMs - this.#startMs
     return elapsedMs === 0 ? 0 : (this.#lastCount / elapsedMs) * msPerSecond
@@ -47,12 +47,15 @@ export class Meter {
   }
 }
 
-/** The decay per second. A five-minute-old value weighs a hundredth of a new one, as in Yammer's biased histograms. */
+/**
+ * The decay per second. A five-minute-old value weighs a hundredth of a new one, as in Yammer's
+ * biased histograms.
+ */
 const forgetting = 0.015
 
 /**
- * The recent values of a histogram. They lose weight only when new ones come: without new ones, the last ones are still
- * the best that is known.
+ * The recent values of a histogram. They decay only when new values arrive, because otherwise they
+ * remain the best estimate.
  */
 export class RecentValues {
   readonly #histogram: Histogram
@@ -81,7 +84,10 @@ export class RecentValues {
     this.#lastMs = nowMs
   }
 
-  /** Interpolates within the bucket, as PromQL's histogram_quantile does. Returns 0 if there is no value yet. */
+  /**
+   * Interpolates within the bucket, as PromQL's histogram_quantile does. Returns 0 if there is no
+   * value yet.
+   */
   quantile(share: number): number {
     const { bounds } = this.#histogram
     const total = this.#weights.reduce((sum, weight) => sum + weight, 0)

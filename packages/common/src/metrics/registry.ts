@@ -1,9 +1,9 @@
 /**
- * Numbers for operators, named like Kafka's beans (`kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec`), printed by
- * the usual rules of the JMX exporter, so that dashboards made for Kafka find them:
+ * Metrics are named like Kafka's beans (`kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec`)
+ * and exported by the JMX exporter's usual rules, so that Kafka dashboards work:
  * `kafka_server_brokertopicmetrics_bytesin_total{topic="orders"}`.
  *
- * Counting is one addition on an object that the caller keeps: nothing is looked up on the hot path.
+ * Callers keep the counter object, so the hot path is one addition with no lookup.
  */
 import { Histogram, type Bounds } from './histogram.ts'
 import { Counter, valueOf } from './families.ts'
@@ -11,7 +11,7 @@ import type { Family, MetricKind, MetricLabels, MetricName, Series } from './fam
 import { familiesText, labelText } from './prometheus-text.ts'
 import { Meter, RecentValues } from './rates.ts'
 
-/** Series of one family. Label values may come from clients, so their number has a limit. */
+/** Limits cardinality, because label values may come from clients. */
 const seriesPerFamilyMax = 10_000
 
 export class MetricsRegistry {
@@ -48,7 +48,7 @@ export class MetricsRegistry {
     this.#keep(this.#family(name, 'counter'), labelText(labels), labels, read)
   }
 
-  /** Removes every series whose label has this value, because the topic is gone. */
+  /** Removes every series with this label value, for example after a topic is deleted. */
   forget(label: string, value: string): void {
     for (const family of this.#families.values()) {
       for (const [key, series] of family.series) {
@@ -69,7 +69,8 @@ export class MetricsRegistry {
   }
 
   /**
-   * Updates the rates and recent values. The node calls this every few seconds, so that counting itself stays cheap.
+   * Updates the rates and recent values. The node calls this every few seconds, so that counting
+   * itself stays cheap.
    */
   look(nowMs: number): void {
     const sinceMs = this.#lookedAtMs ?? nowMs
@@ -91,7 +92,10 @@ export class MetricsRegistry {
     this.#lookedAtMs = nowMs
   }
 
-  /** Returns the metrics in Prometheus's text format, with families and series in the order of their creation. */
+  /**
+   * Returns the metrics in Prometheus's text format, with families and series in the order of their
+   * creation.
+   */
   prometheusText(): string {
     return familiesText(this.#families.values())
   }

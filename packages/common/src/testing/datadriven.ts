@@ -1,6 +1,7 @@
 /**
- * Scripts as tests: a block is a command, `----` and what it printed; blocks are parted by a blank line. Rewriting the
- * file with new output and comparing are one act (`toMatchFileSnapshot`), so `vitest -u` accepts a change.
+ * Scripts as tests: a block is a command, `----` and what it printed; blocks are parted by a blank
+ * line. Rewriting the file with new output and comparing are one act (`toMatchFileSnapshot`), so
+ * `vitest -u` accepts a change.
  *
  * ```
  * # What this shows.
@@ -17,7 +18,9 @@ export interface Directive {
   readonly input: string
 }
 
-/** Returns the script with each block's output as `handle` gives it; an empty output reads `ok`. */
+/**
+ * Returns the script with each block's output replaced by the result of `handle`, or `ok` if empty.
+ */
 export function runScript(script: string, handle: (directive: Directive) => string): string {
   const blocks = script.trimEnd().split(/\n{2,}/)
   return `${blocks.map(block => runBlock(block, handle)).join('\n\n')}\n`

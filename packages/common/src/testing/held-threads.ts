@@ -7,7 +7,9 @@ const cloneOf = <T>({ data, bytes }: Parcel<T>): Parcel<T> => ({
   bytes: bytes.map(part => new Uint8Array(part)),
 })
 
-/** Runs a job as another thread would: it shares neither input nor result with its caller. */
+/**
+ * Runs a job as a worker thread would, on a copy of the input and returning a copy of the result.
+ */
 export function runOnClones<Input, Output>(
   job: Job<Input, Output>,
   input: Parcel<Input>,
@@ -16,9 +18,9 @@ export function runOnClones<Input, Output>(
   return { ...cloneOf(job.run(cloneOf(input))), elapsedMs }
 }
 
-/** Threads whose jobs end when a test says so. */
+/** Fake threads whose jobs complete only when the test calls `finish`. */
 export class HeldThreads implements Threads {
-  /** While this is false, jobs run at once. */
+  /** While false, jobs run immediately. */
   isHolding = true
   readonly #held: ((elapsedMs: number) => void)[] = []
 
@@ -36,7 +38,7 @@ export class HeldThreads implements Threads {
     )
   }
 
-  /** Ends the job at this place among those that are held. */
+  /** Completes the held job at this index. */
   finish(index = 0, elapsedMs = 0): void {
     const [finish] = this.#held.splice(index, 1)
     if (finish === undefined) throw new Error(`no job is held at ${index}`)

@@ -1,25 +1,27 @@
 import type { Clock, Disk } from '../ports.ts'
 
-/** What a micro-benchmark runs on. The program that runs it provides the ports of production. */
+/** The environment of a microbenchmark. The runner provides the production ports. */
 export interface Lab {
   readonly clock: Clock
   readonly disk: Disk
-  /** A disk in memory, for measures that are not about files. */
+  /** An in-memory disk, for benchmarks that do not measure file I/O. */
   readonly memory: Disk
-  /** An empty directory for this measure alone, as an absolute path. */
+  /** The absolute path of an empty directory reserved for this benchmark. */
   readonly directory: string
 }
 
-/** Two ways to do the same to the same bytes. Each call is one step; both move `stepBytes`. */
+/** Two implementations of the same operation. Each call is one step and processes `stepBytes`. */
 export interface Contest {
   readonly ours: () => unknown
   readonly naive: () => unknown
-  /** Runs before every turn and is not timed, so that files that grew begin anew. */
+  /** Runs untimed before each round, for example to reset files that have grown. */
   readonly reset?: () => unknown
   readonly close?: () => unknown
-  /** Bytes of one step; 0 where the time of a step says more. */
+  /** The bytes per step, or 0 to report the time per step instead of throughput. */
   readonly stepBytes: number
-  /** Upper bound of steps per turn, for contests whose leftovers would distort a longer turn. */
+  /**
+   * The maximum steps per round, for benchmarks whose accumulated state would skew a longer one.
+   */
   readonly stepsMax?: number
 }
 
@@ -27,7 +29,7 @@ export interface Contest {
 export interface Measure {
   readonly name: string
   readonly naive: string
-  /** The least ratio of our speed to that of the naive loop. */
+  /** The minimum required speedup over the naive implementation. */
   readonly must: number
   readonly prepare: (lab: Lab) => Contest | Promise<Contest>
 }

@@ -11,10 +11,11 @@ export interface PrometheusFamily {
 }
 
 /**
- * Reads the text exposition format (0.0.4) more strictly than its specification does: every family has HELP and TYPE,
- * once, in front of all its samples; counters end in `_total`; a histogram's buckets grow and end in its count. A
- * histogram may also have samples of its own name with a `quantile`, which Prometheus accepts and dashboards for Kafka
- * look for. Throws an error that names the wrong line.
+ * Parses the Prometheus text format (0.0.4), more strictly than the specification: each family has
+ * one HELP and one TYPE before its samples, counters end in `_total`, and histogram buckets are
+ * cumulative and end at the count. A histogram may also have `quantile` samples under its own name,
+ * which Prometheus accepts and Kafka dashboards query. Throws an error that quotes the invalid
+ * line.
  */
 export function readPrometheusText(text: string): Map<string, PrometheusFamily> {
   const families = new Map<string, PrometheusFamily & { readonly samples: Sample[] }>()
@@ -66,7 +67,9 @@ function readSample(line: string): Sample | null {
   return { name, labels, value: Number(valueText.replace('Inf', 'Infinity')) }
 }
 
-/** Checks that each series has a sum and ordered buckets that never fall, the last infinite and equal to the count. */
+/**
+ * Checks that each series has a sum and ordered, cumulative buckets, ending in +Inf with the count.
+ */
 function checkHistogram({ name, samples }: PrometheusFamily): void {
   const series = new Map<string, Sample[]>()
   for (const sample of samples.filter(each => !each.labels.has('quantile'))) {

@@ -9,7 +9,9 @@ interface Wake extends HeapItem {
 
 export const simStartWallMs = 1_700_000_000_000
 
-/** Time stands still until a test moves it. Wakes of the same instant come in the order of their requests. */
+/**
+ * A clock that advances only when a test moves it. Timers with equal deadlines fire in FIFO order.
+ */
 export class SimClock implements Clock {
   nowMs = 0
   readonly #wakes = new Heap<Wake>((a, b) =>
@@ -40,7 +42,7 @@ export class SimClock implements Clock {
     return this.wakeAt(this.nowMs + delayMs, wake)
   }
 
-  /** Goes to the next wake. Returns false if there is none up to `untilMs`. */
+  /** Advances to the next timer and fires it. Returns false if none is due by `untilMs`. */
   step(untilMs = Infinity): boolean {
     const next = this.#wakes.first
     if (next === undefined || next.deadlineMs > untilMs) return false
@@ -56,7 +58,7 @@ export class SimClock implements Clock {
     this.nowMs = untilMs
   }
 
-  /** Works like `advance`, but promises that a wake has settled run to their end before the next wake. */
+  /** Like `advance`, but lets promise chains run to completion between timers. */
   async run(ms: number): Promise<void> {
     const untilMs = this.nowMs + ms
     do await settled()
@@ -64,7 +66,10 @@ export class SimClock implements Clock {
     this.nowMs = untilMs
   }
 
-  /** Runs one turn of the event loop: what is due now, but not what that asks for. Returns false if nothing was due. */
+  /**
+   * Runs one event loop iteration: the timers due now, but not those they schedule. Returns false
+   * if none was due.
+   */
   turn(): boolean {
     const end = this.#order
     const isDue = (): boolean => {
@@ -76,13 +81,13 @@ export class SimClock implements Clock {
     return true
   }
 
-  /** Drops every wake, as when the process that waited has died. */
+  /** Drops all timers, as when their process is killed. */
   forgetWakes(): void {
     this.#wakes.clear()
   }
 }
 
-/** Resolves when every promise has settled that does not wait for time to pass. */
+/** Resolves once all promises that do not depend on the clock have settled. */
 export async function settled(): Promise<void> {
   for (let turn = 0; turn < 50; turn++) await Promise.resolve()
 }

@@ -1,4 +1,4 @@
-/** What clients have changed. */
+/** Describes administrative changes: topics, configs, reassignments and security. */
 import type { ConfigChangeFacts } from '@trimaran/common'
 import { subjectOf, type StoryEvent } from '../absences.ts'
 import {
@@ -42,10 +42,10 @@ function configChanged(event: EventOfKind<'config.changed'>): Told {
   const [only, second] = changes ?? []
   const sentence =
     only === undefined
-      ? `The settings of ${owner} were changed`
+      ? `The configuration of ${owner} was changed`
       : second === undefined && !only.isSecret
         ? `${named(only.key)} of ${owner} was changed from ${valueText(only.key, only.from)} to ${valueText(only.key, only.to)}`
-        : `The settings of ${owner} were changed: ${someOf((changes ?? []).map(changeText))}`
+        : `The configuration of ${owner} was changed: ${someOf((changes ?? []).map(changeText))}`
   return { sentence, detail: byWhom(event) }
 }
 
@@ -64,18 +64,18 @@ export const changeTellers: Tellers<
 > = {
   'topic.created': event => ({
     sentence: `${topics(event, 'was', 'were')} created with ${counted(event.facts.partitions, 'partition')}`,
-    detail: event.facts.isAutomatic ? 'at its first use' : byWhom(event),
+    detail: event.facts.isAutomatic ? 'on first use' : byWhom(event),
     rule: `Each partition has ${counted(event.facts.replicationFactor, 'replica')}.`,
   }),
   'topic.grown': event => ({
-    sentence: `${topics(event, 'has', 'have')} ${counted(event.facts.to, 'partition')} instead of ${event.facts.from}`,
+    sentence: `${topics(event, 'was', 'were')} expanded from ${event.facts.from} to ${counted(event.facts.to, 'partition')}`,
     detail: byWhom(event),
-    next: 'A key may go to another partition than before.',
+    next: 'Existing keys may now map to different partitions.',
   }),
   'topic.deleted': event => ({
     sentence: `${topics(event, 'was', 'were')} deleted`,
     detail: byWhom(event),
-    loss: 'All of the records.',
+    loss: 'All records.',
   }),
   'config.overridden': ({ facts }) => ({
     sentence: `The configured ${named(facts.key)}=${named(facts.configured)} has no effect`,
@@ -102,17 +102,17 @@ export const changeTellers: Tellers<
       ...(adding.length === 0 ? [] : [` to ${nodes(adding)}`]),
     ]
     return {
-      sentence: `${partitionsThat(event.about.topics, 'is', 'are')} being ${way.length === 0 ? 'reassigned' : `moved${way.join('')}`}`,
+      sentence: `${partitionsThat(event.about.topics, 'is', 'are')} being reassigned${way.join('')}`,
       detail: byWhom(event),
       rule: 'The old replicas stay until the new ones are in sync.',
     }
   },
   'reassign.cancelled': event => ({
-    sentence: `The move of ${partitions(event.about.topics)} was cancelled`,
+    sentence: `The reassignment of ${partitions(event.about.topics)} was cancelled`,
     detail: byWhom(event),
   }),
   'reassign.completed': ({ about }) => ({
-    sentence: `The move of ${partitions(about.topics)} is complete`,
+    sentence: `The reassignment of ${partitions(about.topics)} is complete`,
     severity: 'good',
   }),
   'acl.created': event => aclsText(event, 'created'),

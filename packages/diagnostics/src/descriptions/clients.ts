@@ -1,4 +1,4 @@
-/** What producers, groups and transactions meet. */
+/** Describes events that affect producers, groups and transactions. */
 import type { GroupMemberFacts, RebalanceFacts } from '@trimaran/common'
 import type { StoryEvent } from '../absences.ts'
 import {
@@ -27,17 +27,17 @@ function because({ reason, member }: RebalanceFacts): string {
   return {
     joined: `${who} joined`,
     left: `${who} left`,
-    sessionExpired: `${who} sent no heartbeat`,
-    rejoined: `${who} joined again`,
+    sessionExpired: `${who} missed its session timeout`,
+    rejoined: `${who} rejoined`,
     subscriptionChanged: `${who} changed its subscription`,
     topicsChanged: 'its topics changed',
-    assignorChanged: `${who} asked for another assignor`,
-    revocationTimeout: `${who} did not give up its partitions in time`,
+    assignorChanged: `${who} requested a different assignor`,
+    revocationTimeout: `${who} did not revoke its partitions in time`,
     converted: 'it changed its protocol',
-    replaced: `${who} was started again`,
+    replaced: `${who} restarted`,
     joinTimeout: `${who} did not poll in time`,
     syncTimeout: `${who} did not fetch its assignment`,
-    groupFull: 'it is larger than group.max.size',
+    groupFull: 'it exceeds group.max.size',
     notStored: 'its state could not be stored',
     coordinatorMoved: 'its coordinator moved',
   }[reason]
@@ -54,10 +54,12 @@ const failures = new Set([
 
 function rebalance(facts: RebalanceFacts): Pick<Told, 'rule' | 'severity'> {
   const { member, clientReason, reason } = facts
-  const where = member === null ? '' : ` The member is at ${named(member.clientHost)}.`
-  const said = clientReason ? ` It said: "${named(clientReason, reasonLengthMax)}".` : ''
+  const where = member === null ? '' : ` The member's host is ${named(member.clientHost)}.`
+  const said = clientReason
+    ? ` Reason given by the client: "${named(clientReason, reasonLengthMax)}".`
+    : ''
   return {
-    rule: `A group shares its partitions out anew when its members change.${where}${said}`,
+    rule: `A group reassigns its partitions when its membership changes.${where}${said}`,
     severity: failures.has(reason) ? 'warn' : 'plain',
   }
 }
@@ -65,15 +67,15 @@ function rebalance(facts: RebalanceFacts): Pick<Told, 'rule' | 'severity'> {
 function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): Told {
   const count = cost.refusedRequests ?? 0
   return {
-    sentence: `${partitionsThat(about.topics, 'refuses', 'refuse')} writes`,
-    detail: count === 0 ? null : `${figure(count)} refused`,
+    sentence: `${partitionsThat(about.topics, 'rejects', 'reject')} writes`,
+    detail: count === 0 ? null : `${figure(count)} rejected`,
     severity: 'bad',
     rule:
       facts.reason === 'diskFull'
-        ? `A leader takes no records while a replica in sync has a full disk${facts.fullNode === null ? '' : `, as node ${facts.fullNode} does`}.`
-        : `Writes with acks=all need ${facts.required ?? 'more'} replicas in sync (min.insync.replicas), and there ${facts.inSync === 1 ? 'is' : 'are'} ${facts.inSync}.`,
-    loss: 'Nothing that was acknowledged. Producers get an error, and try again until their delivery.timeout.ms.',
-    cost: count === 0 ? null : counted(count, 'refused request'),
+        ? `A leader rejects writes while an in-sync replica has a full disk${facts.fullNode === null ? '' : `, as node ${facts.fullNode} does`}.`
+        : `Writes with acks=all need ${facts.required ?? 'more'} in-sync replicas (min.insync.replicas), but there ${facts.inSync === 1 ? 'is' : 'are'} only ${facts.inSync}.`,
+    loss: 'No acknowledged records. Producers get an error and retry until delivery.timeout.ms expires.',
+    cost: count === 0 ? null : counted(count, 'rejected request'),
   }
 }
 
@@ -83,13 +85,13 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'tran
     facts.reason === 'leaderMoved'
       ? { sentence: `Node ${node} no longer leads ${partitions(about.topics)}` }
       : {
-          sentence: `${partitionsThat(about.topics, 'takes', 'take')} writes again`,
+          sentence: `${partitionsThat(about.topics, 'accepts', 'accept')} writes again`,
           severity: 'good',
         },
 
   'group.rebalancing': event => ({
     ...rebalance(event.facts),
-    sentence: `${group(event)} rebalances, because ${because(event.facts)}`,
+    sentence: `${group(event)} is rebalancing, because ${because(event.facts)}`,
   }),
   'group.rebalanced': event => {
     const { members, membersBefore } = event.facts
@@ -103,7 +105,7 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'tran
   },
   'group.moved': event => ({
     sentence: `${group(event)} has a new coordinator, node ${event.node}`,
-    rule: `The leader of __consumer_offsets-${event.facts.partition} coordinates it.`,
+    rule: `Its coordinator is the leader of __consumer_offsets-${event.facts.partition}.`,
   }),
   'group.converted': event => ({
     sentence: `${group(event)} is now a ${named(event.facts.to)} group`,
@@ -111,21 +113,21 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'tran
     rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
   }),
   'group.stalled': event => ({
-    sentence: `${group(event)} does not move on ${topicNames(event.about.topics)}`,
+    sentence: `${group(event)} is stalled on ${topicNames(event.about.topics)}`,
     detail: `${counted(event.facts.lag, 'record')} behind`,
     severity: 'warn',
-    rule: `It has ${counted(event.facts.members, 'member')}, and had committed nothing new for ${duration(event.facts.idleMs)} while records waited.`,
-    loss: 'Nothing, until retention reaches the records that wait.',
+    rule: `It has ${counted(event.facts.members, 'member')}, but committed no progress for ${duration(event.facts.idleMs)} despite its lag.`,
+    loss: 'Nothing, unless retention deletes the unread records.',
   }),
   'group.resumed': event => ({
-    sentence: `${group(event)} ${{ committed: 'moves again', empty: 'has no members any more', moved: 'has left its coordinator' }[event.facts.reason]}`,
+    sentence: `${group(event)} ${{ committed: 'is making progress again', empty: 'is now empty', moved: 'moved to another coordinator' }[event.facts.reason]}`,
     severity: event.facts.reason === 'committed' ? 'good' : 'plain',
   }),
   'share.archived': event => ({
-    sentence: `${group(event)} gave up on ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
-    detail: `${event.facts.records === 1 ? 'at' : 'among them'} offset ${figure(event.facts.offset)} of partition ${event.facts.partition}`,
+    sentence: `${group(event)} stopped delivering ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
+    detail: `${event.facts.records === 1 ? 'at' : 'including'} offset ${figure(event.facts.offset)} of partition ${event.facts.partition}`,
     severity: 'warn',
-    rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released once more, or when its lock runs out.`,
+    rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released again or its lock expires.`,
     loss: 'No member has accepted these records. They stay in the topic, where any consumer can read them.',
   }),
   'share.reset': event => {
@@ -143,21 +145,21 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'tran
     sentence: `${transaction(event, event.facts.producerId)} was aborted`,
     detail: event.facts.reason === 'timeout' ? 'it timed out' : 'its producer was fenced',
     severity: 'warn',
-    rule: 'The coordinator aborts a transaction after its transaction.timeout.ms, or when another producer takes its id.',
+    rule: 'The coordinator aborts a transaction when transaction.timeout.ms expires, or when another producer starts with the same transactional id.',
     loss: 'Its records, which were never committed.',
   }),
   'transaction.slow': event => ({
-    sentence: `${transaction(event, event.facts.producerId)} cannot end in ${partitions(event.about.topics)}`,
+    sentence: `${transaction(event, event.facts.producerId)} cannot complete in ${partitions(event.about.topics)}`,
     detail: `for ${duration(event.facts.waitMs)}`,
     severity: 'warn',
-    rule: 'A transaction is over when each of its partitions has taken its marker.',
+    rule: 'A transaction completes when its marker has been written to each of its partitions.',
   }),
   'transaction.hanging': event => ({
-    sentence: `${transaction(event, event.facts.producerId)} stays open in ${partitions(event.about.topics)}`,
+    sentence: `${transaction(event, event.facts.producerId)} is still open in ${partitions(event.about.topics)}`,
     detail: `from offset ${figure(event.facts.firstOffset)}`,
     severity: 'warn',
     rule: 'Consumers with read_committed read only up to the first open transaction.',
-    cost: `It had held them back for ${duration(event.facts.openMs)}.`,
+    cost: `These consumers had been blocked for ${duration(event.facts.openMs)}.`,
   }),
   'transaction.released': event => ({
     sentence:

@@ -1,4 +1,4 @@
-/** What a chaos run or the lab has done to a node. */
+/** Describes the faults that a chaos run or the lab injected into a node. */
 import { subjectOf } from '../absences.ts'
 import { named } from '../words.ts'
 import type { EventOfKind, KindsOf, Tellers } from './teller.ts'
@@ -6,18 +6,18 @@ import type { EventOfKind, KindsOf, Tellers } from './teller.ts'
 const deeds = new Map(
   Object.entries({
     kill: 'killed NODE',
-    stop: 'told NODE to stop',
+    stop: 'shut down NODE',
     pause: 'paused NODE',
-    cut: 'cut NODE off from the others',
-    unplug: 'cut NODE off from nodes and clients',
-    mute: 'dropped what NODE sends to the others',
-    deafen: 'dropped what the others send to NODE',
-    'slow-links': 'slowed the links of NODE down',
-    'slow-disk': 'slowed the disk of NODE down',
+    cut: 'isolated NODE from the other nodes',
+    unplug: 'isolated NODE from nodes and clients',
+    mute: 'dropped traffic from NODE to the other nodes',
+    deafen: 'dropped traffic from the other nodes to NODE',
+    'slow-links': 'added latency to the links of NODE',
+    'slow-disk': 'slowed down the disk of NODE',
     'fill-disk': 'filled the disk of NODE',
-    'cut-power': 'cut the power of NODE',
+    'cut-power': 'cut the power to NODE',
     start: 'started NODE',
-    resume: 'let NODE go on',
+    resume: 'resumed NODE',
     reconnect: 'reconnected NODE',
     'repair-disk': 'repaired the disk of NODE',
     'back-up': 'backed up the files of NODE',
@@ -28,7 +28,8 @@ function sentenceOf(event: EventOfKind<KindsOf<'fault'>>): string {
   const { tool, action } = event.facts
   const node = `node ${subjectOf(event)}`
   const deed =
-    deeds.get(action)?.replace('NODE', node) ?? `harmed the files of ${node}: ${named(action)}`
+    deeds.get(action)?.replace('NODE', node) ??
+    `tampered with the files of ${node}: ${named(action)}`
   return `${tool === 'lab' ? 'The lab' : 'The chaos run'} ${deed}`
 }
 

@@ -1,4 +1,4 @@
-/** Nodes, their disks and the quorum. */
+/** Describes events about nodes, their disks and the quorum. */
 import { subjectOf, type StoryEvent } from '../absences.ts'
 import {
   counted,
@@ -25,7 +25,7 @@ function away(event: EventOfKind<'node.away'>): Told {
   const { pauseMs } = event.cost
   const common = {
     detail: seenBy.length === 0 ? null : `seen by ${listed(seenBy)}`,
-    cost: pauseMs === undefined ? null : `${duration(pauseMs)} away`,
+    cost: pauseMs === undefined ? null : `${duration(pauseMs)} of downtime`,
     severity: 'bad',
   } as const
   const is = backTime === null ? 'is' : 'was'
@@ -35,14 +35,14 @@ function away(event: EventOfKind<'node.away'>): Told {
     case 'died':
       return {
         ...common,
-        sentence: `${node(event)} ended with an error${error === null ? '' : `: ${named(error, errorLengthMax)}`}`,
-        rule: 'A node ends itself when it cannot be sure of its data.',
+        sentence: `${node(event)} exited with an error${error === null ? '' : `: ${named(error, errorLengthMax)}`}`,
+        rule: 'A node exits when it cannot guarantee the integrity of its data.',
       }
     case 'killed':
       return {
         ...common,
-        sentence: `${node(event)} stopped without a shutdown`,
-        rule: 'Its links broke at once and no dial got through, as when a process is killed or runs out of memory.',
+        sentence: `${node(event)} crashed or was killed`,
+        rule: 'Its links broke and reconnecting failed, as happens when a process is killed or runs out of memory.',
       }
     case 'paused':
       return {
@@ -50,21 +50,21 @@ function away(event: EventOfKind<'node.away'>): Told {
         sentence:
           pauseMs === undefined
             ? `${node(event)} is paused`
-            : `${node(event)} stood still for ${duration(pauseMs)}`,
+            : `${node(event)} was paused for ${duration(pauseMs)}`,
         severity: seenBy.length === 0 && backTime !== null ? 'warn' : 'bad',
-        rule: 'Its process did not run, as after SIGSTOP, in a suspended machine or while it swaps.',
+        rule: 'Its process was not running. Typical causes are SIGSTOP, a suspended machine and swapping.',
       }
     case 'cutOff':
       return {
         ...common,
-        sentence: `${node(event)} ${is} cut off from the other nodes`,
-        rule: 'It ran all the time, and it missed the others when they missed it.',
+        sentence: `${node(event)} ${is} isolated from the other nodes`,
+        rule: 'It kept running, but it and the other nodes lost contact with each other at the same time.',
       }
     default:
       return {
         ...common,
-        sentence: `${node(event)} went silent`,
-        rule: 'It neither answers nor refuses: it hangs, or its machine, its container or its network is gone.',
+        sentence: `${node(event)} stopped responding`,
+        rule: 'Connections to it time out: either the process hangs, or its machine, container or network is down.',
       }
   }
 }
@@ -76,44 +76,47 @@ function started(event: EventOfKind<'node.started'>): Told {
     ...(previousVersion === null || previousVersion === version
       ? []
       : [`version ${named(version)}`]),
-    ...(keys.length === 0 ? [] : [`another ${someOf(keys, 2)}`]),
+    ...(keys.length === 0 ? [] : [`a changed ${someOf(keys, 2)}`]),
   ]
   return {
     sentence: `${node(event)} started${changes.length === 0 ? '' : ` with ${listed(changes)}`}`,
-    detail: { stopped: null, unknown: null, died: 'after an error', killed: 'after no shutdown' }[
-      previous
-    ],
+    detail: {
+      stopped: null,
+      unknown: null,
+      died: 'after an error',
+      killed: 'after an unclean shutdown',
+    }[previous],
     severity: 'good',
   }
 }
 
 const fencedBecause = {
-  linkBroken: 'its link is gone',
-  sessionTimeout: 'its heartbeats stay out',
-  silent: 'it does not answer',
-  controlledShutdown: 'it shuts down',
-  restarted: 'a new process has taken its place',
-  asked: 'it has asked for that',
+  linkBroken: 'its link broke',
+  sessionTimeout: 'its session timed out',
+  silent: 'it is unresponsive',
+  controlledShutdown: 'it is shutting down',
+  restarted: 'a new process registered with its id',
+  asked: 'it requested fencing',
 }
 
 function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): Told {
-  const former = facts.former === null ? 'The former leader' : `Node ${facts.former}`
+  const former = facts.former === null ? 'The previous leader' : `Node ${facts.former}`
   const because = {
-    founded: 'The quorum is new.',
-    started: 'It had heard of no leader since its start.',
-    linkBroken: `${former} led before, and its link broke.`,
-    silent: `${former} led before, and did not answer for much longer than usual, or for controller.quorum.fetch.timeout.ms.`,
-    handedOver: `${former} handed over before it stopped.`,
-    removed: `${former} is no voter any more.`,
-    resigned: `${former} gave up, or was started again.`,
-    noMajority: 'It had given up because no majority fetched from it.',
-    challenged: 'Another voter began an election.',
-    unknown: 'Why there was an election is not known.',
+    founded: 'The quorum was just bootstrapped.',
+    started: 'It had found no leader since it started.',
+    linkBroken: `${former} was the leader until its link broke.`,
+    silent: `${former} was the leader until it stopped responding for much longer than usual, or for controller.quorum.fetch.timeout.ms.`,
+    handedOver: `${former} transferred leadership before shutting down.`,
+    removed: `${former} is no longer a voter.`,
+    resigned: `${former} resigned or restarted.`,
+    noMajority: 'It had resigned because a majority of voters stopped fetching from it.',
+    challenged: 'Another voter started an election.',
+    unknown: 'The reason for the election is unknown.',
   }[facts.reason]
-  const votes = facts.votes.length === 0 ? '' : ` It has the votes of ${nodes(facts.votes)}.`
+  const votes = facts.votes.length === 0 ? '' : ` It received votes from ${nodes(facts.votes)}.`
   const pause = cost.pauseMs === undefined ? null : `${duration(cost.pauseMs)} without a leader`
   return {
-    sentence: `Node ${facts.leader} leads the quorum in epoch ${figure(facts.epoch)}`,
+    sentence: `Node ${facts.leader} became the quorum leader in epoch ${figure(facts.epoch)}`,
     detail: pause,
     rule: `${because}${votes}`,
     loss: 'Nothing. A majority elects only a voter that has every committed change.',
@@ -122,7 +125,7 @@ function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): Told {
 }
 
 const diskLow = (event: StoryEvent, usableBytes: number | null): Told => ({
-  sentence: `${node(event)} has ${usableBytes === null ? 'little' : sizeText(usableBytes)} of disk left`,
+  sentence: `${node(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
   severity: 'warn',
 })
 
@@ -130,8 +133,8 @@ const diskFull = (event: StoryEvent, usableBytes: number | null): Told => ({
   sentence: `${disk(event)} is full`,
   detail: free(usableBytes),
   severity: 'bad',
-  rule: 'A node refuses producers when only its reserve (disk.reserve.bytes) is left.',
-  next: 'It takes records again as soon as it has room, without a restart.',
+  rule: 'A node rejects produce requests when only its reserve (disk.reserve.bytes) is left.',
+  next: 'It accepts writes again as soon as space is freed, without a restart.',
 })
 
 const diskSlow = (event: StoryEvent, waitMs: number | null): Told => ({
@@ -162,18 +165,18 @@ export const nodeTellers: Tellers<
 > = {
   'node.away': away,
   'node.started': started,
-  'node.stopping': event => ({ sentence: `${node(event)} begins to shut down` }),
+  'node.stopping': event => ({ sentence: `${node(event)} is shutting down` }),
   'node.stopped': event => ({ sentence: `${node(event)} has shut down` }),
   'node.died': event => ({
-    sentence: `${node(event)} ended with an error: ${named(event.facts.error ?? event.facts.code, errorLengthMax)}`,
+    sentence: `${node(event)} exited with an error: ${named(event.facts.error ?? event.facts.code, errorLengthMax)}`,
     severity: 'bad',
   }),
   'node.paused': event => ({
-    sentence: `${node(event)} stood still for ${duration(event.cost.pauseMs ?? 0)}`,
+    sentence: `${node(event)} was paused for ${duration(event.cost.pauseMs ?? 0)}`,
     severity: 'warn',
   }),
   'node.lost': event => ({
-    sentence: `${node(event)} ${event.facts.reason === 'silent' ? 'went silent' : 'lost its link'}`,
+    sentence: `${node(event)} ${event.facts.reason === 'silent' ? 'stopped responding' : 'lost its link'}`,
     detail: `seen by ${event.node}`,
     severity: 'bad',
   }),
@@ -187,45 +190,45 @@ export const nodeTellers: Tellers<
     severity: 'warn',
   }),
   'peer.back': event => ({
-    sentence: `Node ${event.node} reaches node ${subjectOf(event)} again`,
+    sentence: `Node ${event.node} reconnected to node ${subjectOf(event)}`,
     detail: `after ${duration(event.facts.awayMs)}`,
     severity: 'good',
   }),
 
   'broker.registered': event => ({
-    sentence: `${node(event)} ${event.facts.previous === 'none' ? 'joins the cluster' : 'registers again'}${event.facts.previous === 'newDisk' ? ', with an empty disk' : ''}`,
+    sentence: `${node(event)} ${event.facts.previous === 'none' ? 'joined the cluster' : 'registered again'}${event.facts.previous === 'newDisk' ? ', with an empty disk' : ''}`,
     severity: event.facts.previous === 'newDisk' ? 'warn' : 'plain',
     rule:
       event.facts.previous === 'unclean'
-        ? 'It had not shut down, so its copies count as whole only when they have caught up.'
+        ? 'Its last shutdown was unclean, so its replicas are not considered complete until they have caught up.'
         : null,
   }),
   'broker.unfenced': event => ({
-    sentence: `${node(event)} ${event.facts.awayMs === null ? 'serves clients' : 'is back'}`,
+    sentence: `${node(event)} ${event.facts.awayMs === null ? 'is serving clients' : 'is back'}`,
     detail: event.facts.awayMs === null ? null : `after ${duration(event.facts.awayMs)}`,
     severity: 'good',
     rule: 'A broker is unfenced when it has read the metadata up to its own registration.',
     next: 'Its replicas join their ISRs as they catch up.',
   }),
-  'broker.stopping': event => ({ sentence: `${node(event)} hands its partitions over` }),
+  'broker.stopping': event => ({ sentence: `${node(event)} began a controlled shutdown` }),
   'broker.fenced': event => {
     const { reason, silentMs, patienceMs } = event.facts
     const isSilent = reason === 'sessionTimeout' || reason === 'silent'
     const when =
       patienceMs === undefined
         ? 'A broker is fenced when its link breaks, or after broker.session.timeout.ms without a heartbeat.'
-        : `By what its link had shown, it was allowed ${duration(patienceMs)} of silence; broker.session.timeout.ms sets a fixed time.`
+        : `Its failure detection timeout was ${duration(patienceMs)}, adapted to the history of its link. Set broker.session.timeout.ms to use a fixed timeout.`
     return {
       sentence: `${node(event)} is fenced, because ${fencedBecause[reason]}`,
       detail:
         isSilent && silentMs !== null
-          ? `${reason === 'silent' ? 'silent' : 'none'} for ${duration(silentMs)}`
+          ? `${reason === 'silent' ? 'no response' : 'no heartbeat'} for ${duration(silentMs)}`
           : null,
-      rule: `${when} It then may not lead or be in sync.`,
+      rule: `${when} A fenced broker cannot be a leader or an in-sync replica.`,
     }
   },
   'broker.unregistered': event => ({
-    sentence: `${node(event)} was taken out of the cluster`,
+    sentence: `${node(event)} was removed from the cluster`,
     detail: byWhom(event),
   }),
 
@@ -235,7 +238,7 @@ export const nodeTellers: Tellers<
   }),
   'disk.full': event => ({
     ...diskFull(event, event.facts.usableBytes),
-    cost: event.facts.state === 'exhausted' ? 'It refuses offset commits too.' : null,
+    cost: event.facts.state === 'exhausted' ? 'It also rejects offset commits.' : null,
   }),
   'disk.slow': event => diskSlow(event, event.facts.waitMs),
   'disk.reported': event => {
@@ -245,13 +248,13 @@ export const nodeTellers: Tellers<
     return (state === 'full' ? diskFull : diskLow)(event, usableBytes)
   },
   'disk.freed': event => ({
-    sentence: `${disk(event)} has room again`,
+    sentence: `${disk(event)} has free space again`,
     detail: free(event.facts.usableBytes),
     severity: 'good',
   }),
   'disk.hung': event => diskHung(event, event.facts.waitMs),
   'disk.resumed': event => ({
-    sentence: `${disk(event)} completes I/O again`,
+    sentence: `${disk(event)} is no longer hung`,
     detail: `after ${duration(event.facts.hungMs)}`,
     severity: 'good',
   }),
@@ -261,7 +264,7 @@ export const nodeTellers: Tellers<
     severity: 'warn',
   }),
   'disk.recovered': event => ({
-    sentence: `${disk(event)} keeps up again`,
+    sentence: `${disk(event)} is no longer slow`,
     detail: `after ${duration(event.facts.slowMs)}`,
     severity: 'good',
   }),
@@ -271,48 +274,48 @@ export const nodeTellers: Tellers<
     sentence: 'The quorum has no leader',
     severity: 'bad',
     rule: `An election needs ${(facts.voters.length >> 1) + 1} of the ${counted(facts.voters.length, 'voter')}.`,
-    cost: 'No leader, ISR, topic or setting can change.',
+    cost: 'Leaders, ISRs, topics and configs cannot change.',
   }),
   'quorum.found': ({ node: teller, facts, cost }) => ({
-    sentence: `Node ${teller} finds the quorum's leader, node ${facts.leader}`,
+    sentence: `Node ${teller} found the quorum leader, node ${facts.leader}`,
     detail: cost.pauseMs === undefined ? null : `after ${duration(cost.pauseMs)}`,
     severity: 'good',
   }),
   'quorum.voters': event => ({
-    sentence: `The voters are ${nodes(event.facts.voters)} now`,
+    sentence: `The voters are now ${nodes(event.facts.voters)}`,
     detail: {
       asked: byWhom(event),
-      diskLost: 'one has lost its disk',
-      diskReplaced: 'one has a new disk',
+      diskLost: 'a voter lost its disk',
+      diskReplaced: 'a voter has a new disk',
     }[event.facts.reason],
   }),
   'quorum.truncated': ({ node: teller, facts }) => ({
-    sentence: `Node ${teller} drops changes of the metadata that were never committed`,
-    rule: `A follower's log must agree with that of its leader, node ${facts.leader}.`,
-    loss: 'Nothing that was confirmed to a client.',
+    sentence: `Node ${teller} truncated uncommitted metadata`,
+    rule: `A follower's log must match that of its leader, node ${facts.leader}.`,
+    loss: 'Nothing that was acknowledged to a client.',
   }),
   'controller.active': event => ({
-    sentence: `Node ${event.node} becomes the active controller`,
-    rule: "The quorum's leader is the controller, once it has read its whole log.",
+    sentence: `Node ${event.node} became the active controller`,
+    rule: 'The quorum leader becomes the controller once it has replayed its log.',
   }),
   'controller.resigned': ({ node: teller, facts }) => ({
-    sentence: `Node ${teller} gives up being the controller`,
+    sentence: `Node ${teller} resigned as controller`,
     detail: {
-      stopping: 'it shuts down',
-      removed: 'it is no voter',
+      stopping: 'shutting down',
+      removed: 'no longer a voter',
       noMajority:
-        facts.silent.length === 0 ? 'no majority' : `no word from ${listed(facts.silent)}`,
-      deposed: 'a later epoch has begun',
+        facts.silent.length === 0 ? 'no majority' : `no contact with ${listed(facts.silent)}`,
+      deposed: 'a newer epoch started',
     }[facts.reason],
     severity: facts.reason === 'noMajority' ? 'warn' : 'plain',
   }),
 
   'journal.gap': ({ node: teller, facts }) => ({
     sentence: `Node ${teller} has no events from offset ${figure(facts.fromOffset)} to ${figure(facts.toOffset)}`,
-    rule: 'It got those metadata as a snapshot. Only other nodes can tell what happened.',
+    rule: 'It received this metadata as a snapshot, so only other nodes have the events.',
   }),
   'format.raised': ({ facts }) => ({
-    sentence: `The metadata have format ${facts.version} now`,
-    rule: 'Every node has said that it reads this format. An older release cannot join any more.',
+    sentence: `The metadata format was upgraded to version ${facts.version}`,
+    rule: 'All nodes support this format. Older releases can no longer join the cluster.',
   }),
 }

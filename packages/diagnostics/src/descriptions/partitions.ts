@@ -1,4 +1,4 @@
-/** Leaders, replicas and their logs. */
+/** Describes events about leaders, replicas and their logs. */
 import { subjectOf } from '../absences.ts'
 import {
   capital,
@@ -6,7 +6,6 @@ import {
   duration,
   figure,
   nodes,
-  partitionCount,
   partitions,
   partitionsThat,
   sizeText,
@@ -16,20 +15,20 @@ import { byWhom, type EventOfKind, type KindsOf, type Tellers, type Told } from 
 
 const elections = {
   isr: {
-    rule: 'The first replica that is in sync leads.',
+    rule: 'The first in-sync replica in the assignment becomes the leader.',
     loss: 'Nothing committed. Each new leader was in the ISR, so it has every committed record.',
   },
   elr: {
-    rule: 'No replica was in sync, so an eligible one leads.',
+    rule: 'No replica was in sync, so an eligible leader replica (ELR) was elected.',
     loss: 'Nothing committed. No record was committed after the new leader had left the ISR.',
   },
   compared: {
-    rule: 'No copy was sure to be whole, so the longest one leads.',
-    loss: 'Records that no replica had on its disk, if there were any.',
+    rule: 'No replica was known to be complete, so the one with the longest log was elected.',
+    loss: 'Any records that no replica had flushed to disk.',
   },
   outOfSync: {
-    rule: 'An unclean election makes a replica lead that is not in sync.',
-    loss: 'The records that the new leader had not copied.',
+    rule: 'An unclean election makes an out-of-sync replica the leader.',
+    loss: 'The records that the new leader had not replicated.',
   },
 }
 
@@ -40,43 +39,44 @@ function leader({ about, facts, cost }: EventOfKind<'partition.leader'>): Told {
   const led =
     from.length === 0
       ? `${partitionsThat(about.topics, 'has', 'have')} a leader again: ${nodes(to)}`
-      : `${partitions(about.topics)} moved from ${nodes(from)} to ${nodes(to)}`
+      : `The leadership of ${partitions(about.topics)} moved from ${nodes(from)} to ${nodes(to)}`
   return {
     ...elections[rule],
     sentence: led,
     detail: pause === null || isHomecoming ? null : `${pause} without a leader`,
     severity:
       rule === 'outOfSync' || rule === 'compared' ? 'warn' : from.length === 0 ? 'good' : 'plain',
-    ...(isHomecoming && { rule: 'The first replica of a partition leads, if it is in sync.' }),
+    ...(isHomecoming && {
+      rule: 'The preferred leader of a partition is elected if it is in sync.',
+    }),
     cost: pause === null ? null : `${pause} without a leader`,
     next:
       from.length === 0 || isHomecoming || reason === 'reassignment'
         ? null
-        : 'With auto.leader.rebalance.enable, each returns to its first replica when that is in sync again.',
+        : 'With auto.leader.rebalance.enable, leadership returns to the preferred leader once it is back in sync.',
   }
 }
 
 function shrunk({ about, facts }: EventOfKind<'isr.shrunk'>): Told {
   const isPlanned = facts.reason === 'reassignment'
-  const their = partitionCount(about.topics) === 1 ? 'its' : 'their'
   return {
-    sentence: `${partitions(about.topics)} lost ${nodes(facts.removed)} from ${their} ISR`,
+    sentence: `${capital(nodes(facts.removed))} left the ISR of ${partitions(about.topics)}`,
     detail: `${facts.inSync} in sync`,
     severity: isPlanned ? 'plain' : 'warn',
     rule: isPlanned
-      ? 'A replica that was moved away leaves the ISR.'
-      : 'A replica leaves the ISR when its node is fenced, or when it cannot keep up, so that writes need not wait for it.',
-    next: isPlanned ? null : 'It joins again by itself when it has caught up.',
+      ? 'A replica that is removed by a reassignment leaves the ISR.'
+      : 'A replica leaves the ISR when its node is fenced or it falls behind, so that writes do not wait for it.',
+    next: isPlanned ? null : 'It rejoins automatically once it has caught up.',
   }
 }
 
 function failing(event: EventOfKind<'replica.failing'>): Told {
   const { reason, lagMs, lagRecords } = event.facts
   const what = {
-    lagging: 'falls behind',
-    lostLog: 'has lost records that it had copied',
-    diskFull: 'has no room for more records',
-    damaged: 'has a damaged log',
+    lagging: 'is lagging',
+    lostLog: 'has lost records that it had replicated',
+    diskFull: 'has no disk space for more records',
+    damaged: 'has a corrupt log',
     unknown: 'cannot stay in sync',
   }[reason]
   const lags = [
@@ -89,7 +89,7 @@ function failing(event: EventOfKind<'replica.failing'>): Told {
     severity: 'warn',
     rule:
       reason === 'lagging'
-        ? 'A follower must reach the end of its leader within replica.lag.time.max.ms.'
+        ? "A follower must catch up to the leader's log end offset within replica.lag.time.max.ms."
         : null,
   }
 }
@@ -100,24 +100,24 @@ function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): 
   const where = `of ${partitions(about.topics)}`
   if (facts.reason !== 'diverged') {
     return {
-      sentence: `Node ${node} copies its log ${where} anew`,
+      sentence: `Node ${node} is rebuilding its replica ${where} from the leader`,
       rule:
         facts.reason === 'behind'
-          ? "It ended before the leader's log begins."
-          : 'It was away so long that compaction may have removed deletions that it has not seen.',
+          ? "Its log ended before the leader's log start offset."
+          : 'It was offline for so long that compaction may have removed tombstones it never replicated.',
     }
   }
   return {
-    sentence: `Node ${node} cuts ${counted(facts.records, 'record')} from its copy ${where}`,
+    sentence: `Node ${node} truncated ${counted(facts.records, 'record')} from its replica ${where}`,
     detail: lost > 0 ? `${figure(lost)} committed` : null,
     severity: lost + acknowledged > 0 ? 'bad' : 'plain',
-    rule: `A follower cuts what its leader, node ${facts.leader}, does not have: from offset ${figure(facts.to)} on.`,
+    rule: `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${figure(facts.to)}.`,
     loss:
       lost > 0
         ? `${counted(lost, 'committed record')}.`
         : acknowledged > 0
           ? `Up to ${counted(acknowledged, 'record')} acknowledged with acks=1.`
-          : 'None that this replica knew as committed. A producer with acks=1 may have been told that they were written.',
+          : 'No records that this replica knew to be committed. They may have been acknowledged to a producer with acks=1.',
   }
 }
 
@@ -131,12 +131,12 @@ export const partitionTellers: Tellers<
     severity: 'bad',
     rule: {
       eligibleReplicasDown:
-        'Only a replica with every committed record may lead, and none of those is up.',
+        'Only a replica with every committed record can be elected, and all such replicas are down.',
       allReplicasDown: 'Every replica is down.',
       copiesInDoubt:
-        'Each copy may have lost its last records, so all are compared before one leads.',
+        'Every replica may have lost its latest records, so their logs are compared before a leader is elected.',
     }[facts.rule],
-    cost: 'Neither reads nor writes.',
+    cost: 'Reads and writes fail.',
   }),
   'isr.shrunk': shrunk,
   'isr.expanded': ({ about, facts }) => ({
@@ -153,78 +153,80 @@ export const partitionTellers: Tellers<
     const state = event.facts.replicaStates.at(-1)
     const what =
       state === 'deletionIneligible'
-        ? 'is away, and has yet to delete'
+        ? 'is down and has yet to delete'
         : state === 'deletionStarted'
-          ? 'deletes'
+          ? 'is deleting'
           : 'has deleted'
     return {
-      sentence: `Node ${subjectOf(event)} ${what} its copies of ${topicNames(event.about.topics)}`,
+      sentence: `Node ${subjectOf(event)} ${what} its replicas of ${topicNames(event.about.topics)}`,
     }
   },
   'replica.damaged': ({ node, about, facts }) => ({
-    sentence: `The copy of ${partitions(about.topics)} on node ${node} ${
+    sentence: `The replica of ${partitions(about.topics)} on node ${node} ${
       {
-        corrupt: 'is damaged',
+        corrupt: 'is corrupt',
         unreadable: 'cannot be read',
-        offline: 'cannot be used',
+        offline: 'is offline',
         missingDirectory: 'is missing',
-        missingStart: 'lacks its oldest segments',
-        missingEnd: 'has lost its end',
+        missingStart: 'is missing its oldest segments',
+        missingEnd: 'is missing the end of its log',
       }[facts.reason]
     }`,
     detail: facts.code,
     severity: 'bad',
     next:
       facts.reason === 'missingStart'
-        ? 'The in-sync replica with the oldest records leads.'
-        : 'If another replica is in sync, this one is copied from it.',
+        ? 'The in-sync replica with the oldest records becomes the leader.'
+        : 'If another replica is in sync, this one is rebuilt from it.',
   }),
   'replica.readable': ({ node, about }) => ({
     sentence: `The replica of ${partitions(about.topics)} on node ${node} is readable again`,
     severity: 'good',
   }),
   'replica.reset': ({ node, about }) => ({
-    sentence: `Node ${node} sets its copy of ${partitions(about.topics)} aside, and fetches it anew`,
+    sentence: `Node ${node} quarantined its replica of ${partitions(about.topics)} and is rebuilding it from the leader`,
   }),
   'replica.salvaged': ({ node, about, facts, cost }) => ({
-    sentence: `${partitionsThat(about.topics, 'goes', 'go')} on without ${facts.reason === 'corrupt' ? 'damaged' : 'missing'} records`,
+    sentence: `${partitionsThat(about.topics, 'continues', 'continue')} without the ${facts.reason === 'corrupt' ? 'corrupt' : 'missing'} records`,
     detail: `on node ${node}`,
     severity: 'bad',
-    rule: 'No replica had a whole copy.',
+    rule: 'No replica had an intact log.',
     loss:
       cost.lostRecords === undefined
-        ? 'Records whose number is not known.'
-        : `The records of ${counted(cost.lostRecords, 'offset')}.`,
+        ? 'An unknown number of records.'
+        : `The records at ${counted(cost.lostRecords, 'offset')}.`,
   }),
   'log.truncated': truncated,
   'records.lost': ({ about, facts }) => ({
     sentence: `${partitions(about.topics)} may have lost committed records`,
-    detail: facts.reason === 'diskLost' ? 'with a disk' : 'unclean election',
+    detail: facts.reason === 'diskLost' ? 'disk lost' : 'unclean election',
     severity: 'bad',
     rule:
       facts.reason === 'diskLost'
         ? 'The last replica that had every committed record came back with an empty disk.'
-        : 'An unclean election makes a replica lead that is not in sync.',
+        : 'An unclean election makes an out-of-sync replica the leader.',
     loss: 'The records that only other replicas had.',
     next:
-      facts.reason === 'diskLost' ? null : 'A replica that had them counts them when it is back.',
+      facts.reason === 'diskLost'
+        ? null
+        : 'The number of lost records is reported when a replica that had them returns.',
   }),
   'segments.deleted': ({ node, about, facts }) => ({
     sentence: `${facts.reason === 'deleteRecords' ? 'A client' : 'Retention'} removed ${counted(facts.records, 'record')} of ${topicNames(about.topics)}`,
     detail: `${facts.bytes === null ? '' : `${sizeText(facts.bytes)} `}on node ${node}`,
     rule: {
-      time: 'A segment goes when its newest record is older than retention.ms.',
-      size: 'The oldest segments go while a partition is larger than retention.bytes.',
-      deleteRecords: 'A segment goes when DeleteRecords has moved the start of the log past it.',
+      time: 'A segment is deleted when its newest record is older than retention.ms.',
+      size: 'The oldest segments are deleted while a partition is larger than retention.bytes.',
+      deleteRecords: 'A segment is deleted when DeleteRecords moves the log start offset past it.',
     }[facts.reason],
-    loss: 'These records, whether they were read or not.',
+    loss: 'These records, whether or not they were consumed.',
   }),
   'leaders.rebalanced': () => ({
-    sentence: 'The controller gives partitions back to their first replicas',
-    rule: 'It does so every leader.imbalance.check.interval.seconds.',
+    sentence: 'The controller ran a preferred leader election',
+    rule: 'It checks the leader balance every leader.imbalance.check.interval.seconds.',
   }),
   'election.requested': event => ({
-    sentence: `${event.facts.type === 'unclean' ? 'An unclean' : 'A preferred'} election was asked for`,
+    sentence: `${event.facts.type === 'unclean' ? 'An unclean' : 'A preferred'} leader election was requested`,
     detail: byWhom(event),
     severity: event.facts.type === 'unclean' ? 'warn' : 'plain',
   }),

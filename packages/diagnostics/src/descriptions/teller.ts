@@ -3,19 +3,19 @@ import { named } from '../words.ts'
 
 export type Severity = 'good' | 'plain' | 'warn' | 'bad'
 
-/** What a reader is told of one event. Names in it are safe for a terminal. */
+/** The human-readable description of one event. Names in it are escaped for terminals. */
 export interface Telling {
-  /** It has no full stop, since it stands in lists. */
+  /** Has no final period, because it appears in lists. */
   readonly sentence: string
-  /** A few words beside the sentence: a figure, or who saw it. */
+  /** A short annotation, such as a figure or the nodes that observed the event. */
   readonly detail: string | null
   readonly severity: Severity
-  /** The rule by which the cluster acted. */
+  /** The rule that explains the cluster's behavior. */
   readonly rule: string | null
-  /** What is lost, or why nothing is. It is null if the event does not show that. */
+  /** What was lost, or why nothing was. Null if the event does not show that. */
   readonly loss: string | null
   readonly cost: string | null
-  /** What will happen by itself. */
+  /** What will happen next without operator action. */
   readonly next: string | null
 }
 
@@ -27,10 +27,10 @@ export type Tellers<Kind extends StoryEvent['kind']> = {
   readonly [Each in Kind]: (event: EventOfKind<Each>) => Told
 }
 
-/** Selects the kinds that begin with one of the words. */
+/** Selects the event kinds with one of these prefixes. */
 export type KindsOf<Word extends string> = Extract<StoryEvent['kind'], `${Word}.${string}`>
 
-/** Writes `by alice`, or names the client if the cluster has no logins. */
+/** Returns `by alice`, or identifies the client if it is not authenticated. */
 export function byWhom({ by, facts }: StoryEvent): string | null {
   if (by === null) return null
   const client = 'client' in facts ? facts.client : undefined

@@ -27,7 +27,10 @@ const isCommittedLoss = ({ kind, cost }: StoryEvent): boolean =>
 export const isLossEvent = (event: StoryEvent): boolean =>
   isCommittedLoss(event) || uncommittedCountOf(event) > 0
 
-/** Only the leader reports the loss of deleted segments, but it takes a deletion on each replica. */
+/**
+ * Only the leader reports the loss of deleted segments, but the loss requires a deletion on every
+ * replica. Returns the other replicas' events.
+ */
 function deletionsBehind(loss: StoryEvent | undefined, { story }: Situation): StoryEvent[] {
   if (loss?.kind !== 'replica.salvaged' || loss.facts.reason !== 'missing') return []
   const deletions = story.events.filter(
@@ -80,13 +83,13 @@ export const recordsLost: Find = (situation, remedies) => {
       note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
       remedies: [
         {
-          text: 'The former leader keeps them in a stray folder for up to a week. Preview a restore.',
+          text: 'The previous leader keeps them in a stray folder for up to a week. Preview a restore.',
           command: remedies.restoreStrays('--all', '--dry-run'),
         },
       ],
     }
   }
-  // Each replica of a partition cuts the same records.
+  // Each replica of a partition truncates the same records, so take the maximum.
   const counts = Map.groupBy(losses, ({ about }) => JSON.stringify(about.topics))
   const count = [...counts.values()].reduce(
     (sum, same) => sum + Math.max(...same.map(({ cost }) => cost.lostRecords ?? 0)),
@@ -96,7 +99,11 @@ export const recordsLost: Find = (situation, remedies) => {
     losses.map(each => (each.kind === 'records.lost' ? each.facts.reason : each.kind)),
   )
   const isUnclean = reasons.has('uncleanElection')
-  const how = isUnclean ? ' in an unclean election' : reasons.has('diskLost') ? ' with a disk' : ''
+  const how = isUnclean
+    ? ' in an unclean election'
+    : reasons.has('diskLost')
+      ? ' in a disk failure'
+      : ''
   const where = partitions(summed(losses).about.topics)
   const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
   return {

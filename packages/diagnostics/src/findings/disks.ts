@@ -6,15 +6,15 @@ import { openOf, type Situation } from '../view.ts'
 import { ascending, nodes, roughly } from '../words.ts'
 import { type Find, ofNodes, shortText, riskOf } from './finding.ts'
 
-/** A healthy device that has much to write back may take a second or two. */
+/** A healthy device may take a second or two under heavy writeback. */
 const diskWaitMsMax = 3000
 const soonMs = 6 * 3_600_000
 
 const reportHoldsMs = 600_000
 
-/** Returns the nodes that are there, and whose disks have this trouble by their events. */
+/** Returns the running nodes whose events show this disk condition. */
 function nodesWith(situation: Situation, kind: ConditionKind): NodeId[] {
-  // The controller hears when a disk's trouble begins, and not when it ends.
+  // The controller is notified when a disk problem starts, but not when it ends.
   const holds = ({ latest }: Condition): boolean =>
     latest.kind !== 'disk.reported' || situation.nowMs - latest.time < reportHoldsMs
   const ids = openOf(situation.story, kind)
@@ -23,7 +23,7 @@ function nodesWith(situation: Situation, kind: ConditionKind): NodeId[] {
   return ascending(ids).filter(id => !situation.away.includes(id))
 }
 
-/** A node's present word counts, and its events only where there is none. */
+/** Prefers the nodes' current state, and falls back to events if there is no snapshot. */
 export const fullNodes = (situation: Situation): NodeId[] =>
   situation.view?.nodes.filter(each => each.hasFullDisk).map(({ id }) => id) ??
   nodesWith(situation, 'diskFull')
@@ -40,7 +40,10 @@ const disksAre = (ids: readonly NodeId[]): string =>
   ids.length === 1 ? `The disk of ${nodes(ids)} is` : `The disks of ${nodes(ids)} are`
 export const fullText = (ids: readonly NodeId[]): string => `${disksAre(ids)} full.`
 
-/** Returns the last effect of a disk's trouble, so that the chain shows what it has done. */
+/**
+ * Returns a disk condition's events after the ISR shrinks they caused, so that the chain shows the
+ * impact.
+ */
 function withEffects(
   situation: Situation,
   kind: ConditionKind,
@@ -100,7 +103,7 @@ export const slowDisk: Find = (situation, remedies) => {
     label: 'Slow disk',
     sentence: `${disksAre(ids)} slow.`,
     symptoms: withEffects(situation, 'diskSlow', ids),
-    note: 'Writes with acks=all wait for it wherever it is in sync.',
+    note: 'It delays writes with acks=all on every partition where it hosts an in-sync replica.',
     remedies: ids.flatMap(node => remedies.forSlowDisk(node)),
   }
 }
@@ -117,17 +120,17 @@ export const soonFull: Find = (situation, remedies) => {
         leftMs: inMs === null ? Infinity : latest.time + inMs - situation.nowMs,
       }
     })
-    // An estimate that has passed was wrong: the disk has stopped filling.
+    // If the estimated time has passed, the disk has stopped filling.
     .filter(({ leftMs }) => leftMs > 0 && leftMs < soonMs)
     .sort((a, b) => a.leftMs - b.leftMs)
   if (first === undefined) return null
   return {
     rule: 'soonFull',
     severity: 'warn',
-    label: 'Disk runs low',
-    sentence: `At this rate, the disk of node ${first.node} is full in about ${roughly(first.leftMs)}.`,
+    label: 'Low disk space',
+    sentence: `At this rate, the disk of node ${first.node} will be full in about ${roughly(first.leftMs)}.`,
     symptoms: [first.latest],
-    note: 'It then refuses producers.',
+    note: 'The node will then reject produce requests.',
     remedies: remedies.forFullDisk(first.node),
   }
 }

@@ -1,4 +1,4 @@
-/** What the rules of a verdict have in common. */
+/** Types and helpers shared by the health rules. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { overlap } from '../causes.ts'
 import type { Condition, ConditionKind } from '../conditions.ts'
@@ -30,16 +30,16 @@ export type Rule =
 export interface Finding {
   readonly rule: Rule
   readonly severity: 'warn' | 'bad'
-  /** Two or three words for the bar. */
+  /** Two or three words for the console's status bar. */
   readonly label: string
   readonly sentence: string
   /** The affected partitions, for the rules about availability and replication. */
   readonly topics?: readonly TopicPartitions[]
-  /** The events that show it. Their causes say why. */
+  /** The events that show the problem. Their causes explain it. */
   readonly symptoms: readonly StoryEvent[]
-  /** What can be said of the reason if no event tells it. */
+  /** The fallback explanation, used if no event gives a cause. */
   readonly why?: string | null
-  /** What else clients feel, or what is at stake. */
+  /** Further impact on clients, or what is at risk. */
   readonly note?: string | null
   readonly remedies: readonly Remedy[]
 }
@@ -65,21 +65,21 @@ export const are = (ids: readonly NodeId[], one: string, many: string): string =
   `${capital(nodes(ids))} ${ids.length === 1 ? one : many}`
 
 export const missing = ({ away }: Situation): string | null =>
-  away.length === 0 ? null : `${are(away, 'is', 'are')} down or out of reach.`
+  away.length === 0 ? null : `${are(away, 'is', 'are')} down or unreachable.`
 
 export const shortText = ({ short }: Situation): string | null =>
-  short.length === 0 ? null : `${partitionsThat(short, 'lacks', 'lack')} a replica in sync.`
+  short.length === 0 ? null : `${partitionsThat(short, 'is', 'are')} under-replicated.`
 
-/** Says what the failure of one more node can stop; null if nothing, or if that is not known. */
+/** Describes the impact of one more node failure. Null if there is none, or it is unknown. */
 export function riskOf({ view, voters, away, lacksQuorum }: Situation): string | null {
   if (lacksQuorum) return null
   const left = voters.filter(id => !away.includes(id)).length
   if (voters.length > 0 && (left - 1) * 2 <= voters.length)
-    return `If ${away.length === 0 ? 'a' : 'one more'} voter stops, the quorum is lost.`
+    return `If ${away.length === 0 ? 'a' : 'one more'} voter fails, the quorum is lost.`
   const tight = view && partitionsWhere(view, (each, { minInSync }) => isAtMinIsr(each, minInSync))
   return tight === null || tight.length === 0
     ? null
-    : `${partitionsThat(tight, 'has', 'have')} no replica to spare.`
+    : `${partitionsThat(tight, 'is', 'are')} at the minimum ISR size and cannot lose another replica.`
 }
 
 /** Names the replicated partitions that the failure of a single rack would take offline. */

@@ -12,7 +12,7 @@ import { corruptionIn } from './replicas.ts'
 const offlinePartitions = ({ view, away }: Situation): PartitionSnapshot[] =>
   (view?.topics ?? []).flatMap(({ partitions }) => partitions.filter(each => isOffline(each, away)))
 
-/** The controller's reasons that are about running nodes. */
+/** The controller's election blockers that concern running nodes. */
 const blockerTexts = new Map<string, (names: string) => string>([
   ['diskLost', names => `The last complete replica was on ${names}, whose disk was lost.`],
   ['diverged', names => `The logs of ${names} diverge, and either may hold committed records.`],
@@ -61,7 +61,7 @@ export const offline: Find = (situation, remedies) => {
           (each.facts.backTime === null && awaited.includes(subjectOf(each))),
       ),
   )
-  const waits = partitionCount(topics) === 1 ? 'It waits' : 'They wait'
+  const waits = partitionCount(topics) === 1 ? 'It is waiting' : 'They are waiting'
   const [topic] = topics.filter(({ name }) => !isInternal(name))
   const name = topics.length === 1 ? (topic?.name ?? null) : null
   return {
@@ -74,13 +74,13 @@ export const offline: Find = (situation, remedies) => {
     why:
       corruption?.sentence ??
       (awaited.length > 0
-        ? `${are(awaited, 'is', 'are')} down or out of reach.`
+        ? `${are(awaited, 'is', 'are')} down or unreachable.`
         : (blocker ?? 'No running replica is known to have every committed record.')),
     note: awaited.length > 0 ? blocker : null,
     remedies: [
       ...awaited.flatMap(node => remedies.forAway(node)),
       {
-        text: `${awaited.length === 0 ? 'See' : 'If that cannot be done, see'} which copies are left, and what an unclean election would lose.`,
+        text: `${awaited.length === 0 ? 'Check' : 'If that is not possible, check'} which replicas remain and what an unclean election would lose.`,
         command: remedies.client('topics describe', name, '--unavailable-partitions'),
       },
     ],

@@ -1,4 +1,4 @@
-/** The rules for records that consumers do not get. */
+/** The rules for records that do not reach consumers. */
 import { summed } from '../incidents.ts'
 import { openOf } from '../view.ts'
 import { counted, duration, named, partitions, roughly, someOf, topicNames } from '../words.ts'
@@ -25,21 +25,21 @@ export const hanging: Find = ({ story, nowMs }, remedies) => {
     rule: 'hanging',
     severity: 'warn',
     label: 'Open transaction',
-    sentence: `An open transaction has held back ${partitions(topics)} for ${roughly(forMs)}.`,
+    sentence: `An open transaction has blocked ${partitions(topics)} for ${roughly(forMs)}.`,
     symptoms,
-    note: 'Consumers with read_committed get nothing that came after its first record.',
+    note: 'Consumers with read_committed cannot read past its first record.',
     remedies: [
       {
-        text: 'See whose it is. If it has an id, abort that id, or wait for its timeout.',
+        text: 'Find its producer. If it has a transactional id, abort it by that id or wait for its timeout.',
         command: remedies.client('transactions list', null, '--topic', name),
       },
       transactionalId === undefined
         ? {
-            text: 'If it has none, no coordinator will end it. Abort it in its partition, which drops its records.',
+            text: 'If it has no transactional id, no coordinator will end it. Abort it on the partition, which discards its records.',
             command: remedies.client('transactions abort', null, ...place),
           }
         : {
-            text: 'Abort it, which drops its records.',
+            text: 'Abort it, which discards its records.',
             command: remedies.client('transactions abort', transactionalId),
           },
     ],
@@ -60,23 +60,23 @@ export const stuck: Find = ({ story, nowMs }, remedies) => {
   return {
     rule: 'stuck',
     severity: 'warn',
-    label: 'Group stuck',
+    label: 'Group stalled',
     sentence:
       groups.length === 1
-        ? `Group ${names} has not moved on ${topicNames(summed(eventsOf(stalls)).about.topics)} for ${roughly(forMs)}.`
-        : `Groups ${names} do not move.`,
+        ? `Group ${names} has made no progress on ${topicNames(summed(eventsOf(stalls)).about.topics)} for ${roughly(forMs)}.`
+        : `Groups ${names} are making no progress.`,
     symptoms: eventsOf(stalls),
-    why: `${groups.length === 1 ? 'It' : `Group ${named(group)}`} has ${counted(first.facts.members, 'member')} and commits nothing new, while at least ${counted(first.facts.lag, 'record')} ${first.facts.lag === 1 ? 'waits' : 'wait'}.`,
+    why: `${groups.length === 1 ? 'It' : `Group ${named(group)}`} has ${counted(first.facts.members, 'member')} and a lag of at least ${counted(first.facts.lag, 'record')}, but commits no new offsets.`,
     remedies: [
       {
-        text: 'Find the consumer and its offset. It may hang, or fail on one record again and again.',
+        text: 'Find the consumer and its offset. It may be hung, or failing repeatedly on one record.',
         command: remedies.client('groups describe', group),
       },
     ],
   }
 }
 
-/** Most such changes are meant, so they are the verdict only while one could still regret them. */
+/** Most retention changes are intentional, so they are reported only briefly. */
 const changeToldMs = 900_000
 
 export const retention: Find = ({ story, nowMs }, remedies) => {
@@ -103,9 +103,9 @@ export const retention: Find = ({ story, nowMs }, remedies) => {
     rule: 'retention',
     severity: 'warn',
     label: 'Records removed',
-    sentence: `Retention has removed ${counted(count, 'record')} of ${topicNames(summed(own).about.topics)} since a change ${duration(nowMs - change.time)} ago.`,
+    sentence: `Retention has removed ${counted(count, 'record')} of ${topicNames(summed(own).about.topics)} since a config change ${duration(nowMs - change.time)} ago.`,
     symptoms: own,
-    note: 'They do not come back.',
+    note: 'They cannot be recovered.',
     remedies: remedies.forCause(change),
   }
 }

@@ -68,7 +68,7 @@ export const corrupt: Find = (situation, remedies) => {
         : null,
     remedies: [
       {
-        text: `Check the disk and the log of ${nodes(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, restore its files from a backup, or see what else is possible.`,
+        text: `Check the disk and the log of ${nodes(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, restore its files from a backup, or list the recovery options.`,
         command: remedies.client('topics describe', led[0]?.name ?? null),
       },
     ],
@@ -82,7 +82,7 @@ export const quarantined: Find = (situation, remedies) => {
     rule: 'quarantined',
     severity: 'bad',
     label: 'Records quarantined',
-    sentence: `${partitionsThat(topicsOf(problems), 'lacks', 'lack')} committed records that are quarantined on ${nodes(nodesOf(problems))}.`,
+    sentence: `${partitionsThat(topicsOf(problems), 'is', 'are')} missing committed records that are quarantined on ${nodes(nodesOf(problems))}.`,
     symptoms: [],
     remedies: [
       {

@@ -1,4 +1,4 @@
-/** The rules for nodes that are away, and for partitions that do not serve. */
+/** The rules for nodes that are down and partitions that are unavailable. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { overlap } from '../causes.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
@@ -39,25 +39,25 @@ export const cutOff: Find = (situation, remedies) => {
   const others = (view?.nodes ?? []).filter(({ id }) => id !== via)
   if (via === null || !lacksQuorum || others.length === 0 || others.some(each => each.answers))
     return null
-  // A node that is known to have stopped explains the silence better.
+  // Peers that are known to have stopped are a better explanation than a network partition.
   const hows = eventsOf(openOf(story, 'away')).map(
     each => each.kind === 'node.away' && each.facts.how,
   )
   if (hows.some(how => how !== 'silent' && how !== 'cutOff')) return null
   const symptoms = ofNodes(situation, 'noQuorum', [via])
   const age =
-    symptoms[0] === undefined ? 'may be old' : `is ${roughly(nowMs - symptoms[0].time)} old`
+    symptoms[0] === undefined ? 'may be stale' : `is ${roughly(nowMs - symptoms[0].time)} old`
   return {
     rule: 'cutOff',
     severity: 'bad',
-    label: 'Cut off',
-    sentence: `Node ${via} reaches no other node.`,
+    label: 'Node isolated',
+    sentence: `Node ${via} cannot reach any other node.`,
     symptoms: [],
-    why: 'It is cut off, or all others have gone silent.',
-    note: `What it tells of the cluster ${age}.`,
+    why: 'Either it is isolated by a network partition, or all other nodes are unresponsive.',
+    note: `Its view of the cluster ${age}.`,
     remedies: [
       {
-        text: `Ask another node, and look at the network of node ${via}.`,
+        text: `Query another node, and check the network of node ${via}.`,
         command: remedies.local('why'),
       },
     ],
@@ -81,16 +81,16 @@ export const noQuorum: Find = (situation, remedies) => {
       voters.length === 0
         ? 'The cluster has no active controller.'
         : left * 2 > voters.length
-          ? 'The quorum has no leader, although a majority of its voters runs.'
-          : `No leader can be elected: ${left} of ${counted(voters.length, 'voter')} ${left === 1 ? 'answers' : 'answer'}.`,
+          ? 'The quorum has no leader, although a majority of its voters is running.'
+          : `No quorum leader can be elected: ${left} of ${counted(voters.length, 'voter')} ${left === 1 ? 'is' : 'are'} available.`,
     symptoms: [...eventsOf(openOf(story, 'noQuorum')), ...symptoms.toReversed()],
     why: missing(situation),
-    note: `${writes}No leader, topic or setting can change.`,
+    note: `${writes}Leaders, topics and configs cannot change.`,
     remedies:
       gone.length === 0
         ? [
             {
-              text: 'An election takes a few seconds. If this lasts, look at the network between the voters.',
+              text: 'An election takes a few seconds. If this persists, check the network between the voters.',
               command: null,
             },
           ]
@@ -104,12 +104,12 @@ function refusalText({ view }: Situation, topics: readonly TopicPartitions[]): s
   const [only] = topics
   if (only === undefined || topics.length > 1) {
     const names = topicNames(users.length > 0 ? users : topics, 2)
-    return `${counted(count, 'partition')} refuse writes, ${users.length < topics.length && users.length > 0 ? 'among them those of' : 'in'} ${names}.`
+    return `${counted(count, 'partition')} reject writes, ${users.length < topics.length && users.length > 0 ? 'including those of' : 'in'} ${names}.`
   }
   const all = view?.topics.find(({ name }) => name === only.name)?.partitions.length
-  if (all === undefined) return `${partitionsThat(topics, 'refuses', 'refuse')} writes.`
+  if (all === undefined) return `${partitionsThat(topics, 'rejects', 'reject')} writes.`
   const share = count === all ? '' : ` on ${figure(count)} of its ${counted(all, 'partition')}`
-  return `${named(only.name)} refuses writes${share}.`
+  return `${named(only.name)} rejects writes${share}.`
 }
 
 export const writesRefused: Find = (situation, remedies) => {
@@ -129,7 +129,7 @@ export const writesRefused: Find = (situation, remedies) => {
   return {
     rule: 'writesRefused',
     severity: 'bad',
-    label: 'Writes refused',
+    label: 'Writes rejected',
     sentence: refusalText(situation, refusing),
     topics: refusing,
     symptoms,
@@ -137,7 +137,7 @@ export const writesRefused: Find = (situation, remedies) => {
       missing(situation) ??
       (full.length > 0
         ? fullText(full)
-        : 'Fewer replicas are in sync than min.insync.replicas asks for.'),
+        : 'Fewer replicas are in sync than min.insync.replicas requires.'),
     remedies: [
       ...changes.slice(0, 1).flatMap(change => remedies.forCause(change)),
       ...ascending([...behind, ...full])
@@ -147,7 +147,10 @@ export const writesRefused: Find = (situation, remedies) => {
   }
 }
 
-/** Returns what has brought partitions below their minimum, if no producer has met that yet. */
+/**
+ * Returns the events that took partitions below min.insync.replicas. Used when no write has been
+ * rejected yet.
+ */
 function tippedBy(situation: Situation): StoryEvent[] {
   const shrinks = ofPartitions(situation, 'outOfSync', situation.refusing).toReversed()
   const change = situation.story.events.findLast(
@@ -166,7 +169,7 @@ function forBehind(situation: Situation, remedies: Remedies, node: NodeId): Reme
   if (slowNodes(situation).includes(node)) return remedies.forSlowDisk(node)
   if (situation.view === null) return []
   const command = remedies.client('topics describe', null, '--under-replicated-partitions')
-  return [{ text: `Node ${node} joins again by itself when it has caught up.`, command }]
+  return [{ text: `Node ${node} rejoins the ISR automatically once it has caught up.`, command }]
 }
 
 export const unanswered: Find = situation => {
@@ -181,13 +184,13 @@ export const unanswered: Find = situation => {
   return {
     rule: 'unanswered',
     severity: 'warn',
-    label: 'No answer',
-    sentence: `${are(ids, 'does', 'do')} not answer${led === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(led, 'partition')}`}.`,
+    label: 'No response',
+    sentence: `${are(ids, 'is', 'are')} not responding${led === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(led, 'partition')}`}.`,
     symptoms: ofNodes(situation, 'away', ids),
-    why: 'The cluster has not fenced it: it has just gone, is overloaded, or cannot be reached from here.',
+    why: 'The cluster has not fenced it. It has just failed, is overloaded, or is unreachable from this client.',
     remedies: [
       {
-        text: 'Ask again in ten seconds. If the cluster has a quorum, a node that is gone is fenced by then.',
+        text: 'Check again in ten seconds. If the cluster has a quorum, a failed node is fenced by then.',
         command: null,
       },
     ],
@@ -202,7 +205,7 @@ export const fragile: Find = (situation, remedies) => {
   const ids = ascending([...away, ...behind])
   if (ids.length === 0) return null
   const state =
-    away.length > 0 ? `${are(away, 'is', 'are')} away.` : `${are(behind, 'is', 'are')} not in sync.`
+    away.length > 0 ? `${are(away, 'is', 'are')} down.` : `${are(behind, 'is', 'are')} out of sync.`
   const risk = riskOf(situation)
   const hasOutage =
     situation.lacksQuorum || situation.offline.length + situation.refusing.length > 0
@@ -211,12 +214,12 @@ export const fragile: Find = (situation, remedies) => {
   return {
     rule: 'fragile',
     severity: 'warn',
-    label: risk === null ? 'Degraded' : 'No spare',
+    label: risk === null ? 'Degraded' : 'At risk',
     topics: short,
     sentence:
       view === null || hasOutage || hasWarning
         ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${shortText(situation)}` : '.'}`
-        : `Everything works, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'no further node may fail.'}`,
+        : `The cluster is available, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'cannot tolerate another node failure.'}`,
     symptoms: [...ofNodes(situation, 'outOfSync', ids), ...ofNodes(situation, 'away', away)],
     why: view === null || risk === null ? null : (missing(situation) ?? state),
     remedies: ids.flatMap(node => forBehind(situation, remedies, node)),

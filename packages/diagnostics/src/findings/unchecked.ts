@@ -1,4 +1,4 @@
-/** What a snapshot has no evidence for. While this list is not empty, no verdict is healthy. */
+/** Lists what could not be checked. The status is never healthy while this list has entries. */
 import { overlap } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { summed } from '../incidents.ts'
@@ -13,7 +13,8 @@ const reasonOf = ({ answers, hasController, unchecked }: NodeSnapshot) =>
 const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) => string> = {
   unreachable: names => `${names} (no response)`,
   stale: names => `whether the metadata on ${names} is current (no contact with the controller)`,
-  unauthorized: () => 'what you may not describe (needs DESCRIBE on the cluster and on all topics)',
+  unauthorized: () =>
+    'resources you are not authorized to describe (needs DESCRIBE on the cluster and on all topics)',
   hiddenStalls: names =>
     `stalled groups and hanging transactions on ${names} (needs DESCRIBE on the group, or READ on the topic)`,
   unsupported: names =>
