@@ -121,11 +121,11 @@ describe('the event history', () => {
     ]
     expect(textOf(events)).toMatchInlineSnapshot(`
       "00:00:00  the disk of node 2 is full                                  31 MB free
-      00:09:26  └ probably: node 2 crashed or was killed          seen by 1 and 3
-        +50 ms    └ node 2 is fenced, because its link is gone
-        +50 ms      └ 10,000 partitions of clicks moved from node 2 to node 1
-        +50 ms      └ 10,000 partitions of clicks lost node 2 from their ISR
-                                                                             2 in sync"
+      00:09:26  └ probably: node 2 crashed or was killed               seen by 1 and 3
+        +50 ms    └ node 2 is fenced, because its link broke
+        +50 ms      └ the leadership of 10,000 partitions of clicks moved from node 2
+                      to node 1
+        +50 ms      └ node 2 left the ISR of 10,000 partitions of clicks     2 in sync"
     `)
     expect(verdictOf(viewOf({ down: [2] }), events).why).toBe(
       'Node 2 crashed or was killed, probably because the disk of node 2 is full.',
