@@ -6,7 +6,7 @@ import { joinGroup } from '../../packages/testkit/test/support/group-member.ts'
 import { allowsHanging, hang } from '../../packages/testkit/test/support/transactions.ts'
 import { pollOptions, verdictAt } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
-import { expectTold, write } from './telling.ts'
+import { expectReported, write } from './telling.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 
@@ -14,7 +14,7 @@ test('a killed controller', async () => {
   const { cluster, controller, first, second, create, scene } = await up()
   await create('orders', [[controller, first, second]])
   await cluster.kill(controller)
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'fragile',
     sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
     cause: new RegExp(`^Node ${controller} crashed or was killed$`),
@@ -36,7 +36,7 @@ test('an isolated node', async () => {
   await expect
     .poll(async () => (await verdictAt(pageOf(first))).sentence, pollOptions)
     .toBe(`Node ${first} cannot reach any other node.`)
-  const ofFiles = await expectTold(
+  const ofFiles = await expectReported(
     { ...scene, consoleUrl: pageOf(second) },
     {
       rule: 'fragile',
@@ -66,7 +66,7 @@ test('too few replicas in sync', async () => {
     .poll(() => write(client, 'audit-log'), pollOptions)
     .toBe(errorCodes.NOT_ENOUGH_REPLICAS)
   expect(isrOf('audit-log')).toEqual([controller])
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'writesRefused',
     sentence: /^audit-log rejects writes on 2 of its 3 partitions\.$/,
     cause: new RegExp(`^Node ${first} crashed or was killed$`),
@@ -85,7 +85,7 @@ test('a lost quorum', async () => {
   await until(() => isrOf('orders').length === 2)
   await cluster.kill(controller)
   await cluster.clock.advance(4000)
-  const ofFiles = await expectTold(
+  const ofFiles = await expectReported(
     { ...scene, consoleUrl: cluster.consoleUrl },
     {
       rule: 'noQuorum',
@@ -107,7 +107,7 @@ test('a stuck consumer', async () => {
   await create('orders', [[1]])
   await write(client, 'orders', 120)
   await (await joinGroup(cluster, 'billing', 'orders')).commit('orders', { 0: 1 })
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'stuck',
     why: /a lag of at least 120 records, but commits no new offsets/,
     sentence: /^Group billing has made no progress on orders for \d+ s\.$/,
@@ -122,7 +122,7 @@ test('a hanging transaction', async () => {
   const { client, create, scene } = await up({ ...stallsSoon, ...allowsHanging }, 1)
   await create('orders', [[1]])
   await hang(client, 'orders')
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'hanging',
     sentence: /^An open transaction has blocked orders-0 for \d+ s\.$/,
     cause: /^A transaction of producer 4711 is still open in orders-0$/,
@@ -142,7 +142,7 @@ test('an unclean election', async () => {
   await cluster.restart(second)
   await trimaran('elect --type unclean --topic orders --partition 0')
   await cluster.restart(first)
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost 120 committed records in an unclean election\.$/,
     cause: /^An unclean leader election was requested$/,
@@ -160,7 +160,7 @@ test('a harmful setting', async () => {
   await create('emails', [[1]], { 'retention.ms': '604800000' })
   await write(client, 'emails', 499)
   await trimaran('configs alter topic emails --set retention.ms=7')
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'retention',
     sentence: /^Retention has removed 500 records of emails since a config change/,
     cause: /^retention\.ms of emails was changed from 7 days to 7 ms$/,

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { expectTold, write } from './telling.ts'
+import { expectReported, write } from './telling.ts'
 
 vi.setConfig({ testTimeout: 90_000 })
 
@@ -61,7 +61,7 @@ async function up(settings = {}) {
 test('a killed leader', async () => {
   const { cluster, victim, scene } = await up()
   process.kill(cluster.pid(victim), 'SIGKILL')
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'fragile',
     sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
     cause: new RegExp(`^Node ${victim} crashed or was killed$`),
@@ -80,7 +80,7 @@ test('a paused node', async () => {
     'broker.heartbeat.interval.ms': '250',
   })
   process.kill(cluster.pid(victim), 'SIGSTOP')
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'fragile',
     sentence: /^The cluster is available, but cannot tolerate another node failure\.$/,
     cause: new RegExp(`^Node ${victim} is paused$`),
@@ -99,7 +99,7 @@ test('a paused node', async () => {
 test('a full disk', async () => {
   const { victim, scene, strike } = await up()
   await strike('full-disk')
-  const ofFiles = await expectTold(scene, {
+  const ofFiles = await expectReported(scene, {
     rule: 'diskFull',
     sentence: new RegExp(`^The disk of node ${victim} is full\\.$`),
     cause: new RegExp(`^The disk of node ${victim} is full$`),
@@ -124,7 +124,7 @@ test('a slow disk', async () => {
     cluster.signalAll('SIGKILL')
     await Promise.all(cluster.nodeIds.map(id => waitUntilGone(cluster.directory, id, 10_000)))
   }
-  const ofFiles = await expectTold(
+  const ofFiles = await expectReported(
     { ...scene, stop },
     {
       rule: 'slowDisk',

@@ -75,7 +75,7 @@ async function expectText(words: readonly string[], { cause }: Account): Promise
 }
 
 /** Resolves to the report generated from the journal files, without line breaks. */
-export async function expectTold(scene: Scene, incident: Incident): Promise<string> {
+export async function expectReported(scene: Scene, incident: Incident): Promise<string> {
   await expect
     .poll(async () => accountOf(await verdictBy(scene.words)), pollOptions)
     .toEqual(matching(incident))

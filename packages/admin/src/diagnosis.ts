@@ -16,7 +16,7 @@ import { ascending } from '@trimaran/diagnostics/words'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeConfigs, topicResource } from './configs.ts'
-import { describeEvents, type DescribedEvents, type EventQuestion } from './events.ts'
+import { describeEvents, type DescribedEvents, type EventQuery } from './events.ts'
 import { askEveryNode, registeredBrokers, silenceMs, type RegisteredBroker } from './every-node.ts'
 import { describeNode, type NodeDescription } from './nodes.ts'
 import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
@@ -69,9 +69,9 @@ export async function diagnose(
   const { via = null, paused = [], eventsMax: limit = 2000, patienceMs = silenceMs } = options
   const brokers = await registeredBrokers(client)
   const asked = { nodes: brokers, patienceMs }
-  const question = { topics: null, includeReplicas: options.includeReplicas === true }
+  const query = { topics: null, includeReplicas: options.includeReplicas === true }
   const [{ answers: descriptions, securityErrors }, journals] = await Promise.all([
-    askEveryNode(client, connection => describeNode(connection, question), asked),
+    askEveryNode(client, connection => describeNode(connection, query), asked),
     eventsOf(client, { ...asked, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
   ])
   const [metadata, quorum] = await Promise.all([
@@ -80,7 +80,9 @@ export async function diagnose(
   ])
   const responses = { brokers, descriptions, metadata, quorum }
   const isTrimaran = [...descriptions.values()].some(each => each !== null)
-  const minimums = isTrimaran ? toldMinimums(descriptions) : await askedMinimums(client, metadata)
+  const minimums = isTrimaran
+    ? reportedMinimums(descriptions)
+    : await queriedMinimums(client, metadata)
   const view = {
     nowMs: Date.now(),
     via,
@@ -108,24 +110,23 @@ const keptLimitsMax = 9
 
 async function eventsOf(
   client: ClusterClient,
-  question: EventQuestion & Required<Pick<EventQuestion, 'limit' | 'search'>>,
+  query: EventQuery & Required<Pick<EventQuery, 'limit' | 'search'>>,
   earlier: Diagnosis | undefined,
 ) {
-  if (earlier === undefined || earlier.events.length > keptLimitsMax * question.limit)
-    return describeEvents(client, question)
+  if (earlier === undefined || earlier.events.length > keptLimitsMax * query.limit)
+    return describeEvents(client, query)
   const news = await describeEvents(client, {
-    ...question,
+    ...query,
     sinceMs: earlier.view.nowMs - overlapMs,
   })
   // A node that has come back has older events that were never fetched.
-  if (news.tellers.some(id => !earlier.tellers.includes(id)))
-    return describeEvents(client, question)
+  if (news.tellers.some(id => !earlier.tellers.includes(id))) return describeEvents(client, query)
   return {
     ...news,
     events: latestOfEach([...earlier.events, ...news.events]),
     isCut: news.isCut || earlier.isCut,
     searchGaps: [...earlier.searchGaps, ...news.searchGaps].filter(
-      ({ untilMs }) => untilMs >= question.search.sinceMs,
+      ({ untilMs }) => untilMs >= query.search.sinceMs,
     ),
   }
 }
@@ -222,7 +223,7 @@ async function metadataOf(
   }
 }
 
-const toldMinimums = (told: Descriptions): Map<string, number> =>
+const reportedMinimums = (told: Descriptions): Map<string, number> =>
   new Map(
     [...told.values()]
       .flatMap(each => each?.topics ?? [])
@@ -234,7 +235,7 @@ const toldMinimums = (told: Descriptions): Map<string, number> =>
  * For other Kafka implementations, queries only the under-replicated topics, because the cluster
  * may have thousands.
  */
-async function askedMinimums(
+async function queriedMinimums(
   client: ClusterClient,
   { topics }: Metadata,
 ): Promise<Map<string, number>> {

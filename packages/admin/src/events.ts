@@ -19,7 +19,7 @@ interface EventSearch {
   readonly matches: (event: ClusterEvent) => boolean
 }
 
-export interface EventQuestion {
+export interface EventQuery {
   /** Selects events that started or were ongoing between these times. */
   readonly sinceMs?: number
   readonly untilMs?: number
@@ -68,10 +68,10 @@ class StreamReader {
   readonly #connection: KafkaConnection
   readonly #request: { readonly stream: Stream; readonly sinceMs: number; readonly untilMs: number }
 
-  constructor(connection: KafkaConnection, stream: Stream, question: EventQuestion) {
-    const { sinceMs = 0, untilMs = Infinity } = question
+  constructor(connection: KafkaConnection, stream: Stream, query: EventQuery) {
+    const { sinceMs = 0, untilMs = Infinity } = query
     this.#connection = connection
-    this.#search = question.search?.streams.includes(stream) ? question.search : undefined
+    this.#search = query.search?.streams.includes(stream) ? query.search : undefined
     this.#request = { stream, sinceMs: wholeMs(sinceMs), untilMs: wholeMs(untilMs) }
   }
 
@@ -113,18 +113,16 @@ const wholeMs = (timeMs: number): number =>
  */
 export async function describeEvents(
   client: ClusterClient,
-  question: EventQuestion = {},
+  query: EventQuery = {},
 ): Promise<DescribedEvents> {
   const begin = async (connection: KafkaConnection): Promise<StreamReader[] | null> => {
     if (connection.versionOf(privateApis.describeEvents) === null) return null
-    const asked = question.streams ?? streams
-    return Promise.all(
-      asked.map(stream => new StreamReader(connection, stream, question).readPage()),
-    )
+    const asked = query.streams ?? streams
+    return Promise.all(asked.map(stream => new StreamReader(connection, stream, query).readPage()))
   }
-  const { answers, silent } = await askEveryNode(client, begin, question)
+  const { answers, silent } = await askEveryNode(client, begin, query)
   const readers = [...answers.values()].flatMap(each => each ?? [])
-  await Promise.all(readers.map(reader => reader.readRest(question.limit ?? defaultLimit)))
+  await Promise.all(readers.map(reader => reader.readRest(query.limit ?? defaultLimit)))
   const nodeIds = [...answers.keys()]
   return {
     events: latestOfEach(readers.flatMap(({ events }) => events.toReversed())).sort(

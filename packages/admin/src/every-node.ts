@@ -15,7 +15,7 @@ export interface RegisteredBroker extends NodeAddress {
   readonly isFenced: boolean
 }
 
-export interface Answers<T> {
+export interface NodeResponses<T> {
   /** In the order of the nodes. */
   readonly answers: ReadonlyMap<NodeId, T>
   /** Nodes that were unreachable or timed out. */
@@ -61,7 +61,7 @@ export async function askEveryNode<T>(
   client: ClusterClient,
   ask: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
   options: { readonly nodes?: readonly NodeAddress[]; readonly patienceMs?: number } = {},
-): Promise<Answers<T>> {
+): Promise<NodeResponses<T>> {
   const nodes = options.nodes ?? (await registeredBrokers(client))
   const securityErrors = new Map<NodeId, Error>()
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {

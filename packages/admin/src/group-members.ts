@@ -47,8 +47,8 @@ export interface Membership {
   readonly authorizedOperations: number
 }
 
-type Told<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
-type ModernGroup = Told<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
+type ResponseOf<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
+type ModernGroup = ResponseOf<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
 
 /**
  * Includes groups that only store offsets. Excludes Connect, Schema Registry and other groups that
@@ -87,7 +87,7 @@ export async function describeMemberships(
     .map(group => modernMembership(type, group))
 }
 
-function classicMembership(group: Told<'describeGroups'>['groups'][number]): Membership {
+function classicMembership(group: ResponseOf<'describeGroups'>['groups'][number]): Membership {
   return {
     groupId: group.groupId,
     errorCode: group.errorCode,

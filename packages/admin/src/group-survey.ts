@@ -65,7 +65,7 @@ interface Fetched {
   readonly offsets: ReadonlyMap<string, Position>
 }
 
-interface Told extends Omit<SurveyedGroup, 'partitions'> {
+interface CoordinatorGroup extends Omit<SurveyedGroup, 'partitions'> {
   readonly offsets: Fetched['offsets'] | null
 }
 
@@ -74,9 +74,9 @@ export async function surveyGroups(round: NodeRound, groupId?: string): Promise<
   const { brokers, topics } = await round.metadata(null)
   const lists = await Promise.all(brokers.map(({ nodeId }) => groupsOf(round, nodeId, groupId)))
   // During a coordinator failover, two nodes may list the same group.
-  const told = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
+  const reported = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
   const known = ledPartitionsOf(topics)
-  const placed = Array.from(told.values(), group => ({ group, places: placesOf(group, known) }))
+  const placed = Array.from(reported.values(), group => ({ group, places: placesOf(group, known) }))
   const places = placed.flatMap(each => each.places ?? [])
   const ends = await logBounds(round, distinct(places), 'end')
   const behind = distinct(places.filter(each => (each.offset ?? 0) < (ends.get(nameOf(each)) ?? 0)))
@@ -100,7 +100,10 @@ export async function surveyGroups(round: NodeRound, groupId?: string): Promise<
 }
 
 /** Omits topics that were deleted or that the user may not describe, since `known` lacks them. */
-function placesOf({ offsets, members }: Told, known: ReadonlyMap<string, LedPartition>) {
+function placesOf(
+  { offsets, members }: CoordinatorGroup,
+  known: ReadonlyMap<string, LedPartition>,
+) {
   if (offsets === null) return null
   const owners = new Map(
     (members ?? []).flatMap(member => member.assignment.map(each => [nameOf(each), member])),
@@ -115,12 +118,16 @@ function placesOf({ offsets, members }: Told, known: ReadonlyMap<string, LedPart
 }
 
 /** Resolves to null while the coordinator is loading. */
-async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promise<Told[] | null> {
+async function groupsOf(
+  round: NodeRound,
+  nodeId: number,
+  only?: string,
+): Promise<CoordinatorGroup[] | null> {
   const listed = await round.ask(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
   if (listed.errorCode !== errorCodes.NONE) return null
   const wanted = listed.groups.filter(({ groupId }) => only === undefined || groupId === only)
-  const told: Told[] = []
+  const reported: CoordinatorGroup[] = []
   for (const chunk of chunksOf(wanted, groupsPerRequest)) {
     const byType = Map.groupBy(chunk, ({ type }) => typeOf(type))
     const idsOf = (groups: typeof chunk = []): string[] => groups.map(each => each.groupId)
@@ -136,7 +143,7 @@ async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promis
       ]
       const isDescribed = group?.errorCode === errorCodes.NONE && group.state !== 'Dead'
       const isDenied = isDenial(committed?.errorCode ?? errorCodes.NONE)
-      told.push({
+      reported.push({
         groupId,
         protocolType,
         state: isDescribed ? group.state : state,
@@ -149,7 +156,7 @@ async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promis
       })
     }
   }
-  return told
+  return reported
 }
 
 /** Brokers before Kafka 3.8 do not report the type. */

@@ -5,9 +5,9 @@ import { silenceMs } from './every-node.ts'
 import { awaitNode } from './node-request.ts'
 
 /** The minimum probe timeout, for a node that is first contacted late in a round. */
-const greetingMinMs = 500
+const probeTimeoutMsMin = 500
 /** The timeout after a successful probe. The node is alive, and later responses may be large. */
-const answerMs = 5000
+const requestTimeoutMs = 5000
 
 /** Each client's requests that timed out and are still pending, by node. */
 const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
@@ -20,8 +20,8 @@ export class NodeRound {
   readonly client: ClusterClient
   readonly #overdue: Map<number, Promise<unknown>>
   readonly #startedMs = performance.now()
-  readonly #greetings = new Map<number, Promise<unknown>>()
-  readonly #silent = new Set<number>()
+  readonly #probes = new Map<number, Promise<unknown>>()
+  readonly #unresponsive = new Set<number>()
 
   constructor(client: ClusterClient) {
     this.client = client
@@ -30,7 +30,7 @@ export class NodeRound {
   }
 
   get silent(): number[] {
-    return [...this.#silent].toSorted((a, b) => a - b)
+    return [...this.#unresponsive].toSorted((a, b) => a - b)
   }
 
   /** Uses the fastest broker, to avoid waiting for a paused node here too. */
@@ -41,15 +41,15 @@ export class NodeRound {
 
   /** Resolves to null if the node is unreachable or times out. */
   async ask<T>(nodeId: number, request: (node: KafkaConnection) => Promise<T>): Promise<T | null> {
-    const greeting = this.#greetings.get(nodeId) ?? this.#greet(nodeId)
-    this.#greetings.set(nodeId, greeting)
-    await greeting
-    return this.#within(answerMs, nodeId, request)
+    const probe = this.#probes.get(nodeId) ?? this.#probe(nodeId)
+    this.#probes.set(nodeId, probe)
+    await probe
+    return this.#within(requestTimeoutMs, nodeId, request)
   }
 
   /** Sends a cheap request, to distinguish a paused node from one with a large response. */
-  #greet(nodeId: number): Promise<unknown> {
-    const timeoutMs = Math.max(greetingMinMs, this.#startedMs + silenceMs - performance.now())
+  #probe(nodeId: number): Promise<unknown> {
+    const timeoutMs = Math.max(probeTimeoutMsMin, this.#startedMs + silenceMs - performance.now())
     return this.#within(timeoutMs, nodeId, node =>
       node.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName)),
     )
@@ -60,8 +60,8 @@ export class NodeRound {
     nodeId: number,
     request: (node: KafkaConnection) => Promise<T>,
   ): Promise<T | null> {
-    if (this.#overdue.has(nodeId)) this.#silent.add(nodeId)
-    if (this.#silent.has(nodeId)) return null
+    if (this.#overdue.has(nodeId)) this.#unresponsive.add(nodeId)
+    if (this.#unresponsive.has(nodeId)) return null
     const response = this.client.broker(nodeId).then(request)
     const result = await awaitNode(this.client, nodeId, response, timeoutMs)
     if (result.kind === 'response') return result.value
@@ -69,7 +69,7 @@ export class NodeRound {
       const ended = () => this.#overdue.delete(nodeId)
       this.#overdue.set(nodeId, response.then(ended, ended))
     }
-    this.#silent.add(nodeId)
+    this.#unresponsive.add(nodeId)
     return null
   }
 }

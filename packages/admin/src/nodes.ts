@@ -14,7 +14,7 @@ export type NodeTopic = Page['topics'][number]
 export type NodeReplica = NodeTopic['replicas'][number]
 export type NodeClient = Page['clients'][number]
 
-export interface NodeQuestion {
+export interface NodeQuery {
   /** Null requests all topics. The default is none. */
   readonly topics?: readonly string[] | null
   /** Restricts each topic to this range of partitions. */
@@ -43,7 +43,7 @@ export async function describeNode(
     includeReplicas = false,
     includeRates = false,
     includeClients = false,
-  }: NodeQuestion = {},
+  }: NodeQuery = {},
 ): Promise<NodeDescription | null> {
   if (connection.versionOf(privateApis.describeNode) === null) return null
   const ask = async (cursor: Page['nextCursor']): Promise<Page> => {
@@ -85,7 +85,7 @@ function append(topics: NodeTopic[], next: NodeTopic): void {
  */
 export async function describeNodes(
   client: ClusterClient,
-  question: NodeQuestion = {},
+  question: NodeQuery = {},
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
   const ask = (connection: KafkaConnection) => describeNode(connection, question)

@@ -91,9 +91,9 @@ type ActiveProducer = IncomingResponseOf<
 export function producerOf(
   topic: string,
   partition: number,
-  told: ActiveProducer,
+  reported: ActiveProducer,
 ): PartitionProducer {
-  const { lastTimestamp, currentTxnStartOffset: start, ...producer } = told
+  const { lastTimestamp, currentTxnStartOffset: start, ...producer } = reported
   const startOffset = start < 0 ? null : start
   return { topic, partition, ...producer, lastTimestampMs: lastTimestamp, startOffset }
 }

@@ -82,7 +82,7 @@ const fetchByNameVersion = 12
 /** Each completed transaction leaves a marker, and skipping a marker costs one fetch. */
 const markersMax = 4
 /** Larger batches are not decompressed. The timestamp of their first record is used instead. */
-const unpackedBytesMax = 2 * 1024 * 1024
+const decompressedBytesMax = 2 * 1024 * 1024
 
 /** Fetches the one batch that holds the first record at or after an offset. */
 export async function firstRecordTime(
@@ -92,17 +92,18 @@ export async function firstRecordTime(
 ): Promise<{ readonly time: RecordTime; readonly bytes: number }> {
   let bytes = 0
   for (let fetchOffset = offset, fetches = 0; fetches <= markersMax; fetches++) {
-    const told = await fetchOneBatch(round, place, fetchOffset)
-    if (told?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) return { time: 'denied', bytes }
-    if (told?.errorCode !== errorCodes.NONE) break
-    const records = told.records ?? new Uint8Array()
+    const fetched = await fetchOneBatch(round, place, fetchOffset)
+    if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
+      return { time: 'denied', bytes }
+    if (fetched?.errorCode !== errorCodes.NONE) break
+    const records = fetched.records ?? new Uint8Array()
     bytes += records.length
     const batches: [BatchHeader, number][] = []
     forEachBatch(records, (header, at) => void batches.push([header, at]))
     const data = batches.find(([header]) => !header.isControl && header.lastOffset >= offset)
     if (data !== undefined) return { time: timeIn(records, ...data, offset), bytes }
     fetchOffset = Math.max(fetchOffset, (batches.at(-1)?.[0].lastOffset ?? -1) + 1)
-    if (fetchOffset >= told.highWatermark) return { time: 'none', bytes }
+    if (fetchOffset >= fetched.highWatermark) return { time: 'none', bytes }
     if (batches.length === 0) break
   }
   return { time: 'unknown', bytes }
@@ -128,9 +129,9 @@ function timeIn(records: Uint8Array, header: BatchHeader, at: number, offset: nu
   const known = (timeMs: number): RecordTime => (timeMs < 0 ? 'unknown' : timeMs)
   if (header.timestampType === 'logAppendTime') return known(header.maxTimestampMs)
   const firstMs = header.hasDeleteHorizon ? header.maxTimestampMs : header.baseTimestampMs
-  if (offset <= header.baseOffset || header.sizeBytes > unpackedBytesMax) return known(firstMs)
+  if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax) return known(firstMs)
   try {
-    const batch = decodeBatch(records, at, { maxDecompressedBytes: unpackedBytesMax })
+    const batch = decodeBatch(records, at, { maxDecompressedBytes: decompressedBytesMax })
     return known(batch.records.find(each => each.offset >= offset)?.timestampMs ?? firstMs)
   } catch {
     // The batch is too large when decompressed, or its producer wrote invalid data.

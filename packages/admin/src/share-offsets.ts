@@ -34,7 +34,7 @@ export async function describeShareOffsets(
     // An offset that is temporarily unavailable must not look like one that does not exist.
     errorCode:
       errorCode ||
-      (topics.flatMap(each => each.partitions).find(isPassingFailure)?.errorCode ??
+      (topics.flatMap(each => each.partitions).find(isTransientFailure)?.errorCode ??
         errorCodes.NONE),
     offsets: topics
       .flatMap(({ topicName: topic, partitions }) =>
@@ -50,7 +50,7 @@ export async function describeShareOffsets(
   }))
 }
 
-const isPassingFailure = ({ errorCode }: ResponseStatus): boolean =>
+const isTransientFailure = ({ errorCode }: ResponseStatus): boolean =>
   errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ||
   errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE ||
   errorCode === errorCodes.NOT_COORDINATOR
@@ -86,7 +86,7 @@ export const alterShareOffsets = (
     retryUnlessSuccess({ ...response, groupId })
     for (const { topicName: topic, partitions } of response.responses)
       for (const each of partitions)
-        (isPassingFailure(each) ? retryUnlessSuccess : requireSuccess)({ ...each, topic })
+        (isTransientFailure(each) ? retryUnlessSuccess : requireSuccess)({ ...each, topic })
   })
 
 /** Deletes the group's offsets for these topics. A group-level error is repeated for each topic. */

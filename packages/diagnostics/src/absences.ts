@@ -50,7 +50,7 @@ interface Draft {
 /** Timeouts and clock skew can spread the evidence of one absence over this interval. */
 const slackMs = 3000
 /** Heartbeats are sent every two seconds, and a link times out after four or more. */
-const silenceMs = 3500
+const unresponsiveMs = 3500
 
 export const subjectOf = ({ about, node }: StoryEvent): NodeId => about.nodes?.[0] ?? node
 
@@ -60,7 +60,7 @@ export function absencesOf(
   paused: readonly NodeId[],
   nowMs: number,
 ): Absences {
-  const drafts = withoutMirrors(draftsOf(events, nowMs), events)
+  const drafts = withoutFalseAbsences(draftsOf(events, nowMs), events)
   const standsFor = new Map<EventId, EventId>()
   const explains = new Map<EventId, EventId>()
   const absences = drafts.map(draft => {
@@ -142,7 +142,7 @@ function draftsOf(events: readonly ClusterEvent[], nowMs: number): Draft[] {
       if (event.kind === 'node.started')
         for (const each of latest.values()) endIfUnwitnessed(each, event)
       const draft = returnKinds.has(event.kind) ? latest.get(subjectOf(event)) : undefined
-      if (draft !== undefined && mayEnd(draft, event)) noteReturn(draft, event)
+      if (draft !== undefined && mayEnd(draft, event)) recordReturn(draft, event)
       else if (isUnnoticedRestart(event)) {
         // The node restarted before any peer noticed that it was down.
         const [id, { time }] = [subjectOf(event), event]
@@ -231,7 +231,7 @@ function endIfUnwitnessed(draft: Draft, start: ClusterEvent): void {
     draft.endMs ??= start.time
 }
 
-function noteReturn(draft: Draft, event: ClusterEvent): void {
+function recordReturn(draft: Draft, event: ClusterEvent): void {
   draft.returns.push(event)
   // A link can be restored while the node is still fenced or shutting down.
   if (event.kind !== 'peer.back' || draft.signs.every(isOfLinks)) draft.endMs ??= event.time
@@ -255,7 +255,7 @@ const isDuring = ({ startMs, endMs }: Draft, timeMs: number): boolean =>
  * To a partitioned node, all peers appear to be down. Those false absences are folded into the
  * node's own absence.
  */
-function withoutMirrors(drafts: readonly Draft[], events: readonly ClusterEvent[]): Draft[] {
+function withoutFalseAbsences(drafts: readonly Draft[], events: readonly ClusterEvent[]): Draft[] {
   const byNode = Map.groupBy(drafts, ({ node }) => node)
   const ownAbsenceAt = ({ node, time }: ClusterEvent): Draft | undefined => {
     const draft = byNode.get(node)?.findLast(({ startMs }) => startMs <= time)
@@ -319,11 +319,11 @@ function howOf({ signs, ownView, returns }: Draft): AbsenceFacts['how'] {
   if (has('node.died') || previous === 'died') return 'died'
   if (has('node.paused')) return 'paused'
   // The first evidence wins, because a hung node is often stopped or killed afterwards.
-  const first = signs.map(mannerOf).find(each => each !== null) ?? 'silent'
+  const first = signs.map(failureModeOf).find(each => each !== null) ?? 'silent'
   return first !== 'shutDown' && ownView.length > 0 ? 'cutOff' : first
 }
 
-function mannerOf(sign: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {
+function failureModeOf(sign: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {
   switch (sign.kind) {
     case 'node.stopping':
     case 'node.stopped':
@@ -344,7 +344,7 @@ function mannerOf(sign: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {
       if (reason === 'controlledShutdown') return 'shutDown'
       if (reason === 'restarted') return 'killed'
       if (reason === 'silent') return 'silent'
-      return reason === 'sessionTimeout' || (silentMs ?? 0) > silenceMs ? 'silent' : 'killed'
+      return reason === 'sessionTimeout' || (silentMs ?? 0) > unresponsiveMs ? 'silent' : 'killed'
     }
     default:
       return null

@@ -197,14 +197,14 @@ export class Causes {
     { time }: StoryEvent,
     test: (condition: Condition) => boolean,
   ): StoryEvent | undefined {
-    const wentOn = (each: Condition): boolean => (each.endMs ?? Infinity) + slackMs >= time
+    const wasActive = (each: Condition): boolean => (each.endMs ?? Infinity) + slackMs >= time
     const states = this.#states.get(kind) ?? []
     const at = (untilMs: number): Condition | undefined =>
       newest(
         states,
         each => each.event.time,
         untilMs,
-        each => wentOn(each) && test(each),
+        each => wasActive(each) && test(each),
       )
     return (at(time) ?? at(time + slackMs))?.event
   }

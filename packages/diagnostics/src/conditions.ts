@@ -30,7 +30,7 @@ export interface Condition {
 }
 
 /** The partition number used for a condition that is not specific to a partition. */
-const whole = -1
+const noPartition = -1
 
 /** Conditions that end when the reporting process does. */
 const ofProcess: ReadonlySet<ConditionKind> = new Set([
@@ -80,7 +80,7 @@ export class Conditions {
           if (name === '' || !wanted.has(condition)) continue
           const numbers = found.get(name) ?? []
           found.set(name, numbers)
-          if (partition !== whole) numbers.push(partition)
+          if (partition !== noPartition) numbers.push(partition)
         }
       }
     }
@@ -194,7 +194,7 @@ export class Conditions {
     for (const topic of topics ?? [{ name: '' }]) {
       const places = byTopic.get(topic.name) ?? new Map<number, Condition>()
       byTopic.set(topic.name, places)
-      for (const partition of numbersIn(topic) ?? [whole]) {
+      for (const partition of numbersIn(topic) ?? [noPartition]) {
         const earlier = places.get(partition)
         if (earlier === undefined) count++
         else earlier.latest = event
@@ -216,7 +216,7 @@ export class Conditions {
   #leaveTopic(key: string, event: StoryEvent, topic: TopicPartitions): void {
     const places = this.#open.get(key)?.get(topic.name)
     if (places === undefined) return
-    for (const partition of [...(numbersIn(topic) ?? places.keys()), whole])
+    for (const partition of [...(numbersIn(topic) ?? places.keys()), noPartition])
       this.#leave(places, partition, event)
   }
 

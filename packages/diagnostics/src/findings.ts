@@ -1,7 +1,7 @@
 /** The health rules. Each finding states the impact on clients and lists the events behind it. */
 import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
-import type { Find, Finding, Rule } from './findings/finding.ts'
+import type { HealthRule, Finding, Rule } from './findings/finding.ts'
 import { offline } from './findings/offline.ts'
 import { hanging, retention, stuck } from './findings/records.ts'
 import { corrupt, quarantined } from './findings/replicas.ts'
@@ -17,7 +17,7 @@ import type { Remedies } from './remedies.ts'
 import type { Situation } from './view.ts'
 
 /** In order of precedence. */
-const rules: Readonly<Record<Rule, Find>> = {
+const rules: Readonly<Record<Rule, HealthRule>> = {
   cutOff,
   recordsLost,
   noQuorum,

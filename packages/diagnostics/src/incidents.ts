@@ -1,11 +1,11 @@
 /** An incident is a root cause together with the tree of its effects. */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
-import { tellingOf, type Severity, type Telling } from './sentences.ts'
+import { tellingOf, type Severity, type EventDescription } from './sentences.ts'
 import { storyOf, type Story, type StoryEvent } from './story.ts'
 import { ascending } from './words.ts'
 
-export interface Step extends Telling {
+export interface Step extends EventDescription {
   readonly event: StoryEvent
   /** The root cause has depth 0. */
   readonly depth: number

@@ -77,7 +77,7 @@ export function explainLeaderless(
 ): LeaderlessReport {
   const { topic, partition: number } = partition
   const { state, why, loss } = diagnose(partition)
-  const means = loss === null ? null : meansOf(partition, loss)
+  const means = loss === null ? null : electionEffectOf(partition, loss)
   return {
     topic,
     partition: number,
@@ -250,15 +250,15 @@ function describeMetadata(partition: LeaderlessPartition): Diagnosis {
   const { replicas, isr, elr = [], up } = partition
   const isDown = (id: BrokerId): boolean => !up.includes(id)
   const inDoubt = inDoubtOf(partition)
-  const whole = replicas.filter(
+  const complete = replicas.filter(
     id => elr.includes(id) || (isr.includes(id) && !inDoubt.includes(id)),
   )
-  const ready = whole.filter(id => !isDown(id))
+  const ready = complete.filter(id => !isDown(id))
   if (ready.length > 0) {
     const why = `: ${nodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records, and an election is in progress.`
     return { state: 'electing', why, loss: null }
   }
-  if (whole.length > 0) return waitsForWhole(partition, whole)
+  if (complete.length > 0) return waitsForWhole(partition, complete)
   if (inDoubt.some(isDown)) return waitsForAll(partition, inDoubt.filter(isDown))
   const lacking = inDoubt.filter(id => missingCountOf(partition, id) > 0)
   if (lacking.length === 0) return needsChoice(partition, inDoubt)
@@ -276,7 +276,7 @@ function waitsForMore(partition: LeaderlessPartition, down: readonly BrokerId[])
   const evidence =
     lacking.length > 0
       ? describeLosses(partition, lacking)
-      : `${capital(nodes(inDoubt))} may have lost records ${cause}.${othersHave(partition, [])}`
+      : `${capital(nodes(inDoubt))} may have lost records ${cause}.${otherReplicasText(partition, [])}`
   return {
     state: 'waitsForAll',
     why: `: it is waiting for ${nodes(down)}, which may have more records. ${evidence}`,
@@ -300,24 +300,24 @@ function describeLosses(partition: LeaderlessPartition, lacking: readonly Broker
     const count = missingCountOf(partition, id)
     return `${nodes([id])} has lost ${count > 0 ? offsets(count) : 'records'}`
   })
-  return `${capital(listed(losses))} to missing or corrupt files.${othersHave(partition, lacking)}`
+  return `${capital(listed(losses))} to missing or corrupt files.${otherReplicasText(partition, lacking)}`
 }
 
 const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
-  copyOf(partition, id)?.missingCount ?? 0
+  replicaOf(partition, id)?.missingCount ?? 0
 
 const offsets = (count: number): string =>
   `at least ${figure(count)} ${count === 1 ? 'offset' : 'offsets'}`
 
-function waitsForWhole(partition: LeaderlessPartition, whole: readonly BrokerId[]): Diagnosis {
+function waitsForWhole(partition: LeaderlessPartition, complete: readonly BrokerId[]): Diagnosis {
   const whom =
-    whole.length === 1
-      ? `${nodes(whole)}, the only replica known to have all of its records`
-      : `one of ${nodes(whole)}, which have all of its records`
+    complete.length === 1
+      ? `${nodes(complete)}, the only replica known to have all of its records`
+      : `one of ${nodes(complete)}, which have all of its records`
   return {
     state: 'waitsForWhole',
-    why: `: it is waiting for ${whom}.${othersHave(partition, whole)}`,
-    loss: `the records stored only on ${nodes(whole)}${knownLoss(partition)}`,
+    why: `: it is waiting for ${whom}.${otherReplicasText(partition, complete)}`,
+    loss: `the records stored only on ${nodes(complete)}${knownLoss(partition)}`,
   }
 }
 
@@ -329,7 +329,7 @@ function waitsForAll(partition: LeaderlessPartition, away: readonly BrokerId[]):
       : `may have lost the latest ones. When ${inDoubt.length === 1 ? 'it is' : 'all of them are'} back, the replica with the longest log will be elected.`
   return {
     state: 'waitsForAll',
-    why: `: it is waiting for ${nodes(away)}. ${capital(nodes(inDoubt))} had all of its records, but ${doubt}${othersHave(partition, inDoubt)}`,
+    why: `: it is waiting for ${nodes(away)}. ${capital(nodes(inDoubt))} had all of its records, but ${doubt}${otherReplicasText(partition, inDoubt)}`,
     loss: `any records stored only on ${nodes(away)}${knownLoss(partition)}`,
   }
 }
@@ -340,7 +340,7 @@ function needsChoice(partition: LeaderlessPartition, inDoubt: readonly BrokerId[
   const isOne = inDoubt.length === 1
   const away = replicas.filter(id => !up.includes(id))
   if (inDoubt.length === 0) {
-    const why = `, and no node is known to have all of its records.${othersHave(partition, [])}`
+    const why = `, and no node is known to have all of its records.${otherReplicasText(partition, [])}`
     return { state: 'needsChoice', why, loss: 'the records that only other replicas had' }
   }
   const isEmpty = inDoubt.every(id => hasRecords(partition, id) === false)
@@ -359,13 +359,13 @@ function needsChoice(partition: LeaderlessPartition, inDoubt: readonly BrokerId[
     isEmpty || isOneMoreUp ? `the records that only ${nodes(inDoubt)} had` : 'the missing records'
   return {
     state: 'needsChoice',
-    why: `. ${capital(nodes(inDoubt))}, which had all of its records, ${fate}.${othersHave(partition, inDoubt)}${hidden}`,
+    why: `. ${capital(nodes(inDoubt))}, which had all of its records, ${fate}.${otherReplicasText(partition, inDoubt)}${hidden}`,
     loss: away.length === 0 ? lost : `${lost} and any stored only on ${nodes(away)}`,
   }
 }
 
 /** Describes the effect of an unclean election. Null if there is no replica to elect. */
-function meansOf(partition: LeaderlessPartition, loss: string): string | null {
+function electionEffectOf(partition: LeaderlessPartition, loss: string): string | null {
   const { replicas, up } = partition
   const electable = replicas.filter(id => up.includes(id))
   if (electable.length === 0) return null
@@ -381,24 +381,24 @@ function meansOf(partition: LeaderlessPartition, loss: string): string | null {
   return `To elect ${kept} and lose ${loss}`
 }
 
-const copyOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownCopy | undefined =>
+const replicaOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownCopy | undefined =>
   copies.find(({ nodeId }) => nodeId === id)
 
 /** Returns null if it is unknown whether the replica has records. */
 function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | null {
-  const copy = copyOf(partition, id)
+  const copy = replicaOf(partition, id)
   return copy === undefined ? null : (copy.logEndOffset ?? copy.sizeBytes) > 0
 }
 
 /** Returns a sentence that describes the running replicas, as far as they are known. */
-function othersHave(partition: LeaderlessPartition, except: readonly BrokerId[]): string {
-  const told = partition.replicas
+function otherReplicasText(partition: LeaderlessPartition, except: readonly BrokerId[]): string {
+  const descriptions = partition.replicas
     .filter(id => partition.up.includes(id) && !except.includes(id))
     .flatMap(id => {
-      const copy = copyOf(partition, id)
+      const copy = replicaOf(partition, id)
       return copy === undefined ? [] : [`${nodes([id])} has ${amountOf(copy)}`]
     })
-  return told.length === 0 ? '' : ` ${capital(listed(told))}.`
+  return descriptions.length === 0 ? '' : ` ${capital(listed(descriptions))}.`
 }
 
 function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownCopy): string {
@@ -418,7 +418,7 @@ function knownLoss(partition: LeaderlessPartition): string {
   const { copies, up } = partition
   const committed = Math.max(0, ...copies.map(({ highWatermark = 0 }) => highWatermark))
   const [elected, ...others] = partition.replicas.filter(id => up.includes(id))
-  const end = elected === undefined ? undefined : copyOf(partition, elected)?.logEndOffset
+  const end = elected === undefined ? undefined : replicaOf(partition, elected)?.logEndOffset
   if (others.length > 0 || end === undefined || end >= committed) return ''
   return ` (at least offsets ${end} to ${committed - 1})`
 }

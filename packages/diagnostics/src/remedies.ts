@@ -27,16 +27,16 @@ const commandOf = (words: readonly (string | number)[]): string =>
 
 export class Remedies {
   readonly #situation: Situation
-  readonly #setting: Setting
+  readonly #context: Setting
 
   constructor(situation: Situation, setting: Setting) {
     this.#situation = situation
-    this.#setting = setting
+    this.#context = setting
   }
 
   /** Builds a client command. A name that starts with a dash is placed after `--`. */
   client(verb: string, name: string | null, ...options: readonly (string | number)[]): string {
-    const words = [...options, ...(this.#setting.clientWords ?? [])]
+    const words = [...options, ...(this.#context.clientWords ?? [])]
     const rest =
       name === null ? words : name.startsWith('-') ? [...words, '--', name] : [name, ...words]
     return commandOf(['trimaran', ...verb.split(' '), ...rest])
@@ -46,7 +46,7 @@ export class Remedies {
    * Builds a command that needs the cluster's files. Null unless `cluster up` started the cluster.
    */
   local(...words: readonly (string | number)[]): string | null {
-    const { startedBy, directory } = this.#setting
+    const { startedBy, directory } = this.#context
     if (startedBy !== 'cluster up') return null
     return commandOf([
       'trimaran',
@@ -63,7 +63,7 @@ export class Remedies {
   }
 
   #onNode(verb: 'restart' | 'resume' | 'logs', node: NodeId): string | null {
-    if (this.#setting.startedBy !== 'container') return this.local('cluster', verb, node)
+    if (this.#context.startedBy !== 'container') return this.local('cluster', verb, node)
     // In a compose file, a node's host name is its service name.
     const host = this.#situation.view?.nodes.find(({ id }) => id === node)?.host ?? ''
     if (!/^[a-z][\w-]*$/i.test(host) || host === 'localhost') return null

@@ -124,9 +124,9 @@ function timeline(
     Math.min(Math.max((timeMs - sinceMs) / spanMs, 0), 1) * 100
   const item = ({ eventId, time, label, severity }: Mark, endMs: number | null): Markup => {
     const width = endMs !== null && `;width:${(share(endMs) - share(time)).toFixed(2)}%`
-    const told = `${clock(time)} ${label}`
-    const link = shown.has(eventId) && markup` href="#${eventId}" aria-label="${told}"`
-    return markup`<a class="${endMs === null ? 'mark' : 'span'} ${severity}" style="left:${share(time).toFixed(2)}%${width}" title="${told}"${link}>${endMs !== null && label}</a>`
+    const tooltip = `${clock(time)} ${label}`
+    const link = shown.has(eventId) && markup` href="#${eventId}" aria-label="${tooltip}"`
+    return markup`<a class="${endMs === null ? 'mark' : 'span'} ${severity}" style="left:${share(time).toFixed(2)}%${width}" title="${tooltip}"${link}>${endMs !== null && label}</a>`
   }
   const [from, to] = spanMs > 86_400_000 ? [5, 16] : [11, 19]
   const ticks = Array.from({ length: tickCount }, (_, at) =>

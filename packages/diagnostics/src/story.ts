@@ -24,16 +24,16 @@ export class Story {
   readonly #standsFor: ReadonlyMap<EventId, EventId>
 
   constructor(
-    told: Iterable<ClusterEvent>,
+    reported: Iterable<ClusterEvent>,
     { paused = [], nowMs, untilMs = Infinity }: StoryOptions = {},
   ) {
-    const ordered = merged(told)
+    const ordered = merged(reported)
     const { absences, explains, ...folded } = absencesOf(
       ordered,
       paused,
       nowMs ?? ordered.at(-1)?.time ?? 0,
     )
-    const standsFor = new Map([...doubles(ordered), ...folded.standsFor])
+    const standsFor = new Map([...redundantEvents(ordered), ...folded.standsFor])
     const events = withAbsences(ordered, absences, standsFor).flatMap(each => until(each, untilMs))
     const byId = new Map(ordered.map(event => [event.id, event]))
     const ids = new Set(events.map(({ id }) => id))
@@ -99,7 +99,7 @@ const reportedWithinMs = 30_000
  * Maps redundant events to the ones that replace them: the start of a rebalance, the configs of a
  * new topic, and the controller's copy of a disk report.
  */
-function doubles(events: readonly ClusterEvent[]): Map<EventId, EventId> {
+function redundantEvents(events: readonly ClusterEvent[]): Map<EventId, EventId> {
   const better = new Map<EventId, EventId>()
   const begun = new Set<EventId>()
   const own = Map.groupBy(
@@ -115,13 +115,13 @@ function doubles(events: readonly ClusterEvent[]): Map<EventId, EventId> {
     }
     if (event.kind !== 'disk.reported') continue
     const past = (own.get(subjectOf(event)) ?? []).filter(({ time }) => time <= event.time + 1000)
-    const told = past.findLast(each => each.kind === `disk.${event.facts.state}`)
-    if (told === undefined) continue
+    const reported = past.findLast(each => each.kind === `disk.${event.facts.state}`)
+    if (reported === undefined) continue
     // A slow disk is reported to the controller repeatedly while it stays slow.
     const lasts =
-      past.findLast(each => /^(disk\.(slow|recovered)|node\.started)$/.test(each.kind)) === told
-    if (lasts || event.time - (told.lastTime ?? told.time) < reportedWithinMs)
-      better.set(event.id, told.id)
+      past.findLast(each => /^(disk\.(slow|recovered)|node\.started)$/.test(each.kind)) === reported
+    if (lasts || event.time - (reported.lastTime ?? reported.time) < reportedWithinMs)
+      better.set(event.id, reported.id)
   }
   return better
 }

@@ -54,7 +54,7 @@ export const verdictOf = (
   view: HealthSnapshot,
   events: Story | Iterable<ClusterEvent>,
   setting: Setting = {},
-): Verdict => judge(situationOfView(storyOf(events), view), setting)
+): Verdict => evaluate(situationOfView(storyOf(events), view), setting)
 
 /** When a whole cluster is stopped, all its nodes begin to stop within this time. */
 const stopSpanMs = 2000
@@ -71,7 +71,7 @@ export function lastVerdictOf(
   const whole = new Story(events, { paused })
   const untilMs = finalStopOf(events, whole, lastMs)
   const story = untilMs === null ? whole : new Story(events, { paused, untilMs })
-  return judge(situationOfEvents(story, untilMs ?? lastMs), setting)
+  return evaluate(situationOfEvents(story, untilMs ?? lastMs), setting)
 }
 
 /**
@@ -113,7 +113,7 @@ const isMissed = (story: Story, timeMs: number): boolean =>
 const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
 const outages: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
-function judge(situation: Situation, setting: Setting): Verdict {
+function evaluate(situation: Situation, setting: Setting): Verdict {
   const { story, nowMs } = situation
   const findings = findingsOf(situation, new Remedies(situation, setting))
   const unchecked = uncheckedOf(situation)
@@ -252,9 +252,9 @@ const causesMax = 3
  * notice that first.
  */
 function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story): string | null {
-  const told = new Map<EventId, string>()
+  const causes = new Map<EventId, string>()
   for (const symptom of symptoms) {
-    if (told.size >= causesMax) break
+    if (causes.size >= causesMax) break
     const chain = story.chainOf(symptom.id)
     // The latest storage fault is the cause, not an earlier warning or the restart that revealed
     // it.
@@ -264,7 +264,7 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
     )
     const root = chain[at] as StoryEvent
     const away = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
-    const isDoubted = (from: number, to?: number): boolean =>
+    const isInferred = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
     const { sentence, detail } = tellingOf(root)
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
@@ -274,26 +274,34 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
         ? ` Node ${subjectOf(named)} has since returned.`
         : ''
     if (named !== undefined && away > at) {
-      told.set(
+      causes.set(
         root.id,
-        `${tellingOf(named).sentence}, ${isDoubted(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
+        `${tellingOf(named).sentence}, ${isInferred(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
       )
-    } else if (!(told.has(root.id) && isDoubted(at)) && !saysItself(finding, root, symptom)) {
-      told.set(root.id, `${isDoubted(at) ? `Probably because ${clause(text)}` : text}.${back}`)
+    } else if (
+      !(causes.has(root.id) && isInferred(at)) &&
+      !repeatsFinding(finding, root, symptom)
+    ) {
+      causes.set(root.id, `${isInferred(at) ? `Probably because ${clause(text)}` : text}.${back}`)
     }
   }
-  return [...told.values()].join(' ') || (finding.why ?? null)
+  return [...causes.values()].join(' ') || (finding.why ?? null)
 }
 
 /** Returns true if stating the root cause would only repeat the finding. */
-const saysItself = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
+const repeatsFinding = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
   root.kind.startsWith('disk.')
     ? rule === 'diskFull' || rule === 'diskHung' || rule === 'slowDisk'
     : root === symptom &&
       !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 
 /** The rules for which an operator may suspect data loss. */
-const feared: ReadonlySet<Rule> = new Set(['writesRefused', 'diskFull', 'slowDisk', 'fragile'])
+const rulesWithSafetyNote: ReadonlySet<Rule> = new Set([
+  'writesRefused',
+  'diskFull',
+  'slowDisk',
+  'fragile',
+])
 
 /**
  * A partition is only certain to have every committed record if its leader was elected from the ISR
@@ -305,7 +313,12 @@ function safeOf(
   chain: readonly Step[],
 ): string | null {
   const [root] = chain
-  if (root === undefined || !feared.has(finding.rule) || lacksQuorum || partitionCount(offline) > 0)
+  if (
+    root === undefined ||
+    !rulesWithSafetyNote.has(finding.rule) ||
+    lacksQuorum ||
+    partitionCount(offline) > 0
+  )
     return null
   // Only a fencing shows what happened to a node's partitions.
   const isFenced = (node: NodeId): boolean =>

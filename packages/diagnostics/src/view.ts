@@ -96,10 +96,10 @@ export function situationOfEvents(story: Story, nowMs: number): Situation {
   const partitionsIn = (kind: ConditionKind): TopicPartitions[] =>
     story.conditions.partitionsIn(openOf(story, kind))
   const away = ascending(openOf(story, 'away').map(({ node }) => node))
-  const told = story.events.findLast(
+  const latest = story.events.findLast(
     each => each.kind === 'quorum.voters' || each.kind === 'quorum.lost',
   )
-  const voters = told?.facts.voters ?? []
+  const voters = latest?.facts.voters ?? []
   const left = voters.filter(id => !away.includes(id))
   const leaderless = new Set(openOf(story, 'noQuorum').map(({ node }) => node))
   return {

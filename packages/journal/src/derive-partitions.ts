@@ -37,13 +37,13 @@ export function derivePartitionChange(
   if (topic === undefined || before === undefined) return
   const changed = { drafts, topic: topic.name, before, record }
   const stamped: Why = { origin: motive, reason: motive.reason ?? 'unknown' }
-  const asked = motive.reason === 'reassignment' ? deriveMoveAsked(changed) : null
+  const asked = motive.reason === 'reassignment' ? deriveReassignmentRequest(changed) : null
   const why = asked === null ? stamped : { ...stamped, origin: asked }
   // A replica that catches up may complete a reassignment, which in turn moves leadership and
   // removes the old replicas.
   const isrAfter = record.isr ?? before.isr
   if (why.reason === 'caughtUp') deriveIsr(changed, 'isr.expanded', isrAfter, why)
-  const ended = asked?.kind === 'reassign.cancelled' ? null : deriveMoveEnd(changed, why)
+  const ended = asked?.kind === 'reassign.cancelled' ? null : deriveReassignmentEnd(changed, why)
   const isByMove = ended !== null && (asked !== null || why.reason === 'caughtUp')
   const then: Why = isByMove ? { origin: ended, reason: 'reassignment' } : why
   const elected = deriveLeader(changed, image, then)
@@ -55,7 +55,7 @@ export function derivePartitionChange(
   deriveIsr(changed, 'isr.shrunk', isrAfter, then)
 }
 
-function deriveMoveAsked({ drafts, topic, before, record }: Changed): Draft {
+function deriveReassignmentRequest({ drafts, topic, before, record }: Changed): Draft {
   const { replicas = before.replicas, addingReplicas = before.addingReplicas } = record
   const { removingReplicas = before.removingReplicas } = record
   const original = without(before.replicas, before.addingReplicas)
@@ -85,7 +85,7 @@ function deriveMoveAsked({ drafts, topic, before, record }: Changed): Draft {
 const isMoving = (replicas: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>): boolean =>
   replicas.addingReplicas.length + replicas.removingReplicas.length > 0
 
-function deriveMoveEnd({ drafts, topic, before, record }: Changed, why: Why): Draft | null {
+function deriveReassignmentEnd({ drafts, topic, before, record }: Changed, why: Why): Draft | null {
   if (!isMoving(before) && why.reason !== 'reassignment') return null
   const { addingReplicas = before.addingReplicas, replicas = before.replicas } = record
   const { removingReplicas = before.removingReplicas } = record
@@ -127,16 +127,16 @@ function electionRule(
   leader: NodeId,
   record: PartitionChangeRecord,
 ): ReplicatedFacts['partition.leader']['rule'] {
-  const isWhole = lastKnownElr?.includes(leader) !== true
+  const isComplete = lastKnownElr?.includes(leader) !== true
   if (record.recovering === true) return 'outOfSync'
-  if (isWhole && (record.isr ?? isr).length > 1) return 'isr'
-  if (isWhole && isr.includes(leader)) return 'isr'
+  if (isComplete && (record.isr ?? isr).length > 1) return 'isr'
+  if (isComplete && isr.includes(leader)) return 'isr'
   if (elr?.includes(leader) === true) return 'elr'
   // After a lost disk the partition is `recovering` already, and only an unclean election gives it
   // a leader.
   if (recovering) return 'outOfSync'
   // A recovery election may also choose a replica that was out of sync.
-  return isWhole && former !== noLeader ? 'isr' : 'compared'
+  return isComplete && former !== noLeader ? 'isr' : 'compared'
 }
 
 function deriveOffline({ drafts, topic, before, record }: Changed, image: Image, why: Why): void {

@@ -15,14 +15,14 @@ export interface Folding {
 const minuteMs = 60_000
 const usual = { apartCount: 5, windowMs: minuteMs }
 /** One cause may affect thousands of partitions, which are folded into one event per topic. */
-const atOnce = { apartCount: 1, windowMs: minuteMs }
+const foldAll = { apartCount: 1, windowMs: minuteMs }
 
 const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
-  'log.truncated': atOnce,
-  'replica.damaged': atOnce,
-  'replica.readable': atOnce,
-  'replica.reset': atOnce,
-  'replica.salvaged': atOnce,
+  'log.truncated': foldAll,
+  'replica.damaged': foldAll,
+  'replica.readable': foldAll,
+  'replica.reset': foldAll,
+  'replica.salvaged': foldAll,
   'segments.deleted': { apartCount: 1, windowMs: 60 * minuteMs },
 }
 

@@ -6,9 +6,9 @@ import { logLineOf } from './log-lines.ts'
  * array.
  */
 export const tellTo =
-  (logEvent: LogEvent, told: NewEvent[] = []): Tell =>
+  (logEvent: LogEvent, emitted: NewEvent[] = []): Tell =>
   event => {
-    const id = `0.0.${told.push(event)}`
+    const id = `0.0.${emitted.push(event)}`
     if (event.continues !== undefined) return event.continues
     const line = logLineOf(event, event.details)
     if (line !== null) logEvent(line.level, line.phrase, line.fields)

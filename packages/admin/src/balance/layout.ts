@@ -7,13 +7,13 @@ import { describeLogDirs, type LogDir } from '../log-dirs.ts'
 import { listReassignments, originalReplicas, targetReplicas } from '../reassignments.ts'
 import { addedBy, type PlanInput, type PlannedMove, type Target } from './planner.ts'
 
-export interface LaidBroker extends Target {
+export interface BrokerLayout extends Target {
   readonly isUp: boolean
   readonly isCordoned: boolean
 }
 
 /** During a reassignment, `replicas` is the target assignment. Otherwise it equals `from`. */
-export interface LaidPartition extends PlannedMove {
+export interface PartitionLayout extends PlannedMove {
   /** All current replicas, including those being added or removed. */
   readonly holders: readonly number[]
   readonly leader: number
@@ -22,8 +22,8 @@ export interface LaidPartition extends PlannedMove {
 
 export interface Layout {
   /** The registered brokers, plus unregistered ones that still appear in an assignment. */
-  readonly brokers: readonly LaidBroker[]
-  readonly partitions: readonly LaidPartition[]
+  readonly brokers: readonly BrokerLayout[]
+  readonly partitions: readonly PartitionLayout[]
 }
 
 /**
@@ -57,7 +57,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
       rack: racks.get(id) ?? null,
       isUp: directories.has(id),
       isCordoned: isCordoned(directories.get(id) ?? []),
-      roomBytes: roomOf(directories.get(id) ?? []),
+      roomBytes: availableBytesOf(directories.get(id) ?? []),
     }))
   return { brokers, partitions }
 }
@@ -65,7 +65,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
 export const isCordoned = (directories: readonly LogDir[]): boolean =>
   directories.length > 0 && directories.every(each => each.isCordoned)
 
-function roomOf(directories: readonly LogDir[]): number {
+function availableBytesOf(directories: readonly LogDir[]): number {
   const rooms = directories.map(({ freeBytes, totalBytes }) =>
     freeBytes === null ? Infinity : freeBytes - Math.min(keptFreeBytesMax, (totalBytes ?? 0) / 8),
   )
@@ -90,7 +90,7 @@ export async function readPartitions(
   client: ClusterClient,
   names: readonly string[] | null,
   sizes: ReadonlyMap<string, number> = new Map(),
-): Promise<LaidPartition[]> {
+): Promise<PartitionLayout[]> {
   // List reassignments before fetching metadata. In the other order, a reassignment that completes
   // between the two responses would appear to have kept its old replicas.
   const moving = await listReassignments(client, null)

@@ -20,7 +20,7 @@ export interface Rules<T> {
   allows(item: T, from: number, to: number): boolean
   /** True if the transfer only changes or undoes an earlier transfer in the same plan. */
   isFree(item: T, from: number, to: number): boolean
-  handOver(item: T, from: number, to: number): void
+  transfer(item: T, from: number, to: number): void
   /**
    * The brokers that may accept the item, if there are only a few. Enables transfers through a
    * third broker.
@@ -38,7 +38,7 @@ const choicesMax = 48
  * A pair of brokers is skipped once the rules have rejected this many items, which is typical for
  * brokers in different racks.
  */
-const looksMax = 128
+const candidatesMax = 128
 /** A prime stride visits each item of a range once, and spreads the first visits over all sizes. */
 const stride = 1_000_003
 
@@ -97,10 +97,10 @@ export class Loads<T extends Item> {
     return ofBytes + (moreItems - 1 - 1e-9) * this.#itemBytes ** 2
   }
 
-  #handOver(item: T, from: Load<T>, to: Load<T>, rules: Rules<T>): void {
+  #transfer(item: T, from: Load<T>, to: Load<T>, rules: Rules<T>): void {
     this.remove(from.id, item)
     this.add(to.id, item)
-    rules.handOver(item, from.id, to.id)
+    rules.transfer(item, from.id, to.id)
   }
 
   /**
@@ -125,8 +125,8 @@ export class Loads<T extends Item> {
           return to !== from && gain + this.#gain(second, moreBytes, moreItems) > 0
         })
         if (way === undefined) continue
-        this.#handOver(first, from, via, rules)
-        this.#handOver(way[0], via, way[1], rules)
+        this.#transfer(first, from, via, rules)
+        this.#transfer(way[0], via, way[1], rules)
         return true
       }
     }
@@ -142,7 +142,7 @@ export class Loads<T extends Item> {
     const failed = new Map(order.map(load => [load, new Set([load])]))
     const weight = ({ bytes, items }: Load<T>): number => bytes + items.length * this.#itemBytes
     let hasMoved = false
-    const handOverOne = (): boolean => {
+    const transferOne = (): boolean => {
       order.sort((a, b) => weight(b) - weight(a) || a.id - b.id)
       for (const from of order) {
         const tried = failed.get(from) as Set<Load<T>>
@@ -150,7 +150,7 @@ export class Loads<T extends Item> {
           const to = order[at] as Load<T>
           const item = tried.has(to) ? null : this.#choose(from, to, rules)
           if (item !== null) {
-            this.#handOver(item, from, to, rules)
+            this.#transfer(item, from, to, rules)
             return true
           }
           tried.add(to)
@@ -158,7 +158,7 @@ export class Loads<T extends Item> {
       }
       return false
     }
-    while (handOverOne()) hasMoved = true
+    while (transferOne()) hasMoved = true
     return hasMoved
   }
 
@@ -177,7 +177,7 @@ export class Loads<T extends Item> {
     const end = firstWhere(from.items, item => item.sizeBytes >= topBytes && !gains(item))
     if (start === end) return null
     const idealBytes = moreBytes / Math.max(2, moreItems)
-    const looks = Math.min(looksMax, end - start)
+    const looks = Math.min(candidatesMax, end - start)
     let best: T | null = null
     let bestScore = -Infinity
     let at = (from.items.length * stride) % (end - start)

@@ -16,7 +16,7 @@ import {
 } from '../reassignment-control.ts'
 import { listReassignments } from '../reassignments.ts'
 import { endThrottle, setRates, setThrottledReplicas, topicsOf } from '../replication-throttles.ts'
-import { logDirsOf, readPartitions, type LaidPartition } from './layout.ts'
+import { logDirsOf, readPartitions, type PartitionLayout } from './layout.ts'
 import { addedBy, bytesToCopy, type PlannedMove } from './planner.ts'
 
 export interface MoveProgress {
@@ -52,7 +52,7 @@ const sizesTimeoutMs = 3000
  * The queried broker may lag behind the controller, so a reassignment must be missing for this long
  * before it counts as cancelled.
  */
-const doubtMsMax = 5000
+const missingMsMax = 5000
 
 /**
  * Resolves when all reassignments are complete and preferred leaders are elected where possible.
@@ -108,7 +108,7 @@ export async function callOff(
  */
 export async function electPreferred(
   client: ClusterClient,
-  partitions: readonly LaidPartition[],
+  partitions: readonly PartitionLayout[],
 ): Promise<number> {
   const wanted = partitions.filter(({ leader, replicas }) => leader !== replicas[0])
   let elected = 0
@@ -149,7 +149,7 @@ class Mover {
   async run(): Promise<void> {
     let pauseMs = pauseMsMin
     while (this.#waiting.length + this.#running.size > 0) {
-      await this.#begin(this.#nextMoves())
+      await this.#start(this.#nextMoves())
       await sleep(pauseMs)
       pauseMs = (await this.#collect()) ? pauseMsMin : Math.min(pauseMsMax, 2 * pauseMs)
       this.#options.onProgress(await this.#progress())
@@ -179,9 +179,9 @@ class Mover {
     return next
   }
 
-  async #begin(planned: readonly PlannedMove[]): Promise<void> {
+  async #start(planned: readonly PlannedMove[]): Promise<void> {
     if (planned.length === 0) return
-    const now = await this.#look(planned)
+    const now = await this.#readPartitions(planned)
     // Skip a partition that has changed since planning: its topic may have been recreated.
     const moves = planned.filter(move => isSameSet(now.get(nameOf(move))?.from ?? [], move.from))
     const { throttle } = this.#options
@@ -196,7 +196,9 @@ class Mover {
     for (const move of moves) this.#running.set(move, performance.now())
   }
 
-  async #look(moves: readonly PlannedMove[]): Promise<ReadonlyMap<string, LaidPartition>> {
+  async #readPartitions(
+    moves: readonly PlannedMove[],
+  ): Promise<ReadonlyMap<string, PartitionLayout>> {
     const partitions = await readPartitions(this.#client, topicsOf(moves))
     return new Map(partitions.map(each => [nameOf(each), each]))
   }
@@ -204,8 +206,8 @@ class Mover {
   /** Returns true if a reassignment has completed. */
   async #collect(): Promise<boolean> {
     const moves = [...this.#running.keys()]
-    const now = await this.#look(moves)
-    const arrived: LaidPartition[] = []
+    const now = await this.#readPartitions(moves)
+    const arrived: PartitionLayout[] = []
     for (const [move, seenMs] of this.#running) {
       const partition = now.get(nameOf(move))
       // The reassignment of a deleted partition counts as complete.
@@ -218,7 +220,7 @@ class Mover {
         this.#running.delete(move)
         this.#doneBytes += bytesToCopy([move])
         if (partition !== undefined) arrived.push(partition)
-      } else if (performance.now() - seenMs > doubtMsMax) {
+      } else if (performance.now() - seenMs > missingMsMax) {
         throw new CliError(
           `The reassignment of ${nameOf(move)} was cancelled or changed by another client, so no further reassignments were started. Run the command again to continue.`,
         )

@@ -73,7 +73,7 @@ class Plan {
   readonly #targets: readonly number[]
   readonly #racks: ReadonlyMap<number, string | null>
   /** Removing a replica does not add free space here, because the removal may happen last. */
-  readonly #room: Map<number, number>
+  readonly #freeBytes: Map<number, number>
   readonly #loads: Loads<Slot>
 
   constructor({ partitions, targets, otherRacks }: PlanInput, leaving: readonly number[]) {
@@ -91,7 +91,7 @@ class Plan {
     this.#leaving = leaving
     this.#targets = staying.map(({ id }) => id).toSorted((a, b) => a - b)
     this.#racks = new Map([...otherRacks, ...targets.map(({ id, rack }) => [id, rack] as const)])
-    this.#room = new Map(staying.map(({ id, roomBytes }) => [id, roomBytes]))
+    this.#freeBytes = new Map(staying.map(({ id, roomBytes }) => [id, roomBytes]))
     this.#loads = this.#loadsOf(({ replicas }) => replicas)
   }
 
@@ -99,7 +99,7 @@ class Plan {
     const total = { bytes: 0, count: 0 }
     for (const slot of this.#slots) {
       for (const id of holdersOf(slot)) {
-        if (!this.#room.has(id) && !this.#leaving.includes(id)) continue
+        if (!this.#freeBytes.has(id) && !this.#leaving.includes(id)) continue
         total.bytes += slot.sizeBytes
         total.count++
       }
@@ -147,7 +147,7 @@ class Plan {
     const crowded = slot.replicas.filter(id => {
       const beside = this.#othersIn(this.#rackOf(id), slot, id)
       const isRoomier = (rack: string | null): boolean => this.#othersIn(rack, slot, id) < beside
-      return beside > 0 && this.#room.has(id) && racks.some(isRoomier)
+      return beside > 0 && this.#freeBytes.has(id) && racks.some(isRoomier)
     })
     crowded.sort((a, b) => this.#loads.burden(b, slot) - this.#loads.burden(a, slot))
     for (const from of crowded) {
@@ -163,7 +163,7 @@ class Plan {
     this.#loads.even({
       allows: (slot, from, to) => this.#crowding(slot, from, to) <= 0 && this.#fits(slot, to),
       isFree: (slot, from, to) => !slot.from.includes(from) || slot.from.includes(to),
-      handOver: (slot, from, to) => this.#replace(slot, from, to),
+      transfer: (slot, from, to) => this.#replace(slot, from, to),
     })
   }
 
@@ -173,7 +173,7 @@ class Plan {
       allows: (slot, _, to) => slot.replicas.includes(to) && mayChange(slot),
       takersOf: slot => (mayChange(slot) ? slot.replicas : []),
       isFree: (slot, from, to) => slot.from[0] !== from || slot.from[0] === to,
-      handOver: ({ replicas }, from, to) => {
+      transfer: ({ replicas }, from, to) => {
         replicas[replicas.indexOf(to)] = from
         replicas[0] = to
       },
@@ -203,7 +203,9 @@ class Plan {
   }
 
   #fits({ replicas, from, sizeBytes }: Slot, id: number): boolean {
-    return !replicas.includes(id) && (from.includes(id) || sizeBytes <= (this.#room.get(id) ?? -1))
+    return (
+      !replicas.includes(id) && (from.includes(id) || sizeBytes <= (this.#freeBytes.get(id) ?? -1))
+    )
   }
 
   #rackOf(id: number): string | null {
@@ -235,7 +237,7 @@ class Plan {
 
   #replace(slot: Slot, from: number, to: number): void {
     const take = (id: number, bytes: number): void => {
-      if (!slot.from.includes(id)) this.#room.set(id, (this.#room.get(id) ?? 0) - bytes)
+      if (!slot.from.includes(id)) this.#freeBytes.set(id, (this.#freeBytes.get(id) ?? 0) - bytes)
     }
     take(from, -slot.sizeBytes)
     take(to, slot.sizeBytes)

@@ -11,7 +11,7 @@ import {
   planInputOf,
   readLayout,
   withMovesUnderWay,
-  type LaidPartition,
+  type PartitionLayout,
   type Layout,
 } from './layout.ts'
 import { planDrain, type PlannedMove } from './planner.ts'
@@ -27,7 +27,7 @@ export function drainOf(
   layout: Layout,
   ids: readonly number[],
   mayShrink: boolean,
-  reach: string,
+  connectionFlags: string,
 ): PlannedMove[] {
   const partitions = layout.partitions.filter(({ holders }) => holders.some(id => ids.includes(id)))
   const leaderless = partitions.filter(({ leader }) => leader < 0)
@@ -40,8 +40,8 @@ export function drainOf(
         'Start that node and repeat this command. To lose the records stored only there instead, first run:' +
         leaderless
           .slice(0, remediesMax)
-          .flatMap(partition => commandsToGiveUp(partition, layout, ids))
-          .map(command => `\n  ${command}${reach}`)
+          .flatMap(partition => uncleanElectionCommands(partition, layout, ids))
+          .map(command => `\n  ${command}${connectionFlags}`)
           .join(''),
     )
   }
@@ -61,8 +61,8 @@ export function drainOf(
  * An unclean election needs a live replica, so a partition without one is first reassigned to empty
  * replicas.
  */
-function commandsToGiveUp(
-  { topic, partition, holders, replicas }: LaidPartition,
+function uncleanElectionCommands(
+  { topic, partition, holders, replicas }: PartitionLayout,
   { brokers }: Layout,
   leaving: readonly number[],
 ): string[] {

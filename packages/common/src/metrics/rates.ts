@@ -51,7 +51,7 @@ export class Meter {
  * The decay per second. A five-minute-old value weighs a hundredth of a new one, as in Yammer's
  * biased histograms.
  */
-const forgetting = 0.015
+const decayPerSecond = 0.015
 
 /**
  * The recent values of a histogram. They decay only when new values arrive, because otherwise they
@@ -74,7 +74,7 @@ export class RecentValues {
   look(nowMs: number): void {
     const { count, counts } = this.#histogram
     if (count === this.#seenCount) return
-    const kept = Math.exp((-forgetting * (nowMs - this.#lastMs)) / msPerSecond)
+    const kept = Math.exp((-decayPerSecond * (nowMs - this.#lastMs)) / msPerSecond)
     for (const [bucket, value] of counts.entries()) {
       const fresh = value - (this.#seen[bucket] as number)
       this.#weights[bucket] = (this.#weights[bucket] as number) * kept + fresh

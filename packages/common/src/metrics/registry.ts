@@ -16,7 +16,7 @@ const seriesPerFamilyMax = 10_000
 
 export class MetricsRegistry {
   readonly #families = new Map<string, Family>()
-  #lookedAtMs: number | null = null
+  #sampledAtMs: number | null = null
 
   counter(name: MetricName, labels: MetricLabels = {}): Counter {
     const family = this.#family(name, 'counter')
@@ -73,7 +73,7 @@ export class MetricsRegistry {
    * itself stays cheap.
    */
   look(nowMs: number): void {
-    const sinceMs = this.#lookedAtMs ?? nowMs
+    const sinceMs = this.#sampledAtMs ?? nowMs
     for (const { kind, series } of this.#families.values()) {
       if (kind === 'gauge') continue
       for (const each of series.values()) {
@@ -89,7 +89,7 @@ export class MetricsRegistry {
         each.meter.look(nowMs, count)
       }
     }
-    this.#lookedAtMs = nowMs
+    this.#sampledAtMs = nowMs
   }
 
   /**

@@ -12,7 +12,13 @@ import {
   someOf,
   topicNames,
 } from '../words.ts'
-import { byWhom, type EventOfKind, type KindsOf, type Tellers, type Told } from './teller.ts'
+import {
+  byWhom,
+  type EventOfKind,
+  type KindsOf,
+  type Describers,
+  type DescriptionDraft,
+} from './teller.ts'
 
 const topics = ({ about }: StoryEvent, one: string, many: string): string =>
   (about.topics?.length ?? 0) > 1
@@ -31,7 +37,7 @@ const changeText = ({ key, from, to, isSecret }: ConfigChangeFacts): string =>
     ? `${named(key)} changed`
     : `${named(key)} ${valueText(key, from)} → ${valueText(key, to)}`
 
-function configChanged(event: EventOfKind<'config.changed'>): Told {
+function configChanged(event: EventOfKind<'config.changed'>): DescriptionDraft {
   const { resource, changes } = event.facts
   const owner = {
     topic: topicNames(event.about.topics),
@@ -49,7 +55,10 @@ function configChanged(event: EventOfKind<'config.changed'>): Told {
   return { sentence, detail: byWhom(event) }
 }
 
-function aclsText(event: EventOfKind<'acl.created' | 'acl.deleted'>, done: string): Told {
+function aclsText(
+  event: EventOfKind<'acl.created' | 'acl.deleted'>,
+  done: string,
+): DescriptionDraft {
   const { count, acls } = event.facts
   const principals = [...new Set(acls.map(({ principal }) => named(principal)))]
   const whose = principals.length === 0 ? '' : ` for ${someOf(principals, 2)}`
@@ -59,7 +68,7 @@ function aclsText(event: EventOfKind<'acl.created' | 'acl.deleted'>, done: strin
   }
 }
 
-export const changeTellers: Tellers<
+export const changeDescribers: Describers<
   KindsOf<'topic' | 'config' | 'feature' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
 > = {
   'topic.created': event => ({

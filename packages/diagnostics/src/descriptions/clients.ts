@@ -10,7 +10,7 @@ import {
   partitionsThat,
   topicNames,
 } from '../words.ts'
-import type { EventOfKind, KindsOf, Tellers, Told } from './teller.ts'
+import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './teller.ts'
 
 const group = ({ about }: StoryEvent): string => `Group ${named(about.group ?? '')}`
 
@@ -52,7 +52,7 @@ const failures = new Set([
   'notStored',
 ])
 
-function rebalance(facts: RebalanceFacts): Pick<Told, 'rule' | 'severity'> {
+function rebalance(facts: RebalanceFacts): Pick<DescriptionDraft, 'rule' | 'severity'> {
   const { member, clientReason, reason } = facts
   const where = member === null ? '' : ` The member's host is ${named(member.clientHost)}.`
   const said = clientReason
@@ -64,7 +64,7 @@ function rebalance(facts: RebalanceFacts): Pick<Told, 'rule' | 'severity'> {
   }
 }
 
-function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): Told {
+function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): DescriptionDraft {
   const count = cost.refusedRequests ?? 0
   return {
     sentence: `${partitionsThat(about.topics, 'rejects', 'reject')} writes`,
@@ -79,7 +79,7 @@ function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): Told {
   }
 }
 
-export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'transaction'>> = {
+export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' | 'transaction'>> = {
   'writes.refused': refused,
   'writes.resumed': ({ node, about, facts }) =>
     facts.reason === 'leaderMoved'

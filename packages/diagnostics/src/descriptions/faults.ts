@@ -1,9 +1,9 @@
 /** Describes the faults that a chaos run or the lab injected into a node. */
 import { subjectOf } from '../absences.ts'
 import { named } from '../words.ts'
-import type { EventOfKind, KindsOf, Tellers } from './teller.ts'
+import type { EventOfKind, KindsOf, Describers } from './teller.ts'
 
-const deeds = new Map(
+const actionTexts = new Map(
   Object.entries({
     kill: 'killed NODE',
     stop: 'shut down NODE',
@@ -27,13 +27,13 @@ const deeds = new Map(
 function sentenceOf(event: EventOfKind<KindsOf<'fault'>>): string {
   const { tool, action } = event.facts
   const node = `node ${subjectOf(event)}`
-  const deed =
-    deeds.get(action)?.replace('NODE', node) ??
+  const actionText =
+    actionTexts.get(action)?.replace('NODE', node) ??
     `tampered with the files of ${node}: ${named(action)}`
-  return `${tool === 'lab' ? 'The lab' : 'The chaos run'} ${deed}`
+  return `${tool === 'lab' ? 'The lab' : 'The chaos run'} ${actionText}`
 }
 
-export const faultTellers: Tellers<KindsOf<'fault'>> = {
+export const faultDescribers: Describers<KindsOf<'fault'>> = {
   'fault.injected': event => ({ sentence: sentenceOf(event), severity: 'warn' }),
   'fault.ended': event => ({ sentence: sentenceOf(event) }),
 }

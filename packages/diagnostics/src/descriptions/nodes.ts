@@ -11,7 +11,13 @@ import {
   sizeText,
   someOf,
 } from '../words.ts'
-import { byWhom, type EventOfKind, type KindsOf, type Tellers, type Told } from './teller.ts'
+import {
+  byWhom,
+  type EventOfKind,
+  type KindsOf,
+  type Describers,
+  type DescriptionDraft,
+} from './teller.ts'
 
 const node = (event: StoryEvent): string => `Node ${subjectOf(event)}`
 const disk = (event: StoryEvent): string => `The disk of node ${subjectOf(event)}`
@@ -20,7 +26,7 @@ const free = (bytes: number | null): string | null =>
 
 const errorLengthMax = 200
 
-function away(event: EventOfKind<'node.away'>): Told {
+function away(event: EventOfKind<'node.away'>): DescriptionDraft {
   const { how, seenBy, error, backTime } = event.facts
   const { pauseMs } = event.cost
   const common = {
@@ -69,7 +75,7 @@ function away(event: EventOfKind<'node.away'>): Told {
   }
 }
 
-function started(event: EventOfKind<'node.started'>): Told {
+function started(event: EventOfKind<'node.started'>): DescriptionDraft {
   const { version, previous, previousVersion, changedSettings } = event.facts
   const keys = (changedSettings ?? []).map(({ key }) => named(key))
   const changes = [
@@ -99,7 +105,7 @@ const fencedBecause = {
   asked: 'it requested fencing',
 }
 
-function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): Told {
+function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): DescriptionDraft {
   const former = facts.former === null ? 'The previous leader' : `Node ${facts.former}`
   const because = {
     founded: 'The quorum was just bootstrapped.',
@@ -124,12 +130,12 @@ function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): Told {
   }
 }
 
-const diskLow = (event: StoryEvent, usableBytes: number | null): Told => ({
+const diskLow = (event: StoryEvent, usableBytes: number | null): DescriptionDraft => ({
   sentence: `${node(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
   severity: 'warn',
 })
 
-const diskFull = (event: StoryEvent, usableBytes: number | null): Told => ({
+const diskFull = (event: StoryEvent, usableBytes: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is full`,
   detail: free(usableBytes),
   severity: 'bad',
@@ -137,14 +143,14 @@ const diskFull = (event: StoryEvent, usableBytes: number | null): Told => ({
   next: 'It accepts writes again as soon as space is freed, without a restart.',
 })
 
-const diskSlow = (event: StoryEvent, waitMs: number | null): Told => ({
+const diskSlow = (event: StoryEvent, waitMs: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is slow`,
   detail: waitMs === null ? null : `a write waited ${duration(waitMs)}`,
   severity: 'warn',
   rule: 'A healthy disk finishes a write within a second.',
 })
 
-const diskHung = (event: StoryEvent, waitMs: number | null): Told => ({
+const diskHung = (event: StoryEvent, waitMs: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is hung`,
   detail: waitMs === null ? null : `I/O has been pending for ${duration(waitMs)}`,
   severity: 'bad',
@@ -158,7 +164,7 @@ const storageErrors = {
   missingFile: 'found that a file was already deleted',
 } as const
 
-export const nodeTellers: Tellers<
+export const nodeDescribers: Describers<
   KindsOf<
     'node' | 'peer' | 'broker' | 'disk' | 'storage' | 'quorum' | 'controller' | 'journal' | 'format'
   >

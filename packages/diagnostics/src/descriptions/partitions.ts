@@ -11,7 +11,13 @@ import {
   sizeText,
   topicNames,
 } from '../words.ts'
-import { byWhom, type EventOfKind, type KindsOf, type Tellers, type Told } from './teller.ts'
+import {
+  byWhom,
+  type EventOfKind,
+  type KindsOf,
+  type Describers,
+  type DescriptionDraft,
+} from './teller.ts'
 
 const elections = {
   isr: {
@@ -32,9 +38,9 @@ const elections = {
   },
 }
 
-function leader({ about, facts, cost }: EventOfKind<'partition.leader'>): Told {
+function leader({ about, facts, cost }: EventOfKind<'partition.leader'>): DescriptionDraft {
   const { from, to, reason, rule } = facts
-  const isHomecoming = reason === 'rebalance' || reason === 'preferredElection'
+  const isPreferredElection = reason === 'rebalance' || reason === 'preferredElection'
   const pause = cost.pauseMs === undefined ? null : duration(cost.pauseMs)
   const led =
     from.length === 0
@@ -43,21 +49,21 @@ function leader({ about, facts, cost }: EventOfKind<'partition.leader'>): Told {
   return {
     ...elections[rule],
     sentence: led,
-    detail: pause === null || isHomecoming ? null : `${pause} without a leader`,
+    detail: pause === null || isPreferredElection ? null : `${pause} without a leader`,
     severity:
       rule === 'outOfSync' || rule === 'compared' ? 'warn' : from.length === 0 ? 'good' : 'plain',
-    ...(isHomecoming && {
+    ...(isPreferredElection && {
       rule: 'The preferred leader of a partition is elected if it is in sync.',
     }),
     cost: pause === null ? null : `${pause} without a leader`,
     next:
-      from.length === 0 || isHomecoming || reason === 'reassignment'
+      from.length === 0 || isPreferredElection || reason === 'reassignment'
         ? null
         : 'With auto.leader.rebalance.enable, leadership returns to the preferred leader once it is back in sync.',
   }
 }
 
-function shrunk({ about, facts }: EventOfKind<'isr.shrunk'>): Told {
+function shrunk({ about, facts }: EventOfKind<'isr.shrunk'>): DescriptionDraft {
   const isPlanned = facts.reason === 'reassignment'
   return {
     sentence: `${capital(nodes(facts.removed))} left the ISR of ${partitions(about.topics)}`,
@@ -70,7 +76,7 @@ function shrunk({ about, facts }: EventOfKind<'isr.shrunk'>): Told {
   }
 }
 
-function failing(event: EventOfKind<'replica.failing'>): Told {
+function failing(event: EventOfKind<'replica.failing'>): DescriptionDraft {
   const { reason, lagMs, lagRecords } = event.facts
   const what = {
     lagging: 'is lagging',
@@ -94,7 +100,7 @@ function failing(event: EventOfKind<'replica.failing'>): Told {
   }
 }
 
-function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): Told {
+function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): DescriptionDraft {
   const lost = cost.lostRecords ?? 0
   const acknowledged = facts.acknowledgedRecords ?? 0
   const where = `of ${partitions(about.topics)}`
@@ -121,7 +127,7 @@ function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): 
   }
 }
 
-export const partitionTellers: Tellers<
+export const partitionDescribers: Describers<
   KindsOf<'partition' | 'isr' | 'replica' | 'log' | 'records' | 'segments' | 'leaders' | 'election'>
 > = {
   'partition.leader': leader,

@@ -4,7 +4,7 @@ import { named } from '../words.ts'
 export type Severity = 'good' | 'plain' | 'warn' | 'bad'
 
 /** The human-readable description of one event. Names in it are escaped for terminals. */
-export interface Telling {
+export interface EventDescription {
   /** Has no final period, because it appears in lists. */
   readonly sentence: string
   /** A short annotation, such as a figure or the nodes that observed the event. */
@@ -19,12 +19,12 @@ export interface Telling {
   readonly next: string | null
 }
 
-export type Told = Pick<Telling, 'sentence'> & Partial<Telling>
+export type DescriptionDraft = Pick<EventDescription, 'sentence'> & Partial<EventDescription>
 
 export type EventOfKind<Kind extends StoryEvent['kind']> = Extract<StoryEvent, { kind: Kind }>
 
-export type Tellers<Kind extends StoryEvent['kind']> = {
-  readonly [Each in Kind]: (event: EventOfKind<Each>) => Told
+export type Describers<Kind extends StoryEvent['kind']> = {
+  readonly [Each in Kind]: (event: EventOfKind<Each>) => DescriptionDraft
 }
 
 /** Selects the event kinds with one of these prefixes. */

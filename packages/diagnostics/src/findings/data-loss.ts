@@ -5,7 +5,7 @@ import { concerns } from '@trimaran/journal/partition-ranges'
 import type { StoryEvent } from '../story.ts'
 import type { Situation } from '../view.ts'
 import { counted, partitionCount, partitions } from '../words.ts'
-import type { Find } from './finding.ts'
+import type { HealthRule } from './finding.ts'
 import { problemsOf, topicsOf } from './replicas.ts'
 
 /** A loss is a single event, so it stays in the verdict long enough for an operator to see it. */
@@ -69,7 +69,7 @@ function lossesOf(situation: Situation): StoryEvent[] {
   )
 }
 
-export const recordsLost: Find = (situation, remedies) => {
+export const recordsLost: HealthRule = (situation, remedies) => {
   const all = lossesOf(situation)
   if (all.length === 0) return null
   const heading = { rule: 'recordsLost', severity: 'bad', label: 'Records lost' } as const

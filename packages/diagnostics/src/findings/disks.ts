@@ -4,7 +4,7 @@ import type { Condition, ConditionKind } from '../conditions.ts'
 import type { StoryEvent } from '../story.ts'
 import { openOf, type Situation } from '../view.ts'
 import { ascending, nodes, roughly } from '../words.ts'
-import { type Find, ofNodes, shortText, riskOf } from './finding.ts'
+import { type HealthRule, ofNodes, underReplicatedText, riskOf } from './finding.ts'
 
 /** A healthy device may take a second or two under heavy writeback. */
 const diskWaitMsMax = 3000
@@ -55,7 +55,7 @@ function withEffects(
   return [...ofNodes(situation, 'outOfSync', ids).filter(isEffect), ...own]
 }
 
-export const diskFull: Find = (situation, remedies) => {
+export const diskFull: HealthRule = (situation, remedies) => {
   const ids = fullNodes(situation)
   if (ids.length === 0) return null
   return {
@@ -64,7 +64,7 @@ export const diskFull: Find = (situation, remedies) => {
     label: 'Disk full',
     sentence: fullText(ids),
     symptoms: withEffects(situation, 'diskFull', ids),
-    note: riskOf(situation) === null ? shortText(situation) : null,
+    note: riskOf(situation) === null ? underReplicatedText(situation) : null,
     remedies: ids.flatMap(node => remedies.forFullDisk(node)),
   }
 }
@@ -75,7 +75,7 @@ const hungNodes = ({ story, view }: Situation): NodeId[] =>
     node => view === null || view.nodes.some(({ id, answers }) => id === node && answers === true),
   )
 
-export const diskHung: Find = (situation, remedies) => {
+export const diskHung: HealthRule = (situation, remedies) => {
   const ids = hungNodes(situation)
   if (ids.length === 0) return null
   return {
@@ -93,7 +93,7 @@ export const diskHung: Find = (situation, remedies) => {
   }
 }
 
-export const slowDisk: Find = (situation, remedies) => {
+export const slowDisk: HealthRule = (situation, remedies) => {
   const hung = hungNodes(situation)
   const ids = slowNodes(situation).filter(id => !hung.includes(id))
   if (ids.length === 0) return null
@@ -108,7 +108,7 @@ export const slowDisk: Find = (situation, remedies) => {
   }
 }
 
-export const soonFull: Find = (situation, remedies) => {
+export const soonFull: HealthRule = (situation, remedies) => {
   const ids = nodesWith(situation, 'diskLow').filter(id => !fullNodes(situation).includes(id))
   const [first] = openOf(situation.story, 'diskLow')
     .filter(({ node }) => ids.includes(node))

@@ -44,7 +44,7 @@ export interface Finding {
   readonly remedies: readonly Remedy[]
 }
 
-export type Find = (situation: Situation, remedies: Remedies) => Finding | null
+export type HealthRule = (situation: Situation, remedies: Remedies) => Finding | null
 
 export const eventsOf = (conditions: readonly Condition[]): StoryEvent[] =>
   conditions.map(({ event }) => event)
@@ -67,7 +67,7 @@ export const are = (ids: readonly NodeId[], one: string, many: string): string =
 export const missing = ({ away }: Situation): string | null =>
   away.length === 0 ? null : `${are(away, 'is', 'are')} down or unreachable.`
 
-export const shortText = ({ short }: Situation): string | null =>
+export const underReplicatedText = ({ short }: Situation): string | null =>
   short.length === 0 ? null : `${partitionsThat(short, 'is', 'are')} under-replicated.`
 
 /** Describes the impact of one more node failure. Null if there is none, or it is unknown. */

@@ -6,7 +6,7 @@ import { isOffline } from '../partition-health.ts'
 import type { StoryEvent } from '../story.ts'
 import type { Situation } from '../view.ts'
 import { ascending, isInternal, nodes, partitionCount, partitionsThat } from '../words.ts'
-import { are, type Find, ofNodes, ofPartitions } from './finding.ts'
+import { are, type HealthRule, ofNodes, ofPartitions } from './finding.ts'
 import { corruptionIn } from './replicas.ts'
 
 const offlinePartitions = ({ view, away }: Situation): PartitionSnapshot[] =>
@@ -44,7 +44,7 @@ function awaitedNodes(situation: Situation, events: readonly StoryEvent[]): Node
   return ascending(awaited).filter(id => away.includes(id))
 }
 
-export const offline: Find = (situation, remedies) => {
+export const offline: HealthRule = (situation, remedies) => {
   const { offline: topics, story } = situation
   if (topics.length === 0) return null
   const events = ofPartitions(situation, 'offline', topics)

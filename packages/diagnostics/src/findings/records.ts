@@ -2,9 +2,9 @@
 import { summed } from '../incidents.ts'
 import { openOf } from '../view.ts'
 import { counted, duration, named, partitions, roughly, someOf, topicNames } from '../words.ts'
-import { type Find, eventsOf } from './finding.ts'
+import { type HealthRule, eventsOf } from './finding.ts'
 
-export const hanging: Find = ({ story, nowMs }, remedies) => {
+export const hanging: HealthRule = ({ story, nowMs }, remedies) => {
   const symptoms = eventsOf(openOf(story, 'hanging'))
   const [first] = symptoms
   if (first?.kind !== 'transaction.hanging') return null
@@ -46,7 +46,7 @@ export const hanging: Find = ({ story, nowMs }, remedies) => {
   }
 }
 
-export const stuck: Find = ({ story, nowMs }, remedies) => {
+export const stuck: HealthRule = ({ story, nowMs }, remedies) => {
   const stalls = openOf(story, 'stalled')
   const first = stalls[0]?.event
   if (first?.kind !== 'group.stalled') return null
@@ -77,23 +77,23 @@ export const stuck: Find = ({ story, nowMs }, remedies) => {
 }
 
 /** Most retention changes are intentional, so they are reported only briefly. */
-const changeToldMs = 900_000
+const changeReportedForMs = 900_000
 
-export const retention: Find = ({ story, nowMs }, remedies) => {
+export const retention: HealthRule = ({ story, nowMs }, remedies) => {
   const symptoms = story.events.filter(
     each => each.kind === 'segments.deleted' && story.find(each.cause)?.kind === 'config.changed',
   )
   const change = story.find(symptoms.at(-1)?.cause ?? null)
-  if (change?.kind !== 'config.changed' || nowMs - change.time > changeToldMs) return null
+  if (change?.kind !== 'config.changed' || nowMs - change.time > changeReportedForMs) return null
   const keys = new Set(change.facts.changes?.map(({ key }) => key))
-  const isTakenBack = story.events.some(
+  const isReverted = story.events.some(
     each =>
       each.kind === 'config.changed' &&
       each.time > change.time &&
       JSON.stringify(each.about) === JSON.stringify(change.about) &&
       each.facts.changes?.some(({ key }) => keys.has(key)),
   )
-  if (isTakenBack) return null
+  if (isReverted) return null
   const own = symptoms.filter(({ cause }) => cause === change.id)
   const count = own.reduce(
     (sum, each) => sum + (each.kind === 'segments.deleted' ? each.facts.records : 0),

@@ -6,7 +6,7 @@ import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
 import type { StoryEvent } from '../story.ts'
 import { partitionsWhere, type Situation } from '../view.ts'
 import { ascending, nodes, partitions, partitionsThat } from '../words.ts'
-import type { Find } from './finding.ts'
+import type { HealthRule } from './finding.ts'
 
 type NodeProblem = ReplicaProblem & { readonly node: NodeId }
 
@@ -48,7 +48,7 @@ export function corruptionIn(situation: Situation, topics: readonly TopicPartiti
   return problems.length === 0 ? null : describeCorruption(situation, problems)
 }
 
-export const corrupt: Find = (situation, remedies) => {
+export const corrupt: HealthRule = (situation, remedies) => {
   const problems = problemsOf(situation, 'corrupt')
   if (situation.view === null || problems.length === 0) return null
   const keys = new Set(
@@ -75,7 +75,7 @@ export const corrupt: Find = (situation, remedies) => {
   }
 }
 
-export const quarantined: Find = (situation, remedies) => {
+export const quarantined: HealthRule = (situation, remedies) => {
   const problems = problemsOf(situation, 'quarantined')
   if (problems.length === 0) return null
   return {

@@ -16,13 +16,13 @@ import {
   topicNames,
 } from '../words.ts'
 import {
-  type Find,
+  type HealthRule,
   eventsOf,
   ofNodes,
   ofPartitions,
   are,
   missing,
-  shortText,
+  underReplicatedText,
   riskOf,
 } from './finding.ts'
 import { fullNodes, slowNodes, fullText } from './disks.ts'
@@ -33,7 +33,7 @@ const replicasOf = ({ view }: Situation, topics: readonly TopicPartitions[]): Se
   return new Set(own.flatMap(each => each.partitions.flatMap(({ replicas }) => replicas)))
 }
 
-export const cutOff: Find = (situation, remedies) => {
+export const cutOff: HealthRule = (situation, remedies) => {
   const { view, story, lacksQuorum, nowMs } = situation
   const via = view?.via ?? null
   const others = (view?.nodes ?? []).filter(({ id }) => id !== via)
@@ -64,7 +64,7 @@ export const cutOff: Find = (situation, remedies) => {
   }
 }
 
-export const noQuorum: Find = (situation, remedies) => {
+export const noQuorum: HealthRule = (situation, remedies) => {
   const { lacksQuorum, voters, away, view, story } = situation
   if (!lacksQuorum) return null
   const gone = voters.filter(id => away.includes(id))
@@ -98,7 +98,7 @@ export const noQuorum: Find = (situation, remedies) => {
   }
 }
 
-function refusalText({ view }: Situation, topics: readonly TopicPartitions[]): string {
+function rejectedWritesText({ view }: Situation, topics: readonly TopicPartitions[]): string {
   const count = partitionCount(topics)
   const users = topics.filter(({ name }) => !isInternal(name))
   const [only] = topics
@@ -112,7 +112,7 @@ function refusalText({ view }: Situation, topics: readonly TopicPartitions[]): s
   return `${named(only.name)} rejects writes${share}.`
 }
 
-export const writesRefused: Find = (situation, remedies) => {
+export const writesRefused: HealthRule = (situation, remedies) => {
   const { refusing, story, behind, view } = situation
   if (refusing.length === 0) return null
   const refusals = ofPartitions(situation, 'refused', refusing)
@@ -120,7 +120,7 @@ export const writesRefused: Find = (situation, remedies) => {
   const symptoms =
     refusals.length > 0
       ? refusals
-      : [...tippedBy(situation), ...ofNodes(situation, 'diskFull', full)]
+      : [...minIsrCauses(situation), ...ofNodes(situation, 'diskFull', full)]
   const changes = symptoms
     .flatMap(({ id }) => story.chainOf(id))
     .filter(({ kind }) => kind === 'config.changed')
@@ -130,7 +130,7 @@ export const writesRefused: Find = (situation, remedies) => {
     rule: 'writesRefused',
     severity: 'bad',
     label: 'Writes rejected',
-    sentence: refusalText(situation, refusing),
+    sentence: rejectedWritesText(situation, refusing),
     topics: refusing,
     symptoms,
     why:
@@ -151,7 +151,7 @@ export const writesRefused: Find = (situation, remedies) => {
  * Returns the events that took partitions below min.insync.replicas. Used when no write has been
  * rejected yet.
  */
-function tippedBy(situation: Situation): StoryEvent[] {
+function minIsrCauses(situation: Situation): StoryEvent[] {
   const shrinks = ofPartitions(situation, 'outOfSync', situation.refusing).toReversed()
   const change = situation.story.events.findLast(
     each =>
@@ -172,7 +172,7 @@ function forBehind(situation: Situation, remedies: Remedies, node: NodeId): Reme
   return [{ text: `Node ${node} rejoins the ISR automatically once it has caught up.`, command }]
 }
 
-export const unanswered: Find = situation => {
+export const unanswered: HealthRule = situation => {
   const { view, away } = situation
   const ids = (view?.nodes ?? [])
     .filter(({ id, answers }) => answers === false && !away.includes(id))
@@ -200,7 +200,7 @@ export const unanswered: Find = situation => {
 const warnedNodes = ({ view }: Situation) =>
   view?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
 
-export const fragile: Find = (situation, remedies) => {
+export const fragile: HealthRule = (situation, remedies) => {
   const { away, short, behind, view } = situation
   const ids = ascending([...away, ...behind])
   if (ids.length === 0) return null
@@ -218,7 +218,7 @@ export const fragile: Find = (situation, remedies) => {
     topics: short,
     sentence:
       view === null || hasOutage || hasWarning
-        ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${shortText(situation)}` : '.'}`
+        ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${underReplicatedText(situation)}` : '.'}`
         : `The cluster is available, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'cannot tolerate another node failure.'}`,
     symptoms: [...ofNodes(situation, 'outOfSync', ids), ...ofNodes(situation, 'away', away)],
     why: view === null || risk === null ? null : (missing(situation) ?? state),
@@ -228,7 +228,7 @@ export const fragile: Find = (situation, remedies) => {
 
 const warningsMax = 5
 
-export const warning: Find = situation => {
+export const warning: HealthRule = situation => {
   const warned = warnedNodes(situation)
   if (warned.length === 0) return null
   const ids = warned.map(({ id }) => id)
