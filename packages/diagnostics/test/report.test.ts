@@ -31,7 +31,7 @@ test('an injected fault is the root cause of the events that nodes report', () =
       event('m9.1', 5002, 'peer.gone', { nodes: [2] }, { isRefused: true }),
     ],
   })
-  expect(page).toMatch(/--depth:0">.*The chaos run killed node 2.*\n.*--depth:1">.*Node 2 stopped/)
+  expect(page).toMatch(/--depth:0">.*The chaos run killed node 2.*\n.*--depth:1">.*Node 2 crashed/)
   expect(page).toMatch(/class="span bad" style="left:50\.02%;width:49\.98%"[^>]* href="#m9\.1"/)
 })
 
@@ -64,6 +64,6 @@ test('a report keeps the newest 300 incidents, and says so', () => {
     event(`lab.${at}`, at, 'fault.injected', { nodes: [2] }, { tool: 'lab', action: 'pause' }),
   )
   const page = reportOf({ ...frame, events })
-  expect(page).toContain('301 incidents, times in UTC; the first 1 are left out')
+  expect(page).toContain('301 incidents, times in UTC; the first 1 are omitted')
   expect(page).not.toContain('<li id="lab.0"')
 })
