@@ -34,7 +34,7 @@ function brokerSupport({ name, type }: ConfigDef): string {
   if (name === 'security.providers') return 'rejected with TLS'
   if (name in partlySupported) return `partial: ${partlySupported[name]}`
   switch (inertKind(name)) {
-    case 'promised':
+    case 'unsupported':
       return `unsupported: ${fallbackBehaviorOf(name)}`
     case 'tuning':
       return 'no effect'

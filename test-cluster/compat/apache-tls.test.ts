@@ -56,10 +56,10 @@ describe.skipIf(!areToolsThere)('what Java and OpenSSL make', { timeout: 600_000
     await exported(kind, 'store.p12', password, ...more)
     expect((await load('store.p12', password)).options).toMatchObject(wholeOf(kind))
     await expect(load('store.p12', 'wrong')).rejects.toThrow(
-      /^ssl.keystore.password: it does not open/,
+      /^ssl.keystore.password: the password is incorrect/,
     )
     writeFileSync(at('cut.p12'), readFileSync(at('store.p12')).subarray(0, -9))
-    await expect(load('cut.p12', password)).rejects.toThrow(/^ssl.keystore.location: .*cut short/)
+    await expect(load('cut.p12', password)).rejects.toThrow(/^ssl.keystore.location: .*truncated/)
   })
 
   test.each([
@@ -86,9 +86,7 @@ describe.skipIf(!areToolsThere)('what Java and OpenSSL make', { timeout: 600_000
       await keytool(`-importcert -alias ca -file ca.pem -keystore ${name} -storepass secret`)
       expect((await load(name, 'secret', more)).options.ca).toContain(read('ca.pem'))
       const outcome = await load(name, 'secret').then(() => 'opens', String)
-      expect(outcome).toMatch(
-        type === 'JKS' ? /password of its own; set ssl.key.password/ : 'opens',
-      )
+      expect(outcome).toMatch(type === 'JKS' ? /separate password; set ssl.key.password/ : 'opens')
     },
   )
 

@@ -121,8 +121,8 @@ test('the data of another node or another cluster is refused with the name of th
   await untilStarted(node)
   await node.stop()
   for (const [change, says] of [
-    [{ 'node.id': '8' }, /of node 7, this is node 8/],
-    [{ 'cluster.id': 'theirs' }, /of cluster mine, this node is configured for theirs/],
+    [{ 'node.id': '8' }, /to node 7, but this is node 8/],
+    [{ 'cluster.id': 'theirs' }, /to cluster mine, but this node is configured for theirs/],
   ] as const) {
     node.start(change)
     const outcome = await within(node.exited, 10_000, 'the node does not give up')
@@ -153,7 +153,7 @@ test('a second node with the id of one that lives is kept out, and the first sta
   const epochBefore = await brokerEpoch(1)
   const double = intruder(5, { 'node.id': '1', 'cluster.id': await clusterId() })
   await until('the double is refused', () =>
-    /in use by another process|is used by another|DUPLICATE/.test(double.log()),
+    /in use by another process|is also used by another|DUPLICATE/.test(double.log()),
   )
   await scene.bystander.madeProgress(100)
   expect(first?.isAlive).toBe(true)
@@ -196,7 +196,7 @@ test('the copy of a directory, started beside its original, does not become a se
   await scene.cluster.whenHealed()
   const double = intruder(6, { 'node.id': '3', 'cluster.id': await clusterId(), 'log.dirs': copy })
   await until('the copy is refused', () =>
-    /in use by another process|is used by another|DUPLICATE/.test(double.log()),
+    /in use by another process|is also used by another|DUPLICATE/.test(double.log()),
   )
   await scene.bystander.madeProgress(100)
   expect((await double.status())?.broker?.state).not.toBe('RUNNING')

@@ -238,7 +238,7 @@ test.for([
   ],
 ])('SCRAM rejects %s', async ([, user, ofPeer, own]) => {
   const outcome = await dial(await scramNode(2, user, ofPeer), await scramNode(1, 'old', own))
-  expect(outcome).toContain(`user ${user} is not known as a node with that password`)
+  expect(outcome).toContain(`user ${user} is not a node user, or its password is wrong`)
 })
 
 test('an acceptor with the metadata but without a valid password gets no records', async () => {
@@ -327,7 +327,7 @@ test("links trust the JVM's store, but do not take it for a private CA", async (
   }
   const outcome = async settings => dial(await start(1, settings), await start(2, settings))
   expect(await outcome(protocols('SSL'))).toBe('linked')
-  expect(await outcome({ 'node.link.security': 'require' })).toMatch(/does not count as a node/)
+  expect(await outcome({ 'node.link.security': 'require' })).toMatch(/is not a node principal/)
 })
 
 const unnamed = (name: string) => stores([], { hosts: [name] })
@@ -363,6 +363,6 @@ test.for([
   ['a password that contains the word', login('b', { b: 'unsecuredLogin' })],
 ])('unsecuredLogin does not open the links with %s', async ([, settings]) => {
   const a = await node(1, { ...sasl, ...settings })
-  expect(await dial(await node(2, {}), a)).toMatch(/dials in plaintext/)
+  expect(await dial(await node(2, {}), a)).toMatch(/connected in plaintext/)
   expect(await dial(await node(3, { ...sasl, ...settings }), a)).toBe('linked')
 })

@@ -153,7 +153,7 @@ test.skipIf(!hasRelease(release))(
         `ssl.truststore.location=${join(scratch, 'ca.pem')}`,
       )
       const status = await cluster.command('status')
-      expect(status).toContain('node.link.security=accept lets anybody act as a node')
+      expect(status).toContain('node.link.security=accept lets anyone act as a node')
       expect(status.includes('The link to node 3 is in plaintext')).toBe(node < 3)
     }
     for (const node of cluster.nodeIds) await restartWith(node, 'node.link.security=require')

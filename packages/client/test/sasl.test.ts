@@ -267,7 +267,7 @@ describe('client properties', () => {
     [sasl('PLAIN', { 'sasl.password': 'marked' }), 'PLAIN needs a name and a password'],
     [
       sasl('PLAIN', { 'sasl.jaas.config': jaas('plain.Plain', 'password="a" marked') }),
-      'sasl.jaas.config: the JAAS text is wrong',
+      'sasl.jaas.config: JAAS syntax error',
     ],
     [sasl('PLAIN', { 'sasl.jaas.config': 'marked required;' }), 'Java code'],
     [

@@ -42,7 +42,7 @@ async function compacting(limitMiB = 0) {
     }
     return passCount
   }
-  const warnings = () => nodes.logged.filter(({ phrase }) => phrase === 'setting is lowered')
+  const warnings = () => nodes.logged.filter(({ phrase }) => phrase === 'configured value reduced')
   return { countPasses, warnings, set: (broker, value) => alter('broker', broker, key, value) }
 }
 

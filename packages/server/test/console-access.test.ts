@@ -65,7 +65,7 @@ test('a key of the console that is wrong or has no effect is named', () => {
   expect(unused({ 'console.read.only': 'true' })).toEqual(['console.read.only'])
   expect(consoleConfigOf(configOf(1, { ...http, 'console.enable': 'false' }))).toBeNull()
   expect(() => configOf(1, { ...http, 'console.user': 'ops' })).toThrow(/set both or neither/)
-  expect(() => configOf(1, { ...http, 'console.listener.name': 'x' })).toThrow(/X is none of/)
+  expect(() => configOf(1, { ...http, 'console.listener.name': 'x' })).toThrow(/X is not one of/)
   expect(() => configOf(1, { ...http, 'console.schema.registry.url': 'file:///' })).toThrow(/http:/)
 })
 
@@ -90,7 +90,7 @@ test.each([
     'only this node secures links',
     accept,
     {},
-    'the link to node 2 is not secured, so its console is not answered',
+    'the link to node 2 is not secured, so its console requests are rejected',
   ],
 ])(
   'a relayed principal needs the security that the node has for links: %s',

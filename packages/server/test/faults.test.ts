@@ -209,7 +209,7 @@ test('settings for tests are taken together or refused', () => {
     testFaults: true,
     testPeerAddresses: [{ nodeId: 2, host: '127.0.0.1', port: 5000 }],
   })
-  expect(() => loadConfig({ overrides: peers })).toThrow('needs test.faults=true')
+  expect(() => loadConfig({ overrides: peers })).toThrow('requires test.faults=true')
   expect(() => loadConfig({ overrides: { 'test.faults': 'yes' } })).toThrow('either true or')
   const bad = { 'test.faults': 'true', 'test.peer.addresses': '2@nowhere' }
   expect(() => loadConfig({ overrides: bad })).toThrow('test.peer.addresses')

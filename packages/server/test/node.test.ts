@@ -125,7 +125,7 @@ test('a peer that speaks for another broker is refused (R1g)', async () => {
     to: 2,
     envelope: {
       kind: 'failure',
-      failure: { id: 4, code: 'RPC_INVALID', message: 'node 2 speaks for node 3' },
+      failure: { id: 4, code: 'RPC_INVALID', message: 'node 2 sent a request on behalf of node 3' },
     },
   })
   expect(world.fatal).toEqual([])

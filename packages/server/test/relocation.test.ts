@@ -20,7 +20,7 @@ async function backedUp() {
   return [original, copy]
 }
 
-const withheld = id => new RegExp(`dial failed {"peer":${id},"reason":"not dialled`)
+const withheld = id => new RegExp(`dial failed {"peer":${id},"reason":"not dialed`)
 
 describe('a restored copy stays apart from its original', slow, () => {
   test.each([
@@ -63,7 +63,7 @@ describe('a restored copy stays apart from its original', slow, () => {
       const reason = () => node.unreachable.find(({ nodeId }) => nodeId === 2)?.reason
       await expect.poll(reason, patiently).toContain('may be a restored copy')
     }
-    await copy.logged(/peer is unreachable .*name a running node/)
+    await copy.logged(/peer is unreachable .*list a running node/)
     await original.start([1], original.voters([1]))
     await expect.poll(problemsOf(original), patiently).toEqual([])
   })

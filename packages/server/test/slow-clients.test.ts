@@ -213,7 +213,7 @@ test('clients that send half a frame hold up others only once they fill the room
   clock.nowMs += 6_000
   await large.receive(whole.length)
   expect(log.length).toBeGreaterThanOrEqual(5)
-  expect(log[0].fields.reason).toMatch(/has not gone on with its request/)
+  expect(log[0].fields.reason).toMatch(/has made no progress sending its request/)
 })
 
 test('large requests wait while the connection or the node has enough of them (bound: bytes of requests being handled)', async () => {

@@ -108,7 +108,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     const node = (name: string): Promise<string> =>
       start('--network', network, '--network-alias', name, '-e', voters, '-e', 'KAFKA_NODE_ID=1')
     const ids = [await node('one'), await node('two')]
-    const said = 'node id 1 is used by another process, too'
+    const said = 'node id 1 is also used by another process'
     const areTold = async (): Promise<boolean> => {
       const logs = await Promise.all(ids.map(log))
       return logs.every(text => text.includes(said))

@@ -209,7 +209,7 @@ test(
       ])
       await runOk('tar', ['-xzf', bundle, '-C', directory])
       const log = cluster.complaints(0).join('\n')
-      expect(log).toContain('login failed')
+      expect(log).toContain('authentication failed')
       expect(dump).toContain('scramDecoyKey')
       expect(shown).toContain('delegation.token.secret.key=null')
       const salted = pbkdf2Sync(marked('scram'), salt, 4096, 32, 'sha256')

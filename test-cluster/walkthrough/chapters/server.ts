@@ -31,7 +31,9 @@ export const server: Chapter = {
         const id = (await kafka.ok('kafka-storage.sh random-uuid')).trim()
         await kafka.ok(`kafka-storage.sh format -t ${id} -c config/server.properties`)
         const change = 'bin/kafka-server-start.sh config/server.properties --override broker.id=5'
-        expect(await kafka.refused(change)).toContain('the data is of node 1, this is node 5')
+        expect(await kafka.refused(change)).toContain(
+          'the data belongs to node 1, but this is node 5',
+        )
       },
     },
     {

@@ -47,7 +47,7 @@ export class Audit {
       this.#logEvent('info', 'operation denied', fieldsOf(question, decision, request))
     } else {
       const fields = { line: 'operation denied', ...fieldsOf(question, decision, request) }
-      this.#logEvent('trace', 'line left out', fields)
+      this.#logEvent('trace', 'log line suppressed', fields)
     }
   }
 

@@ -20,12 +20,15 @@ export type Refusal =
 const refusalsMax = 20
 
 /** The reason of these events says all. */
-const loginPhrases = new Set(['login failed', 'connection closed before its login'])
+const loginPhrases = new Set([
+  'authentication failed',
+  'connection closed before authentication completed',
+])
 const tlsPhrases = new Set([
-  'a plaintext client on a TLS listener',
+  'rejected a plaintext client on a TLS listener',
   'TLS handshake failed',
-  'client certificate refused',
-  'no mapping rule for a client certificate',
+  'client certificate rejected',
+  'no principal mapping rule matches the client certificate',
 ])
 
 /** Gathers denials and failed logins from what the nodes log, whatever the level of the log is. */
@@ -44,7 +47,7 @@ export class Refusals {
   watching(logEvent: LogEvent): LogEvent {
     return (level, phrase, fields = {}) => {
       const refusal = refusalOf(
-        phrase === 'line left out' ? String(fields['line']) : phrase,
+        phrase === 'log line suppressed' ? String(fields['line']) : phrase,
         fields,
       )
       if (refusal !== null) this.#note(refusal)
