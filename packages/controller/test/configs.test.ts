@@ -137,6 +137,22 @@ test.each([
   expect(await alter(cluster, [wanted])).toEqual(['INVALID_REQUEST'])
 })
 
+test.each([
+  'ssl.client.auth set required',
+  'listener.name.ssl.ssl.client.auth set required',
+  'listener.name.ssl.ssl.cipher.suites set TLS_AES_256_GCM_SHA384',
+  'listener.name.ssl.ssl.enabled.protocols set TLSv1.3',
+])('the rejection of a TLS restriction gives the reason and the fix: %s', async update => {
+  const cluster = await orders()
+  const endpoints = [{ listener: 'SSL', host: 'h', port: 9094, securityProtocol: 'SSL' }]
+  await cluster.start(3, { endpoints })
+  const request = { resources: [resource('broker:3', update)], validateOnly: false }
+  const { resources } = await cluster.ask('alterConfigs', request)
+  expect(resources[0]?.errorMessage).toMatch(
+    /Cannot update these configs dynamically: .* would not be enforced; .* restart the node$/,
+  )
+})
+
 test('an invalid change fails its entire resource, and no other', async () => {
   const cluster = await orders()
   expect(

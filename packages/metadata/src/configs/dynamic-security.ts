@@ -26,8 +26,10 @@ const codeKey = /(?:jaas\.config|\.class|\.url|security\.providers)$/
 
 /**
  * Returns why the key cannot be set dynamically, or null. Only keystores and truststores are
- * reloaded, so any other security key would appear to apply but have no effect. Without a secured
- * listener such keys are stored and ignored, as in earlier releases.
+ * reloaded, so any other security key would appear to apply but have no effect. Kafka accepts
+ * `ssl.client.auth` and its other `SslConfigs.NON_RECONFIGURABLE_CONFIGS`, but does not apply them
+ * to a running listener. Without a secured listener such keys are stored and ignored, as in earlier
+ * releases.
  */
 export function dynamicSecurityProblem(
   key: string,
@@ -45,5 +47,5 @@ export function dynamicSecurityProblem(
     return `These security configs can be dynamically updated only per-listener using the listener prefix: Set(${key})`
   }
   if (!securityKey.test(key.replace(listenerPrefix, ''))) return null
-  return `Cannot update these configs dynamically: Set(${key}); set it in the node's configuration and restart the node`
+  return `Cannot update these configs dynamically: Set(${key}); a running listener reloads only its keystore and truststore, so the update would not be enforced; set the key in the node's configuration and restart the node`
 }
