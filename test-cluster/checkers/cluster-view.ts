@@ -19,9 +19,9 @@ export interface ReplicaView {
   /** This is null unless the replica is the leader. */
   readonly leading: {
     readonly leaderEpoch: LeaderEpoch
-    /** The newest partition epoch that the leader knows, from the metadata or from a response of the controller. */
+    /** The latest partition epoch known to the leader, from metadata or a controller response. */
     readonly partitionEpoch: number
-    /** The log’s end at the election. */
+    /** The log end offset when the leader was elected. */
     readonly epochStartOffset: Offset
     readonly highWatermark: Offset
     readonly hasEnoughReplicas: boolean
@@ -39,14 +39,14 @@ export interface ReplicaView {
 /** A running node, as checkers see it. */
 export interface NodeView {
   readonly id: NodeId
-  /** The incarnation grows with every start. */
+  /** Incremented each time the node starts. */
   readonly incarnation: number
   readonly image: Image
-  /** The epoch is -1 if the node is not registered or is no broker. */
+  /** -1 if the node is not registered or is not a broker. */
   readonly brokerEpoch: BrokerEpoch
   /** The node's own wall clock, which may be wrong. */
   readonly wallMs: number
-  /** The latest time that this clock has ever shown. */
+  /** The highest value that `wallMs` has ever had. */
   readonly wallPeakMs: number
   replicas(): Iterable<ReplicaView>
   replica(topicId: TopicId, partition: number): ReplicaView | undefined

@@ -13,18 +13,18 @@ export interface Asked {
   below: Offset
 }
 
-/** Learns of each batch when the first replica stores it, and when it is committed. */
+/** Notified when a batch is first stored by any replica, and again when it is committed. */
 export interface LogWatch {
   stored(log: CommittedLog, batch: StoredBatch): void
   committed(log: CommittedLog, batch: StoredBatch): void
 }
 
-/** A simulation has fewer leader epochs, so that base offset and epoch fit into one number. */
+/** Upper bound on leader epochs in a run, used to pack base offset and epoch into one number. */
 const epochsMax = 65_536
 
 /**
- * One partition as the whole cluster knows it: every batch that any replica has ever stored, and the committed ones in
- * order. A committed batch stays committed for ever.
+ * The cluster-wide model of one partition: every batch that any replica has stored, and the
+ * committed batches in order. A batch is never uncommitted.
  */
 export class CommittedLog {
   readonly name: string
@@ -45,17 +45,17 @@ export class CommittedLog {
   readonly batches: StoredBatch[] = []
   /** Maps a base offset to its index in `batches`. */
   readonly #at = new Map<Offset, number>()
-  /** The numbers of the committed records, by offset. */
+  /** The numeric values of the committed records, by offset. */
   readonly values: number[] = []
   /** The highest high watermark that any leader had. */
   end: Offset = 0
-  /** The highest log start offset that any replica had, as far as the checks have accepted it. */
+  /** The highest log start offset of any replica that has passed the checks. */
   begin: Offset = 0
-  /** DeleteRecords requests that may be carried out: all but those that were refused. */
+  /** DeleteRecords requests that may take effect, which is all except the rejected ones. */
   readonly asked = new Set<Asked>()
   /**
-   * The offsets that a new leader leaves out because its files have lost them: the first one, by the end. They count as
-   * one batch without records, so P7 fails if one of them was committed.
+   * Offset ranges (end offset to first offset) that a new leader skips because its files lost them.
+   * Each counts as one empty batch, so P7 fails if any of those offsets was committed.
    */
   readonly skipped = new Map<Offset, Offset>()
 
@@ -74,7 +74,10 @@ export class CommittedLog {
     this.#readValue = readValue
   }
 
-  /** P12: a leader epoch gives each offset once, so offset and epoch identify a batch, even after compaction. */
+  /**
+   * P12: a leader assigns each offset once per epoch, so offset and epoch identify a batch, even
+   * after compaction.
+   */
   store(header: BatchHeader, bytes: Uint8Array): StoredBatch {
     const skippedFrom = isClosing(header) ? this.skipped.get(header.lastOffset + 1) : undefined
     if (this.isCompacted && isClosing(header) && skippedFrom === undefined)
@@ -88,7 +91,7 @@ export class CommittedLog {
       if (!isSame || known.lastOffset !== lastOffset) {
         violated(
           'P12',
-          `${this.name}@${baseOffset} was given twice in epoch ${partitionLeaderEpoch}`,
+          `${this.name}@${baseOffset} was assigned twice in epoch ${partitionLeaderEpoch}`,
         )
       }
       return known
@@ -120,7 +123,7 @@ export class CommittedLog {
     if (batch?.lastOffset === lastOffset && batch.leaderEpoch === partitionLeaderEpoch) return batch
     return violated(
       'C1',
-      `${this.name} has an empty batch at ${lastOffset} in epoch ${partitionLeaderEpoch}, where none ended`,
+      `${this.name} has an empty batch at ${lastOffset} in epoch ${partitionLeaderEpoch}, but no committed batch ended there`,
     )
   }
 
@@ -144,19 +147,24 @@ export class CommittedLog {
     return at === undefined ? undefined : this.batches[at]
   }
 
-  /** Returns the committed batch at `offset` or, if none is committed there, the one that was stored last. */
+  /**
+   * Returns the committed batch at `offset` or, if none is committed there, the one that was stored
+   * last.
+   */
   knownAt(offset: Offset): StoredBatch | undefined {
     return this.batches[this.indexOf(offset)] ?? this.storedAt(offset).at(-1)
   }
 
-  /** Records below this offset may be gone from any replica. */
+  /** Any replica may have deleted the records below this offset. */
   get mayBeginAt(): Offset {
     let begin = this.begin
     for (const { below } of this.asked) begin = Math.max(begin, below)
     return begin
   }
 
-  /** True if a replica may lack this record, because it is deleted, was left out, or compaction may have removed it. */
+  /**
+   * True if the record may be absent from a replica because it was deleted, skipped or compacted.
+   */
   mayLack(offset: Offset): boolean {
     if (offset < this.mayBeginAt) return true
     if (this.skipped.size > 0 && this.batches[this.indexOf(offset)]?.values?.length === 0)
@@ -200,15 +208,15 @@ export interface Before {
 
 export const noIncarnation = -1
 
-/** A replica's log as it was at the last look. */
+/** The checkers' copy of a replica's log, as of the last check. */
 export class Mirror {
   readonly nodeId: NodeId
   readonly log: CommittedLog
   incarnation = noIncarnation
   batches: StoredBatch[] = []
-  /** What compaction has left of the batches that it changed, by base offset. */
+  /** The surviving records of each batch that compaction changed, by base offset. */
   remains = new Map<Offset, Remains>()
-  /** True if a compacted segment has replaced others since the last look. */
+  /** True if compaction has replaced segments since the last check. */
   isCleaned = false
   /** True if a new process has opened the log and its batches have not been read since. */
   isOpened = false
@@ -216,17 +224,19 @@ export class Mirror {
   erasedBelow: Offset = 0
   /** True if records are missing in the middle of the log. */
   hasGaps = false
-  /** What the mirror held before `forget`, until the next look has read the log again. */
+  /** The mirror's contents before `forget`, kept until the next check has reread the log. */
   before: Before | null = null
-  /** The log start offset, or -1 before the first look. */
+  /** The log start offset, or -1 before the first check. */
   start: Offset = -1
   end: Offset = 0
   highWatermark: Offset = 0
-  /** The replica's state as a leader at the last look; null if it did not lead. */
+  /** The replica's leader state at the last check, or null if it was not the leader. */
   leading: ReplicaView['leading'] = null
-  /** Up to this offset the log was compared with the committed one. */
+  /** The log has been compared with the committed log up to this offset. */
   verified: Offset = 0
-  /** True if bits of the records have flipped. The log must report this to every reader, or these checkers fail. */
+  /**
+   * True if records were corrupted. The log must report that to every reader, or the checks fail.
+   */
   isRotten = false
 
   constructor(nodeId: NodeId, log: CommittedLog) {
@@ -239,7 +249,7 @@ export class Mirror {
     if (this.log.compaction !== null) this.log.compaction.hasUnseen = true
   }
 
-  /** Makes the next look read the log from its start. */
+  /** Makes the next check reread the log from the start. */
   forget(): void {
     this.before = { batches: this.batches, remains: this.remains }
     this.batches = []

@@ -12,8 +12,8 @@ const holds = (
 ): boolean => remains.get(batch.baseOffset)?.offsets.has(offset) ?? true
 
 /**
- * C2: a tombstone may go when a later record has its key, or `delete.retention.ms` after its log was first compacted
- * with it. Until then a consumer that reads from the start learns of the deletion.
+ * C2: a tombstone may be removed once a later record has the same key, or `delete.retention.ms`
+ * after it was first compacted. Until then, a consumer reading from the start must see it.
  */
 export function noteExpired(mirror: Mirror, before: Before, node: NodeView): void {
   const { log } = mirror
@@ -22,7 +22,7 @@ export function noteExpired(mirror: Mirror, before: Before, node: NodeView): voi
   for (const batch of before.batches) {
     if (batch.lastOffset >= Math.min(mirror.end, log.end)) continue
     for (const { offset, isTombstone } of batch.keyed) {
-      // DeleteRecords may have deleted the first part of a batch. The rest is compacted like any other.
+      // DeleteRecords may have deleted the first part of a batch. The rest is compacted as usual.
       if (offset < mirror.start || !isTombstone || compaction.mayLack(offset)) continue
       const now = mirror.at(offset)
       if (!holds(before.remains, batch, offset)) continue
@@ -32,7 +32,7 @@ export function noteExpired(mirror: Mirror, before: Before, node: NodeView): voi
         violated(
           'C2',
           `node ${node.id} has dropped the ${batch.marker ? 'marker' : 'tombstone'} at ${log.name}@${offset}, ` +
-            `which may go ${horizonMs === null ? 'when it was compacted once' : `at ${horizonMs}`}`,
+            `which must be retained until ${horizonMs === null ? 'it has been compacted once' : horizonMs}`,
         )
       }
       compaction.expired(offset, batch.marker !== null)
@@ -40,10 +40,10 @@ export function noteExpired(mirror: Mirror, before: Before, node: NodeView): voi
   }
 }
 
-/** T11: a replica that has a record of a transaction has its marker too. */
+/** T11: a replica that has a transaction's records must also have its marker. */
 function checkDataIsGone(mirror: Mirror, marker: StoredBatch): void {
   const { log, nodeId, remains, isRotten } = mirror
-  // The mirror of a damaged log does not follow its compactions.
+  // The mirror of a corrupt log is not updated after compaction.
   if (isRotten) return
   for (const batch of log.spans.of(marker)?.data ?? []) {
     for (let offset = Math.max(batch.baseOffset, log.begin); offset <= batch.lastOffset; offset++) {
@@ -59,8 +59,8 @@ function checkDataIsGone(mirror: Mirror, marker: StoredBatch): void {
 const nothing: ReadonlySet<Offset> = new Set()
 
 /**
- * P7: a replica may lack a record of a committed batch only if it was deleted or compaction may have removed it. The
- * check begins at offset `from`; `left` has the offsets that compaction has left.
+ * P7: a record of a committed batch may be missing from a replica only if it was deleted or is
+ * eligible for compaction. Checks offsets from `from`; `left` holds those that survived compaction.
  */
 export function checkRemains(
   mirror: Mirror,
@@ -72,6 +72,9 @@ export function checkRemains(
   if (batch.marker !== null && left.size === 0) checkDataIsGone(mirror, batch)
   for (let offset = Math.max(from, baseOffset); offset <= lastOffset; offset++) {
     if (left.has(offset) || log.mayLack(offset)) continue
-    violated('P7', `node ${nodeId} lacks ${log.name}@${offset} below its high watermark`)
+    violated(
+      'P7',
+      `node ${nodeId} is missing ${log.name}@${offset}, which is below its high watermark`,
+    )
   }
 }

@@ -4,23 +4,23 @@ import type { KeyedRecord, StoredBatch } from './stored-batch.ts'
 import type { Span } from './transactions/spans.ts'
 import { violated } from './violation.ts'
 
-/** What compaction has left of a batch. */
+/** The part of a batch that survived compaction. */
 export interface Remains {
   readonly offsets: ReadonlySet<Offset>
   /**
-   * The delete horizon: the time from which on tombstones may go, by the wall clock of the node that compacted the
-   * batch. Null if the batch has none.
+   * The delete horizon, after which tombstones may be removed, by the wall clock of the node that
+   * compacted the batch. Null if the batch has none.
    */
   readonly horizonMs: number | null
 }
 
-/** The wall clocks of two nodes differ by less, even after several clock jumps. */
+/** Upper bound on the wall clock skew between two nodes, even after several clock jumps. */
 const clocksApartMaxMs = 3_600_000
 
 /**
- * Knows which records of a partition compaction may remove: those without a key, those whose key a later committed
- * record has, aborted ones, and tombstones and markers after their time. A record that may be missing once may be
- * missing for ever.
+ * Tracks which records of a partition compaction may remove: records without a key, superseded
+ * records, aborted records, and expired tombstones and markers. A record that becomes removable
+ * stays removable.
  */
 export class Compaction {
   readonly #name: string
@@ -29,11 +29,11 @@ export class Compaction {
   readonly #dispensable = new Set<Offset>()
   readonly #remains = new Map<StoredBatch, Map<number, Remains>>()
   /**
-   * True if a replica has damaged records. Checkers do not read its log again after a compaction, so they do not see
-   * when its tombstones go.
+   * True if a replica has corrupt records. The checkers do not reread its log after compaction, so
+   * they cannot observe its tombstones being removed.
    */
   hasUnseen = false
-  /** Tombstones that replicas have removed after their time. */
+  /** The number of expired tombstones that replicas have removed. */
   expiredCount = 0
   expiredMarkerCount = 0
 
@@ -76,14 +76,19 @@ export class Compaction {
     return this.hasUnseen && this.#records.get(offset)?.isTombstone === true
   }
 
-  /** A replica has removed this tombstone or marker after its time, so from now on any replica may lack it. */
+  /**
+   * Records that a replica removed this expired tombstone or marker, so any replica may now do so.
+   */
   expired(offset: Offset, isMarker: boolean): void {
     this.#dispensable.add(offset)
     if (isMarker) this.expiredMarkerCount++
     else this.expiredCount++
   }
 
-  /** C1: a compacted batch keeps its offsets, producer and sequence numbers, and the records left are unchanged. */
+  /**
+   * C1: a compacted batch keeps its offsets, producer and sequence numbers, and the records left
+   * are unchanged.
+   */
   remains(
     batch: StoredBatch,
     now: { readonly header: BatchHeader; readonly bytes: Uint8Array },
@@ -97,7 +102,7 @@ export class Compaction {
     const { records } = decodeBatch(now.bytes, 0)
     const where = `${this.#name}@${batch.baseOffset}`
     if (!isClosing(header) && !isOf(batch, header))
-      violated('C1', `${where} is another batch since it was compacted`)
+      violated('C1', `compaction changed the offsets, producer or sequence numbers of ${where}`)
     const originals = new Map(batch.keyed.map(record => [record.offset, record]))
     for (const record of records) {
       if (originals.get(record.offset)?.print === printOf(record)) continue
@@ -106,7 +111,10 @@ export class Compaction {
     const horizonMs = header.hasDeleteHorizon ? header.baseTimestampMs : null
     const earliestMs = by.wallMs + by.deleteRetentionMs - clocksApartMaxMs
     if (horizonMs !== null && horizonMs < earliestMs) {
-      violated('C2', `${where}: tombstones may go at ${horizonMs}, before delete.retention.ms`)
+      violated(
+        'C2',
+        `${where}: the delete horizon ${horizonMs} is earlier than delete.retention.ms allows`,
+      )
     }
     const remains = { offsets: new Set(records.map(({ offset }) => offset)), horizonMs }
     known.set(header.crc, remains)
@@ -115,8 +123,8 @@ export class Compaction {
 }
 
 /**
- * If the last records of a segment or of a leader epoch are gone, compaction leaves an empty batch at their last
- * offset. It stands for the batch that ended there.
+ * True for the empty placeholder batch that compaction leaves when it removes the last records of a
+ * segment or leader epoch. It represents the batch that ended at that offset.
  */
 export const isClosing = (header: BatchHeader): boolean =>
   header.recordCount === 0 && header.producerId < 0 && header.baseOffset === header.lastOffset
@@ -129,7 +137,9 @@ const isOf = (batch: StoredBatch, header: BatchHeader): boolean =>
   batch.baseSequence === header.baseSequence &&
   batch.lastSequence === header.lastSequence
 
-/** A marker counts as a tombstone, because it too has to stay for `delete.retention.ms` (KIP-534). */
+/**
+ * A marker counts as a tombstone, because it too has to stay for `delete.retention.ms` (KIP-534).
+ */
 export const keyedRecords = (
   records: readonly DecodedRecord[],
   isControl: boolean,

@@ -1,30 +1,30 @@
 import type { NodeId } from '@trimaran/common'
 import { violated } from './violation.ts'
 
-/** A quorum that is founded anew from a survivor appends to the name of its history. */
+/** Quorum recovery from a surviving voter appends a suffix to the history's name. */
 const continues = (history: string, former: string): boolean =>
   history === former || history.startsWith(`${former}.`)
 
 /**
- * R18: two histories of the quorum never merge. A store that has committed entries of one history never gets those of
- * another, and the first history never gives way to a later one.
+ * R18: two quorum histories never merge. A store with committed entries from one history never
+ * accepts entries from another, and a later history never replaces the original.
  *
- * This believes the names. If two histories have one name, their entries meet in the checks of R5 and R7.
+ * This check trusts history names. If two histories share a name, R5 and R7 detect the conflict.
  */
 export class Histories {
-  /** True once a second quorum has been founded. */
+  /** True once a second quorum has been bootstrapped. */
   hasSecond = false
-  /** The history that the cluster began with. */
+  /** The cluster's original history. */
   #first: string | null = null
   readonly #ofStore = new Map<NodeId, string>()
 
-  /** The node knows entries of this history to be committed. Returns true if that is news. */
+  /** Records that the node has committed entries of this history. Returns true the first time. */
   committed(nodeId: NodeId, history: string): boolean {
     if (this.#ofStore.get(nodeId) === history) return false
     this.#first ??= history
     const former = this.#ofStore.get(nodeId) ?? history
     if (!continues(history, former)) {
-      violated('R18', `node ${nodeId} goes from the history ${former} to ${history}`)
+      violated('R18', `node ${nodeId} switched from history ${former} to ${history}`)
     }
     this.#ofStore.set(nodeId, history)
     this.hasSecond ||= this.isForeign(nodeId)
@@ -33,14 +33,17 @@ export class Histories {
 
   standsAside(nodeId: NodeId, why: string): void {
     if (!this.#ofStore.has(nodeId) || this.isForeign(nodeId)) return
-    violated('R18', `node ${nodeId} has the cluster's own history, and stands aside: ${why}`)
+    violated(
+      'R18',
+      `node ${nodeId} has the cluster's original history but withdrew from service: ${why}`,
+    )
   }
 
   emptied(nodeId: NodeId): void {
     this.#ofStore.delete(nodeId)
   }
 
-  /** True if the node belongs to a second quorum, which empty voters have founded while they reached no other. */
+  /** True if the node belongs to a second quorum, bootstrapped by isolated empty voters. */
   isForeign(nodeId: NodeId): boolean {
     const history = this.#ofStore.get(nodeId)
     return history !== undefined && this.#first !== null && !continues(history, this.#first)

@@ -3,7 +3,10 @@ import type { CommittedLog } from './committed-log.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import { Violation, violated } from './violation.ts'
 
-/** Anomalies that compaction causes in every history. `CommittedLog` judges instead which records it may remove. */
+/**
+ * Anomalies that compaction always causes. For compacted topics, `CommittedLog` decides which
+ * records may be missing.
+ */
 const ofCompaction: ReadonlySet<string> = new Set([
   'lost-write',
   'unseen',
@@ -12,8 +15,8 @@ const ofCompaction: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Runs the checks of `trimaran chaos` on a history and throws the first anomaly as a Violation. `logs` has what was
- * committed, or is null if that is unknown.
+ * Runs the checks of `trimaran chaos` on a history and throws the first anomaly as a Violation.
+ * `logs` has what was committed, or is null if that is unknown.
  */
 export function checkHistory(history: History, logs: ReplicatedLogs | null = null): void {
   const logOf = (name: string): CommittedLog | undefined => {
@@ -30,7 +33,9 @@ export function checkHistory(history: History, logs: ReplicatedLogs | null = nul
   }
 }
 
-/** C3: a consumer that reads a compacted partition from beginning to end knows the last value of every key. */
+/**
+ * C3: a consumer that reads a whole compacted partition ends up with the latest value of every key.
+ */
 function checkLastValues(
   { polls }: History,
   read: { readonly name: string; readonly stream: string; readonly log: CommittedLog },
@@ -43,11 +48,11 @@ function checkLastValues(
   }
   for (const [key, offset] of log.compaction?.lastOfKey ?? []) {
     if (lastRead.get(key) === offset || log.mayLack(offset)) continue
-    // The history has no transactional records. P13 and T2 have checked that the reader was shown this one.
+    // The history excludes transactional records. P13 and T2 check that the reader received them.
     if (log.knownAt(offset)?.isTransactional === true) continue
     violated(
       'C3',
-      `${log.name}: ${key} was last written at ${offset}, and who reads everything ends with ${lastRead.get(key)}`,
+      `${log.name}: ${key} was last written at ${offset}, but a full read last returned it at ${lastRead.get(key)}`,
     )
   }
 }

@@ -6,8 +6,8 @@ import type { ReplicatedLogs } from './replicated-logs.ts'
 import { violated } from './violation.ts'
 
 /**
- * P3: every replica that the controller may elect has every committed record, so that no election loses one. These are
- * the members of ISR and ELR that run in the incarnation that the controller knows.
+ * P3: every electable replica has every committed record, so that no election loses data. Electable
+ * replicas are the ISR and ELR members whose running incarnation is registered with the controller.
  */
 export function checkIsrCompleteness(options: {
   readonly image: Image
@@ -34,7 +34,7 @@ function checkPartition({
   readonly known: PartitionImage
 }): void {
   for (const id of [...known.isr, ...(known.elr ?? [])]) {
-    // A last known ELR member may lack records. The controller elects it only if no other copy has more.
+    // A last known ELR member may be missing records. It is elected only if no replica has more.
     if (known.lastKnownElr?.includes(id) === true) continue
     const node = nodes.get(id)
     if (node === undefined || image.brokers.get(id)?.epoch !== node.brokerEpoch) continue
@@ -45,11 +45,14 @@ function checkPartition({
     if (replica === undefined || replica.failure !== null) continue
     const role = known.isr.includes(id) ? 'ISR' : 'ELR'
     if (mirror.start > log.mayBeginAt)
-      violated('P3', `node ${id} is in the ${role} of ${log.name} and begins at ${mirror.start}`)
+      violated(
+        'P3',
+        `node ${id} is in the ${role} of ${log.name}, but its log starts at ${mirror.start}`,
+      )
     if (mirror.end < log.end) {
       violated(
         'P3',
-        `node ${id} is in the ${role} of ${log.name} and ends at ${mirror.end}, ${log.end} are committed`,
+        `node ${id} is in the ${role} of ${log.name}, but its log ends at ${mirror.end}, below the committed offset ${log.end}`,
       )
     }
     const last = mirror.at(log.end - 1)
@@ -57,18 +60,21 @@ function checkPartition({
     if (log.end > mirror.start && last !== log.batches.at(-1) && !isCompacted) {
       violated(
         'P3',
-        `node ${id} is in the ${role} of ${log.name} with another record at ${log.end - 1}`,
+        `node ${id} is in the ${role} of ${log.name}, but has a divergent record at ${log.end - 1}`,
       )
     }
   }
 }
 
 /**
- * P4: the leader counts every replica that the controller may elect. Otherwise it could commit records that the next
- * leader lacks.
+ * P4: the leader waits for every electable replica before it advances the high watermark. Otherwise
+ * it could commit records that the next leader does not have.
  */
 export class ReplicationQuorum {
-  /** The ISR state of each replica at its last check. It is checked again when it or the metadata changes. */
+  /**
+   * The ISR state of each replica at its last check. It is checked again when it or the metadata
+   * changes.
+   */
   readonly #seen = new WeakMap<ReplicaView, unknown>()
   readonly marks = new Set<string>()
   /** The distinct states that leaders have been in, as text. */
@@ -107,14 +113,14 @@ function checkQuorum(
 ): void {
   const known = image.topicsById.get(topicId)?.partitions[partition]
   if (known?.leader !== node.id || known.leaderEpoch !== leaderEpoch) return
-  // The leader knows of this change from a controller that died before any node had it in its image.
+  // The leader received this change from a controller that crashed before any node applied it.
   if (partitionEpoch > known.partitionEpoch) return
   for (const id of [...known.isr, ...(known.elr ?? [])]) {
     if (isrState.isr.has(id)) continue
     if (isrState.kind === 'pendingExpand' && isrState.adding === id) continue
     violated(
       'P4',
-      `${topicName}-${partition}: the controller may elect ${id}, the leader ${node.id} counts ` +
+      `${topicName}-${partition}: the controller may elect ${id}, but leader ${node.id} waits only for ` +
         `${[...isrState.isr].join(' ')} (${isrState.kind})`,
     )
   }

@@ -10,7 +10,7 @@ import { decodeRecords, type MetadataRecord } from '@trimaran/metadata'
 import { decodeVoters, type Entry, type QuorumWrite, type RaftDriver } from '@trimaran/raft'
 import { violated } from './violation.ts'
 
-/** Something has happened before each of these. A new leader of the quorum is among them if the former one was lost. */
+/** Event kinds that always have a cause. See `needsCause` for those that depend on the reason. */
 const neverFirst: ReadonlySet<string> = new Set([
   'partition.leader',
   'partition.offline',
@@ -26,27 +26,32 @@ const needsCause = (event: ClusterEvent): boolean =>
     ? ['linkBroken', 'silent', 'sessionTimeout', 'handedOver'].includes(event.facts.reason)
     : neverFirst.has(event.kind)
 
-/** Stands between the generations of a group where a coordinator has taken it over. */
+/** Marks a coordinator change in a group's list of generations. */
 const moved = -1
 
 /**
- * Checks the journals of all nodes against the committed log, which it reads by itself.
+ * Checks the journals of all nodes against the committed metadata log, which it decodes
+ * independently.
  *
- * J1: each change of a partition's leader or ISR, and of the quorum's leader or voters, is in exactly one event, and so is
- * each generation that a member of a group has worked in. J2: the cause of an event exists and was told before it.
- * J3: all nodes give a replicated event the same id and the same content.
+ * - J1: exactly one event reports each change of partition leader, ISR, quorum leader or voters,
+ *   and each group generation that a member was active in.
+ * - J2: an event's cause exists and was emitted before it.
+ * - J3: a replicated event has the same ID and content on all nodes.
  */
 export class JournalChecker {
   readonly counts = { events: 0, changesTold: 0 }
-  /** What each running node has appended, since a snapshot may drop entries in the step that commits them. */
+  /**
+   * What each running node has appended, since a snapshot may drop entries in the step that commits
+   * them.
+   */
   readonly #logs = new Map<NodeId, Map<Offset, Entry>>()
   #committedEnd = 0
   #voters: readonly NodeId[] | null = null
   readonly #topicNames = new Map<string, string>()
   readonly #partitions = new Map<string, { leader: NodeId; isr: readonly NodeId[] }>()
-  /** The quorum's changes behind the last data entry. The next one is to tell them. */
+  /** Quorum changes since the last data entry. The next data entry must report them. */
   #untold: string[] = []
-  /** For each change, how often the log has it, less how often events tell it. */
+  /** For each change, its occurrences in the log minus the events that report it. */
   readonly #balance = new Map<string, number>()
   /** The JSON of each replicated event, and '' for a local one. */
   readonly #events = new Map<EventId, string>()
@@ -74,16 +79,17 @@ export class JournalChecker {
     }
   }
 
-  /** A node's journal has got a new event, or a repeat of one. */
+  /** Called when an event, possibly a duplicate, is added to a node's journal. */
   told(event: ClusterEvent): void {
     const { id, kind, cause } = event
     const text = offsetOf(id) === null ? '' : JSON.stringify(event)
     const known = this.#events.get(id)
-    if (known !== undefined && known !== text) violated('J3', `${known} is also told as ${text}`)
+    if (known !== undefined && known !== text)
+      violated('J3', `${known} was also emitted as ${text}`)
     this.#noteGeneration(event)
     if (known !== undefined) return
     if (cause === null ? needsCause(event) : !this.#events.has(cause)) {
-      violated('J2', `${kind} ${id} has the cause ${cause}, which was not told before it`)
+      violated('J2', `${kind} ${id} has the cause ${cause}, which was not emitted before it`)
     }
     this.#events.set(id, text)
     this.counts.events++
@@ -93,19 +99,20 @@ export class JournalChecker {
     }
   }
 
-  /** `assignments` are those that members of groups have got. */
+  /** `assignments` are the assignments that group members received. */
   atEnd(assignments: readonly { readonly group: string; readonly generation: number }[]): void {
     for (const [change, count] of this.#balance) {
-      if (count > 0) violated('J1', `no event tells ${change}`)
-      if (count < 0) violated('J1', `an event too many tells ${change}`)
+      if (count > 0) violated('J1', `no event reports ${change}`)
+      if (count < 0) violated('J1', `an extra event reports ${change}`)
     }
     for (const { group, generation } of assignments) {
       const told = this.#generations.get(group) ?? []
       const count = told.filter(each => each === generation).length
-      // A coordinator may store a generation and be gone before it knows. Its successor then tells that it took over.
+      // A coordinator may crash after storing a generation but before emitting its event. Its
+      // successor then emits `group.moved`.
       const before = told.findLastIndex(each => each !== moved && each < generation)
       if (count === 1 || (count === 0 && told[before + 1] === moved)) continue
-      violated('J1', `${count} events tell generation ${generation} of group ${group}`)
+      violated('J1', `${count} events report generation ${generation} of group ${group}`)
     }
   }
 

@@ -10,7 +10,9 @@ export interface Files {
   content(path: string): Uint8Array
 }
 
-/** Returns the batches of a segment whose checksums are right, also those behind damage, and where each begins. */
+/**
+ * Yields each batch with a valid CRC and its position, including batches after a corrupt region.
+ */
 export function* wholeBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
   for (let at = 0; at < bytes.length;) {
     const header = plausibleHeader(bytes, at, { nextOffset: 0, roomBytes: bytes.length - at })
@@ -21,13 +23,16 @@ export function* wholeBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader
   }
 }
 
-/** A segment may have a suffix while compaction replaces it. One that waits for its deletion does not count. */
+/** A segment has the `.swap` suffix during compaction. Segments pending deletion are excluded. */
 const isSegment = (name: string): boolean => /\.log(\.swap)?$/.test(name)
 
-/** The cluster cannot rely on a copy that an operator has made. */
+/** The cluster cannot rely on an operator's backup. */
 const isOperatorCopy = (folder: string): boolean => folder.includes('backup')
 
-/** The committed batches that some disks have. Folders that were set aside count, those that are being deleted do not. */
+/**
+ * The batches present on a set of disks. Includes quarantined directories but not those pending
+ * deletion.
+ */
 export class Copies {
   /** The checksums of the batches, by their last offset and leader epoch. */
   readonly #crcs = new Map<string, number[]>()
@@ -50,7 +55,7 @@ export class Copies {
     }
   }
 
-  /** Compaction changes the checksum of a batch. C1 checks what it leaves. */
+  /** Compaction changes a batch's CRC, so C1 checks compacted contents instead. */
   has(log: CommittedLog, { lastOffset, leaderEpoch, crc }: StoredBatch): boolean {
     const crcs = this.#crcs.get(`${lastOffset}/${leaderEpoch}`)
     return crcs !== undefined && (log.isCompacted || crcs.includes(crc))
@@ -58,8 +63,8 @@ export class Copies {
 }
 
 /**
- * P17: a committed record leaves the last disk that has it only by retention, compaction, deletion or an unclean
- * election, or by the fault itself. This reads the disks, and asks no node.
+ * P17: the last copy of a committed record is removed only by retention, compaction, deletion, an
+ * unclean election or the injected fault itself. Reads the disks directly, bypassing the nodes.
  */
 export class LastCopies {
   readonly #disks: () => readonly Files[]
@@ -71,11 +76,14 @@ export class LastCopies {
 
   check(logs: Iterable<CommittedLog>): void {
     for (const [log, { baseOffset }] of this.#missing(logs)) {
-      violated('P17', `${log.name}@${baseOffset} is committed, and no disk has it any more`)
+      violated('P17', `${log.name}@${baseOffset} was committed but is no longer on any disk`)
     }
   }
 
-  /** A fault beyond the budget has just struck. What no disk has now, the fault has destroyed and not the cluster. */
+  /**
+   * Exempts the batches that are missing right after an over-budget fault, since the fault
+   * destroyed them.
+   */
   excuse(logs: Iterable<CommittedLog>): void {
     for (const [, batch] of this.#missing(logs)) this.#destroyed.add(batch)
   }

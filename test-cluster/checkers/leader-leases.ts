@@ -9,7 +9,7 @@ interface AcknowledgedBatch {
   readonly values: readonly number[]
 }
 
-/** Checks that fast failure detection costs nothing that Kafka's session timeout would keep. */
+/** Checks that fast failure detection preserves the guarantees of Kafka's session timeout. */
 export class LeaderLeases {
   readonly #isFastDetectionEnabled: boolean
   readonly #withoutQuorum = new Set<NodeId>()

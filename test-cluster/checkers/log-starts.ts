@@ -7,36 +7,37 @@ import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
 
 /**
- * P14: a log begins at 0 until records are deleted or expire. Whatever is gone from its front was committed, and either
- * a DeleteRecords request or retention allowed its deletion, by the replica's own clock and topic configs. The log
- * start offset never goes back while a replica runs.
+ * P14: a log starts at offset 0 until records are deleted or expire. Records removed from the start
+ * must be committed, and covered by a DeleteRecords request or by retention according to the
+ * replica's own clock and topic configs. The log start offset never decreases while a replica runs.
  */
 export class LogStarts {
   /** Batches that retention has deleted. */
   retained = 0
 
-  /** Checks a log start offset that has changed since the last look. */
+  /** Checks a log start offset that has changed since the last check. */
   moved(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     const { log } = mirror
     const { logStartOffset } = replica
-    const at = `node ${mirror.nodeId}: ${log.name} begins at ${logStartOffset}`
-    if (logStartOffset < mirror.start) violated('P14', `${at}, and began at ${mirror.start}`)
-    if (logStartOffset > log.end) violated('P14', `${at}, and ${log.end} are committed`)
+    const at = `node ${mirror.nodeId}: ${log.name} starts at ${logStartOffset}`
+    if (logStartOffset < mirror.start)
+      violated('P14', `${at}, but previously started at ${mirror.start}`)
+    if (logStartOffset > log.end) violated('P14', `${at}, beyond the committed offset ${log.end}`)
     mirror.start = logStartOffset
-    // A coordinator's log without its prefix must be replicated again before it may be elected.
+    // A coordinator replica that lost its oldest segments must refetch them before it is electable.
     const isErased = logStartOffset > log.mayBeginAt && logStartOffset <= mirror.erasedBelow
     if (isErased) return
     if (logStartOffset > log.mayBeginAt) this.#checkRetention(log, node, replica)
     log.begin = Math.max(log.begin, logStartOffset)
   }
 
-  /** Checks each committed batch once, since what retention has deleted from one replica may go from all. */
+  /** Checks each committed batch once: after one replica expires it, all replicas may. */
   #checkRetention(log: CommittedLog, node: NodeView, replica: ReplicaView): void {
     const { retentionMs, retentionBytes, cleanupDelete } = replica.log.config
     const from = log.indexOf(log.mayBeginAt)
     const end = log.indexOf(replica.logStartOffset)
-    // The bytes that were left when a batch was deleted. The oldest batches go first, so the batches behind it still
-    // counted, even if they expired in the same pass.
+    // The log size remaining when a batch was deleted. The oldest batches are deleted first, so
+    // later batches still counted even if they expired in the same pass.
     let leftBytes = replica.log.sizeBytes
     for (let at = end - 1; at >= from; at--) {
       const batch = log.batches[at] as StoredBatch
@@ -50,16 +51,16 @@ export class LogStarts {
       if (batch.keyed.length > 0 && batch.keyed.every(({ offset }) => log.mayLack(offset))) continue
       violated(
         'P14',
-        `node ${node.id}: ${log.name}@${batch.baseOffset} is gone; it was ${ageMs} ms old of ${retentionMs}, ` +
-          `${leftBytes - batch.sizeBytes} bytes were left of ${retentionBytes}, and nobody asked for more than ${log.mayBeginAt}`,
+        `node ${node.id}: ${log.name}@${batch.baseOffset} was deleted at age ${ageMs} ms (retention.ms ${retentionMs}) ` +
+          `with ${leftBytes - batch.sizeBytes} bytes left (retention.bytes ${retentionBytes}), and deletion was allowed only below ${log.mayBeginAt}`,
       )
     }
   }
 }
 
 /**
- * True if nothing was deleted. After any other error the leader may have deleted its own records, as in Kafka: the
- * followers were too slow, or the leader resigned while it waited for them.
+ * True if nothing was deleted. After any other error the leader may have deleted its own records,
+ * as in Kafka: the followers were too slow, or the leader resigned while it waited for them.
  */
 export const isRefusal = (errorCode: number): boolean =>
   errorCode === errorCodes.OFFSET_OUT_OF_RANGE ||
@@ -75,7 +76,10 @@ export class Deletion {
   /** The incarnations of the ISR members when the request was sent. */
   readonly #lives = new Map<NodeId, number>()
 
-  /** `offset` -1 means everything that is committed when the request reaches the leader, which nobody knows yet. */
+  /**
+   * An `offset` of -1 means the high watermark when the request reaches the leader, which is not
+   * yet known.
+   */
   constructor(
     log: CommittedLog,
     look: () => Cluster,
@@ -93,7 +97,7 @@ export class Deletion {
     }
   }
 
-  /** `told` is null if there was no response. The request may then still be carried out. */
+  /** Checks the response. Null means there was none, and the request may still take effect. */
   ended(told: { readonly errorCode: number; readonly lowWatermark: Offset } | null): void {
     if (told === null) return
     const { errorCode, lowWatermark } = told
@@ -103,8 +107,8 @@ export class Deletion {
   }
 
   /**
-   * All live replicas begin at the low watermark or later (KIP-107). This checks those that were in the ISR in the same
-   * incarnation all the time.
+   * All live replicas must start at or above the low watermark (KIP-107). Checks the replicas that
+   * stayed in the ISR without restarting.
    */
   #acknowledged(lowWatermark: Offset): void {
     const log = this.#log
@@ -112,14 +116,17 @@ export class Deletion {
     if (below !== Infinity && lowWatermark < below)
       violated(
         'P14',
-        `${log.name} is deleted to ${below}, and its low watermark is ${lowWatermark}`,
+        `${log.name} was deleted up to ${below}, but its low watermark is ${lowWatermark}`,
       )
     if (lowWatermark > log.end)
-      violated('P14', `${log.name} is deleted to ${lowWatermark}, and ${log.end} are committed`)
+      violated(
+        'P14',
+        `${log.name} was deleted up to ${lowWatermark}, beyond the committed offset ${log.end}`,
+      )
     this.#asked.below = Math.min(below, lowWatermark)
     const image = this.#image()
     if (image === undefined || image.partitionEpoch !== this.#before?.partitionEpoch) return
-    // As in Kafka, a leader that does not know yet that it was replaced does not know the present ISR either.
+    // As in Kafka, a deposed leader does not know the current ISR.
     if (image.leader !== this.#to) return
     for (const id of image.isr) {
       const node = this.#look().nodes.get(id)
@@ -129,7 +136,7 @@ export class Deletion {
       if (replica.logStartOffset >= lowWatermark) continue
       violated(
         'P14',
-        `${log.name} is deleted to ${lowWatermark}, and node ${id} of the ISR begins at ${replica.logStartOffset}`,
+        `${log.name} was deleted up to ${lowWatermark}, but ISR member ${id} starts at ${replica.logStartOffset}`,
       )
     }
   }

@@ -4,7 +4,10 @@ import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'
 import type { NodeView } from './cluster-view.ts'
 import { violated } from './violation.ts'
 
-/** Images are compared only at offsets that are multiples of this, because encoding an image is expensive. */
+/**
+ * Images are compared only at offsets that are multiples of this, because encoding an image is
+ * expensive.
+ */
 const comparedEvery = 8
 
 const fnv = (bytes: Uint8Array): number => {
@@ -14,13 +17,15 @@ const fnv = (bytes: Uint8Array): number => {
 }
 
 /**
- * Checks the images of all nodes.
+ * Checks the metadata images of all nodes.
  *
- * M1: images are equal at equal offsets. M2: the image of a running node never goes back. M3: epochs of partitions and
- * brokers never decrease, and a topic id is never used again. M4: a topic is there with all its partitions or not at
- * all. P2: the leader is in the ISR and does not stop while another replica could lead. The ISR is part of the
- * replicas, ISR and ELR have no member in common, and the ELR is empty while the ISR is large enough. A reassignment
- * ends as soon as its whole target is in sync.
+ * - M1: images at the same offset are equal.
+ * - M2: a running node's image offset never decreases.
+ * - M3: partition and broker epochs never decrease, and topic IDs are never reused.
+ * - M4: a topic exists with all its partitions or not at all.
+ * - P2: the leader is in the ISR, and is not shutting down while another replica could lead. The
+ *   ISR is a subset of the replicas and disjoint from the ELR, and the ELR is empty while the ISR
+ *   is large enough. A reassignment completes as soon as all target replicas are in sync.
  */
 export class MetadataChecker {
   /** The newest image that any node has. */
@@ -54,7 +59,10 @@ export class MetadataChecker {
     if (before?.incarnation === incarnation) {
       if (before.endOffset === image.endOffset) return false
       if (before.endOffset > image.endOffset) {
-        violated('M2', `node ${node.id} goes back from ${before.endOffset} to ${image.endOffset}`)
+        violated(
+          'M2',
+          `the image offset of node ${node.id} decreased from ${before.endOffset} to ${image.endOffset}`,
+        )
       }
     }
     this.#offsets.set(node.id, { incarnation, endOffset: image.endOffset })
@@ -70,7 +78,8 @@ export class MetadataChecker {
     const hash = fnv(encodeSnapshot(image))
     const known = this.#hashes.get(image.endOffset)
     if (known === undefined) this.#hashes.set(image.endOffset, hash)
-    else if (known !== hash) violated('M1', `node ${id} has another image at ${image.endOffset}`)
+    else if (known !== hash)
+      violated('M1', `node ${id} has a divergent image at offset ${image.endOffset}`)
   }
 
   #checkLatest(image: Image): void {
@@ -79,7 +88,8 @@ export class MetadataChecker {
       // A controlled shutdown need not change a topic, so `#checkTopic` may not see it.
       if (inControlledShutdown && former.get(id)?.inControlledShutdown !== true) checkLeaders(image)
       const before = this.#brokerEpochs.get(id) ?? -1
-      if (epoch < before) violated('M3', `broker ${id} goes back from epoch ${before} to ${epoch}`)
+      if (epoch < before)
+        violated('M3', `the epoch of broker ${id} decreased from ${before} to ${epoch}`)
       this.#brokerEpochs.set(id, epoch)
     }
     for (const topic of image.topicsById.values()) {
@@ -124,13 +134,14 @@ export class MetadataChecker {
     const minIsr = this.#minIsr(image, topic)
     for (const [at, partition] of topic.partitions.entries()) {
       const name = `${topic.name}-${at}`
-      if (partition?.partition !== at) violated('M4', `${name} is not there`)
+      if (partition?.partition !== at) violated('M4', `${name} is missing`)
       checkPartition(name, partition, minIsr)
       checkLeader(name, partition, image)
       const former = before?.partitions[at]
       if (former === undefined || former === partition) continue
       this.#count(former, partition)
-      if (partition.leaderEpoch < former.leaderEpoch) violated('M3', `${name}: leader epoch falls`)
+      if (partition.leaderEpoch < former.leaderEpoch)
+        violated('M3', `${name}: the leader epoch decreased`)
       // Every node has its own objects, so only their contents can be compared.
       const isChanged = !isSame(partition, former)
       if (isChanged && partition.partitionEpoch <= former.partitionEpoch) {
@@ -164,17 +175,21 @@ function checkPartition(name: string, partition: PartitionImage, minIsr: number)
   const { leader, isr, replicas, elr = [] } = partition
   if (leader >= 0 && !isr.includes(leader))
     violated('P2', `${name}: leader ${leader} is not in sync`)
-  if (isr.length === 0) violated('P2', `${name}: nobody is in sync`)
-  if (!isr.every(id => replicas.includes(id))) violated('P2', `${name}: ISR beyond the replicas`)
+  if (isr.length === 0) violated('P2', `${name}: the ISR is empty`)
+  if (!isr.every(id => replicas.includes(id)))
+    violated('P2', `${name}: the ISR is not a subset of the replicas`)
   if (elr.some(id => isr.includes(id))) violated('P2', `${name}: ISR and ELR overlap`)
   const target = replicas.filter(id => !partition.removingReplicas.includes(id))
   if (isMoving(partition) && target.every(id => isr.includes(id))) {
-    violated('P2', `${name}: ${target.join(' ')} are in sync, and the reassignment goes on`)
+    violated(
+      'P2',
+      `${name}: ${target.join(' ')} are in sync, but the reassignment has not completed`,
+    )
   }
   if (isr.length >= Math.min(minIsr, replicas.length) && elr.length > 0) {
     violated(
       'P2',
-      `${name}: an ELR (${elr.join(' ')}) beside a large enough ISR (${isr.join(' ')})`,
+      `${name}: the ELR (${elr.join(' ')}) is not empty although the ISR (${isr.join(' ')}) is large enough`,
     )
   }
 }
@@ -192,7 +207,10 @@ function checkLeader(name: string, { leader, isr }: PartitionImage, image: Image
   if (broker === undefined || broker.fenced) violated('P2', `${name}: leader ${leader} is fenced`)
   const heir = isr.find(id => id !== leader && isBrokerActive(image.brokers.get(id)))
   if (broker?.inControlledShutdown === true && heir !== undefined) {
-    violated('P2', `${name}: leader ${leader} is stopping, and ${heir} is in sync`)
+    violated(
+      'P2',
+      `${name}: ${leader} is still the leader during shutdown although ${heir} is in sync`,
+    )
   }
   for (const id of isr) {
     const member = image.brokers.get(id)

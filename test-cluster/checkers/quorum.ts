@@ -3,9 +3,9 @@ import type { DurableState, Message, QuorumWrite, RaftDriver } from '@trimaran/r
 import { QuorumChecker } from '@trimaran/raft/testing'
 
 /**
- * How long a request to add a voter can be under way: two seconds at the node that forwards it, and whatever the
- * network and a paused leader add to its last attempt. As in Kafka, an attempt whose response is lost is repeated. So
- * one request may make a node a voter twice, if an operator removes it in between.
+ * How long a request to add a voter can be in flight: two seconds at the forwarding node, plus
+ * network delays and leader pauses. As in Kafka, an attempt is retried if its response is lost, so
+ * one request can add a voter twice if an operator removes it in between.
  */
 const addOnItsWayMs = 10_000
 
@@ -15,15 +15,16 @@ export function writesOf({ vote, snapshot, logStartOffset, entries }: DurableSta
   return snapshot === null ? [rest] : [{ snapshot }, rest]
 }
 
-/** Checks R1-R9, R11, R12, R14, R16 and R17 on whole nodes, with the checker of the quorum's own simulation. */
+/** Checks R1-R9, R11, R12, R14, R16 and R17 on full nodes, using the Raft simulator's checker. */
 export class QuorumProperties {
   readonly #checker: QuorumChecker
   readonly #nowMs: () => number
-  /** Requests to add a voter, and when each is over at the latest. */
+  /** Requests to add a voter, each with the latest time at which it can take effect. */
   readonly #adds: { readonly nodeId: NodeId; readonly untilMs: number }[] = []
   /**
-   * Nodes that began empty in a cluster that exists, with the number of their writes that are under way. They may found
-   * a second quorum, so they are left out until they have joined the first. Their votes do not count meanwhile.
+   * Nodes that started empty in an existing cluster, with their number of writes in flight. They
+   * may bootstrap a second quorum, so they and their votes are ignored until they join the
+   * original.
    */
   readonly #outside = new Map<NodeId, number>()
 
@@ -68,7 +69,7 @@ export class QuorumProperties {
     return this.#outside.has(nodeId)
   }
 
-  /** The store of a node that is outside has this state of the cluster's own history. */
+  /** Resumes checking an ignored node, whose store now holds `state` from the original history. */
   join(nodeId: NodeId, state: DurableState, driver: RaftDriver | null): void {
     if ((this.#outside.get(nodeId) ?? 0) > 0) return
     this.#outside.delete(nodeId)
@@ -76,7 +77,7 @@ export class QuorumProperties {
     if (driver !== null) this.#checker.started(nodeId, driver)
   }
 
-  /** No node is checked any more. */
+  /** Stops checking these nodes. */
   end(nodeIds: readonly NodeId[]): void {
     for (const nodeId of nodeIds) this.#outside.set(nodeId, 0)
   }

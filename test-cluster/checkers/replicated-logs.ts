@@ -10,11 +10,13 @@ import { violated } from './violation.ts'
 const scanBytes = 1024 * 1024
 
 /**
- * Follows every replica's log, batch by batch, and derives from them what is committed.
+ * Mirrors every replica's log, batch by batch, and derives the committed log from them.
  *
- * P5: only a leader commits, only with enough replicas in sync, and no high watermark is beyond what was committed. P7:
- * replicas are equal below their high watermarks. P8: a replica truncates nothing below its own high watermark. P12:
- * see CommittedLog.
+ * - P5: only a leader with enough in-sync replicas commits, and no high watermark exceeds the
+ *   committed offset.
+ * - P7: replicas are identical below their high watermarks.
+ * - P8: a replica never truncates below its own high watermark.
+ * - P12: see CommittedLog.
  */
 export class ReplicatedLogs {
   readonly logs = new ByPartition<CommittedLog>()
@@ -24,9 +26,9 @@ export class ReplicatedLogs {
   truncations = 0
   /** The checkers of coordinators, in a cluster with transactions or the new types of groups. */
   readonly watches: LogWatch[] = []
-  /** Counts how often logs with gaps were met, for marks.ts. */
+  /** Counts logs with offset gaps, for the coverage points in marks.ts. */
   readonly gaps = { opened: 0, copied: 0, copiedWithoutCompaction: 0 }
-  /** This map saves the lookup by partition, which would be most of the work of a look. */
+  /** Avoids the lookup by partition, which would dominate the cost of each check. */
   readonly #mirrorOfReplica = new WeakMap<ReplicaView, Mirror>()
   readonly #readValue: (record: DecodedRecord) => number
   readonly #compacts: boolean
@@ -54,9 +56,9 @@ export class ReplicatedLogs {
   }
 
   /**
-   * An operator wants to delete a stopped replica's segments below `offset`. Returns false if they
-   * may hold uncommitted records. A user topic is not replicated again, so later faults may take
-   * the other copies; the disaster `delete-prefixes` checks that the cluster itself keeps them.
+   * Called before an operator deletes a stopped replica's segments below `offset`. Returns false if
+   * they may hold uncommitted records. User topics do not refetch them, so later faults may destroy
+   * the other copies. The `delete-prefixes` disaster checks that the cluster itself keeps them.
    */
   erasePrefix(nodeId: NodeId, topicId: TopicId, partition: number, offset: Offset): boolean {
     const mirror = this.mirror(nodeId, topicId, partition)
@@ -70,7 +72,7 @@ export class ReplicatedLogs {
   cleaned(node: NodeView, directory: string): void {
     for (const replica of node.replicas()) {
       const mirror = this.#mirrorOfReplica.get(replica)
-      // A damaged log is not read again: the read would report the damage to the node.
+      // A corrupt log is not reread, because the read would reveal the corruption to the node.
       if (replica.log.directory === directory && mirror?.isRotten === false) mirror.isCleaned = true
     }
   }
@@ -99,7 +101,8 @@ export class ReplicatedLogs {
   #update(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     const { logEndOffset, logStartOffset, highWatermark } = replica
     const { log } = mirror
-    // What one event has committed comes first if it has also deleted those records, or others that they make needless.
+    // If one event both commits records and deletes them (or records they supersede), process the
+    // commit first.
     const isCommittedFirst =
       highWatermark > log.end &&
       highWatermark <= mirror.end &&
@@ -124,7 +127,8 @@ export class ReplicatedLogs {
     const known = this.#mirrorOfReplica.get(replica)
     if (known) return known
     const mirror = this.#namedMirror(node, replica)
-    // This is a new log, even if the node had one before: a reassignment has removed that.
+    // The log is new even if the node had this partition before: a reassignment removed the old
+    // one.
     mirror.incarnation = noIncarnation
     this.#mirrorOfReplica.set(replica, mirror)
     return mirror
@@ -149,7 +153,7 @@ export class ReplicatedLogs {
   #begins(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     this.starts.moved(mirror, node, replica)
     if (mirror.end >= mirror.start) return
-    // The replica was emptied and continues behind the records that others have deleted.
+    // The replica was fully truncated and restarts after the records that the others deleted.
     mirror.batches = []
     mirror.end = mirror.start
     this.changed.add(mirror.log)
@@ -202,7 +206,7 @@ export class ReplicatedLogs {
         if (batch.lastOffset < mirror.end) continue
         // In a compacted log, `#compare` checks the hole once it is below the high watermark.
         if (batch.baseOffset > mirror.end && !log.isCompacted) {
-          violated('P12', `node ${mirror.nodeId}: a hole in ${log.name} at ${mirror.end}`)
+          violated('P12', `node ${mirror.nodeId}: ${log.name} has an offset gap at ${mirror.end}`)
         }
         const isGap = batch.baseOffset > mirror.end
         if (isGap && !mirror.hasGaps) this.#noteGaps(mirror, replica, isOpened)
@@ -217,12 +221,12 @@ export class ReplicatedLogs {
     }
   }
 
-  /** Returns null if the log reports flipped bits. The mirror then gets the batch that was stored there. */
+  /** Returns null if the log reports corruption, after adding the original batch to the mirror. */
   #read(mirror: Mirror, { log, logEndOffset }: ReplicaView, from: Offset): Uint8Array | null {
     try {
       return log.read(from, { maxBytes: scanBytes, endOffset: logEndOffset, minOneBatch: true })
     } catch (error) {
-      // The damaged batch may be one that was never committed, and that only this replica had.
+      // The corrupt batch may be an uncommitted one that only this replica had.
       const own = mirror.before?.batches.find(({ baseOffset }) => baseOffset === from)
       const stored = mirror.isRotten ? (own ?? mirror.log.knownAt(from)) : undefined
       const isTold = error instanceof ClusterError && error.code === 'CORRUPT'
@@ -248,7 +252,7 @@ export class ReplicatedLogs {
       } else if (leading.isrState.isr.size < replica.effectiveMinIsr) {
         violated(
           'P5',
-          `leader ${mirror.nodeId} commits ${log.name} to ${highWatermark} with too few in sync`,
+          `leader ${mirror.nodeId} commits ${log.name} to ${highWatermark} with too few in-sync replicas`,
         )
       } else if (highWatermark > replica.log.writtenEndOffset) {
         violated(
@@ -274,7 +278,7 @@ export class ReplicatedLogs {
   }
 
   #compare(mirror: Mirror, from: Offset, to: Offset): void {
-    // The head of the log may be deleted; log-starts.ts checks whether rightly so.
+    // The start of the log may have been deleted. log-starts.ts checks that this was allowed.
     for (let offset = Math.max(from, mirror.start); offset < to;) {
       const batch = mirror.at(offset)
       if (batch === undefined) {
@@ -287,8 +291,8 @@ export class ReplicatedLogs {
       if (committed !== batch) {
         violated(
           'P7',
-          `node ${mirror.nodeId} has something else at ${mirror.log.name}@${batch.baseOffset} ` +
-            `(epoch ${batch.leaderEpoch}) than what is committed (epoch ${committed?.leaderEpoch})`,
+          `node ${mirror.nodeId}: the batch at ${mirror.log.name}@${batch.baseOffset} ` +
+            `(epoch ${batch.leaderEpoch}) differs from the committed one (epoch ${committed?.leaderEpoch})`,
         )
       }
       const left = mirror.remains.get(batch.baseOffset)?.offsets
@@ -299,7 +303,10 @@ export class ReplicatedLogs {
   }
 }
 
-/** A replica may copy a compacted log anew if it ends inside a transaction, or before a record that compaction may remove. */
+/**
+ * A replica may refetch a compacted log from the start if its log ends inside a transaction or
+ * before a record that compaction may remove.
+ */
 function mayMissDeletion({ log, end }: Mirror): boolean {
   if (!log.isCompacted) return false
   if (log.spans.wasOpenAt(end)) return true

@@ -18,7 +18,10 @@ export interface StoredBatch {
   readonly marker: Marker | null
   /** The records of an internal topic, if a checker watches the logs; empty otherwise. */
   readonly records: readonly DecodedRecord[]
-  /** The numbers that clients have put into the records; null in internal topics and control batches. */
+  /**
+   * The numbers that clients have put into the records; null in internal topics and control
+   * batches.
+   */
   readonly values: readonly number[] | null
   /** The records with their keys; empty if this cluster runs no cleaners. */
   readonly keyed: readonly KeyedRecord[]

@@ -2,13 +2,13 @@ import type { Offset } from '@trimaran/common'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import { violated } from './violation.ts'
 
-/** Sequence numbers run to 2^31 - 1 and begin again at 0. */
+/** Sequence numbers wrap to 0 after 2^31 - 1. */
 const sequenceCount = 2 ** 31
 
 /**
- * I1: the committed sequence numbers of a producer in a partition have neither gaps nor repetitions. The first one need
- * not be 0 (I5): as in Kafka, a leader that does not know the producer accepts any. Numbers behind deleted records need
- * not continue either, because a replica that has emptied its log has forgotten its producers.
+ * I1: a producer's committed sequence numbers in a partition have no gaps or duplicates. The first
+ * need not be 0 (I5): as in Kafka, a leader accepts any sequence from an unknown producer. A gap is
+ * also allowed after deleted records, because a full truncation discards producer state.
  */
 export function checkStoredSequences(logs: ReplicatedLogs): void {
   for (const log of logs.logs.values()) {
@@ -31,7 +31,7 @@ export function checkStoredSequences(logs: ReplicatedLogs): void {
       if (baseSequence !== expected && !isForgotten) {
         violated(
           'I1',
-          `${log.name}@${baseOffset}: producer ${producer} has sequence ${baseSequence} where ${expected} is due`,
+          `${log.name}@${baseOffset}: producer ${producer} has sequence ${baseSequence}, expected ${expected}`,
         )
       }
       next.set(producer, (lastSequence + 1) % sequenceCount)

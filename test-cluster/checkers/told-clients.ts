@@ -8,10 +8,12 @@ import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
 
 /**
- * Checks every response at the moment a client gets it.
+ * Checks each response when a client receives it.
  *
- * P1: records that are acknowledged with acks=all are committed at the offset of the response. P12, P13: a consumer
- * reads committed records only, so they never change. P14: see LogStarts. I6: a producer id is given once.
+ * - P1: records acknowledged with acks=all are committed at the returned offset.
+ * - P12, P13: consumers read only committed records, which never change.
+ * - P14: see LogStarts.
+ * - I6: producer IDs are unique.
  */
 export class ToldClients {
   readonly leases: LeaderLeases
@@ -35,15 +37,19 @@ export class ToldClients {
   }
 
   /**
-   * M6: a node may lag behind the creation of a topic, but never denies one that is older than its own process. A client
-   * calls this when it asks for metadata, and the result for each topic that the response calls unknown.
+   * M6: a node may lag behind topic creation, but must know every topic created before it started.
+   * Clients call this when they request metadata, and call the returned function for each topic
+   * reported as unknown.
    */
   asksForMetadata(nodeId: NodeId): (topicName: string) => void {
     const atStart = this.#atStart.get(nodeId)
     return topicName => {
       const topic = atStart?.topicsByName.get(topicName)
       if (topic === undefined || !this.#cluster().image.topicsById.has(topic.id)) return
-      violated('M6', `node ${nodeId} calls ${topicName} unknown, which existed before it started`)
+      violated(
+        'M6',
+        `node ${nodeId} reports ${topicName} as unknown, but the topic existed before the node started`,
+      )
     }
   }
 
@@ -81,11 +87,14 @@ export class ToldClients {
     if (log?.values[offset] === value) return
     violated(
       'P12',
-      `${value} is read at ${log?.name}@${offset}, where ${log?.values[offset]} is committed (to ${log?.end})`,
+      `read ${value} at ${log?.name}@${offset}, but ${log?.values[offset]} is committed there (committed offset ${log?.end})`,
     )
   }
 
-  /** T2: a consumer with read_committed gets stable records only, and its filter shows just the committed ones. */
+  /**
+   * T2: a read_committed consumer receives only stable records, and filters out exactly the aborted
+   * ones.
+   */
   readCommitted(told: {
     readonly topicId: string
     readonly partition: number
@@ -103,11 +112,14 @@ export class ToldClients {
     if (isShown === log.spans.isVisible(batch)) return
     violated(
       'T2',
-      `${log.name}@${offset} is ${isShown ? 'shown, and not' : 'hidden, and'} committed`,
+      `${log.name}@${offset} is ${isShown ? 'visible but not' : 'filtered out but'} committed`,
     )
   }
 
-  /** P13: a consumer skips only deleted and compacted records. `to` is the offset that it reads next. */
+  /**
+   * P13: a consumer skips only deleted and compacted records. `to` is the offset that it reads
+   * next.
+   */
   skipped(told: {
     readonly topicId: string
     readonly partition: number
@@ -117,7 +129,7 @@ export class ToldClients {
     const log = this.#logs.log(told.topicId, told.partition)
     for (let offset = told.from; offset < told.to; offset++) {
       if (log === undefined || log.mayLack(offset)) continue
-      violated('P13', `a reader is not given ${log.name}@${offset}, and goes on at ${told.to}`)
+      violated('P13', `a consumer skipped ${log.name}@${offset} and continued at ${told.to}`)
     }
   }
 
@@ -126,20 +138,28 @@ export class ToldClients {
     return this.#logs.log(topicId, partition)?.mayBeginAt ?? 0
   }
 
-  /** A leader has told a client that the partition begins here. */
+  /** Checks a log start offset that a leader returned to a client. */
   logStart(topicId: string, partition: number, offset: number): void {
     const log = this.#logs.log(topicId, partition)
     if (log === undefined || offset <= log.mayBeginAt) return
-    violated('P14', `${log.name} is said to begin at ${offset}; it may do so at ${log.mayBeginAt}`)
+    violated(
+      'P14',
+      `${log.name} reports start offset ${offset}, but deletion was allowed only below ${log.mayBeginAt}`,
+    )
   }
 
-  /** A client sends a DeleteRecords request to a node. Returns null if no node has the partition yet. */
+  /**
+   * A client sends a DeleteRecords request to a node. Returns null if no node has the partition
+   * yet.
+   */
   deleting(topicId: string, partition: number, offset: number, to: NodeId): Deletion | null {
     const log = this.#logs.log(topicId, partition)
     return log === undefined ? null : new Deletion(log, this.#cluster, { offset, to })
   }
 
-  /** True if the node takes itself for a group coordinator, although a successor has committed more. */
+  /**
+   * True if the node still acts as a group coordinator although its successor has committed more.
+   */
   isDeposedCoordinator(nodeId: NodeId): boolean {
     const { image, nodes } = this.#cluster()
     for (const replica of nodes.get(nodeId)?.replicas() ?? []) {
@@ -154,7 +174,7 @@ export class ToldClients {
 
   producerId(producerId: number): void {
     if (this.#producerIds.has(producerId))
-      violated('I6', `producer id ${producerId} is given twice`)
+      violated('I6', `producer id ${producerId} was allocated twice`)
     this.#producerIds.add(producerId)
   }
 }

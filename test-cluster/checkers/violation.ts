@@ -1,4 +1,4 @@
-/** A broken invariant, with its id in docs/internals/invariants.md. */
+/** An invariant violation. `id` refers to docs/internals/invariants.md. */
 export class Violation extends Error {
   override readonly name = 'Violation'
   readonly id: string

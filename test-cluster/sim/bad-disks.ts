@@ -66,10 +66,12 @@ export class BadDisks {
     }
   }
 
-  /** P25: returns a partition that a hung disk still leads although another replica is in sync. */
+  /**
+   * P25: describes a partition whose leader has a hung disk although another replica is in sync.
+   */
   readonly missingFailover = (): string | null => {
     const { nodes, image } = this.#options
-    // A write that waits for free space is not timed.
+    // Writes that wait for free space have no timeout.
     const hung = nodes.find(({ disks, node }) => disks.holdsIo && node?.diskState !== 'exhausted')
     if (hung === undefined) return null
     for (const { name, partitions } of image().topicsById.values()) {

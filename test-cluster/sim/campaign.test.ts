@@ -11,8 +11,8 @@ async function seedsRun(wantsMore: (count: number) => boolean): Promise<number[]
 
 test.each([
   ['runs its whole range although nothing is missing', () => false, [1, 2]],
-  ['goes on until nothing is missing', (count: number) => count < 3, [1, 2, 3]],
+  ['continues until nothing is missing', (count: number) => count < 3, [1, 2, 3]],
   ['gives up after three times its seeds', () => true, [1, 2, 3, 4, 5, 6]],
-])('a campaign %s', { timeout: 60_000 }, async (_what, wantsMore, seeds) => {
+])('a multi-seed run %s', { timeout: 60_000 }, async (_what, wantsMore, seeds) => {
   expect(await seedsRun(wantsMore)).toEqual(seeds)
 })

@@ -3,12 +3,12 @@ import type { Outcome } from './simulation.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 
 /**
- * The rarest situations come once in some 300 seeds, and every change of the product deals the seeds anew. So a
- * campaign that still misses one goes on, up to this many times its seeds.
+ * The rarest coverage points occur about once in 300 seeds, and any code change alters what each
+ * seed does. A run that has missed one therefore continues for up to this multiple of its seeds.
  */
 const extensionFactor = 3
 
-/** Runs a range of seeds in several processes at once. */
+/** Runs a range of seeds in parallel worker processes. */
 export class Campaign {
   readonly #options: RunOptions
   readonly #onOutcome: (outcome: Outcome) => void
@@ -23,7 +23,7 @@ export class Campaign {
     this.#next = options.from
   }
 
-  /** Further seeds follow those of the range as long as `wantsMore` says so. */
+  /** Runs the range, then additional seeds while `wantsMore` returns true. */
   async run(wantsMore: () => boolean): Promise<void> {
     const { from, seeds } = this.#options
     const hasNext = (): boolean =>

@@ -41,13 +41,13 @@ class ServerContext implements ConnectionContext {
   }
 }
 
-/** The name of the place in the network where all clients run, so that a fault can cut a node off from them. */
+/** The network location of all clients, so that a fault can partition a node from them. */
 export const clientPlace = 'clients'
 
 /**
- * One TCP connection of a client to a node's Kafka listener. Frames arrive in order in both directions, and responses
- * have the order of the requests (listener/src/kafka-connection.ts). The connection closes when the node dies or its
- * broker asks for it.
+ * A client's TCP connection to a node's Kafka listener. Frames arrive in order in both directions,
+ * and responses are in request order (listener/src/kafka-connection.ts). The connection closes when
+ * the node dies or the broker closes it.
  */
 export class ClientPort {
   isOpen = true
@@ -80,7 +80,7 @@ export class ClientPort {
     options.server.clients.add(this)
   }
 
-  /** Sends a request, which comes without its size. */
+  /** Sends a request frame, without its size prefix. */
   send(frame: Uint8Array): void {
     const { owner } = this.#server
     if (!this.isOpen || owner.incarnation !== this.#incarnation) return
@@ -141,7 +141,7 @@ export class ClientPort {
     }
   }
 
-  /** The records of a response take their room until the client has them. */
+  /** A fetch response holds its memory reservation until the client has received it. */
   #releaseWhenRead(): void {
     const { recordRoom } = this.#context
     if (recordRoom === undefined) return
@@ -150,7 +150,7 @@ export class ClientPort {
   }
 
   #answer(parts: readonly Uint8Array[]): void {
-    // The client gets a copy, as from a real network, and no view of the log's memory.
+    // Copy the bytes, as a real network would, so that the client cannot alias the log's memory.
     const frame = Buffer.concat(parts)
     if (this.#network.isBlocked(this.#server.id, clientPlace)) return
     this.#world.note(frame.length)

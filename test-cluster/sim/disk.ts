@@ -8,7 +8,7 @@ import { Owner, type World } from './world.ts'
 export interface DiskProfile {
   readonly syncMinUs: number
   readonly syncMaxUs: number
-  /** One fsync in this many stalls for up to `stallMaxUs`. With 0 none does. */
+  /** One in this many fsyncs stalls for up to `stallMaxUs`. 0 disables stalls. */
   readonly stallOneIn: number
   readonly stallMaxUs: number
 }
@@ -16,7 +16,7 @@ export interface DiskProfile {
 /** The longest time that a write into the page cache takes. */
 const workMaxUs = 300
 
-/** Tells the checkers of writes to the quorum's store. */
+/** Notifies the checkers of writes to the quorum store. */
 export interface StoreWatch {
   writing(write: QuorumWrite): void
   durable(write: QuorumWrite): void
@@ -29,18 +29,20 @@ export const noFault: SimDisk['fault'] = () => null
 
 export type IoKind = 'write' | 'sync' | 'read' | 'metadata'
 
-/** Holds what outlives a process: the logs' disk and the quorum's store. */
+/** A node's persistent state: the log disk and the quorum store. */
 export class NodeDisks {
   readonly logs: SimDisk
   readonly quorum: SimulatedStore
-  /** The folders that the node itself has renamed, in order to delete or quarantine them. */
+  /** Directories that the node itself renamed for deletion or quarantine. */
   readonly renamedFolders = new Set<string>()
   readonly #watch: StoreWatch
-  /** The disk calls this before every operation on the logs. An error code makes the operation fail. */
+  /**
+   * The disk calls this before every operation on the logs. An error code makes the operation fail.
+   */
   fails: SimDisk['fault'] = noFault
   hadReadErrors = false
   wasHung = false
-  /** The completions that are held back, for each kind of I/O that hangs. */
+  /** Pending completions for each kind of I/O that is hung. */
   readonly #held = new Map<IoKind, (() => void)[]>()
   readonly #inProcess: (run: () => void) => void
 
@@ -69,7 +71,7 @@ export class NodeDisks {
       random: random.fork(2),
       afterSync: within('sync', syncMinUs, syncMaxUs),
       afterRead: within('read', syncMinUs, syncMaxUs),
-      // The page cache takes a write quickly, unless the kernel has too much to write back and makes writers wait.
+      // Page cache writes are fast, unless the kernel throttles writers during writeback.
       afterWork: within('write', 0, workMaxUs),
     })
     this.logs.ignoresCase = options.ignoresCase
@@ -78,7 +80,7 @@ export class NodeDisks {
       return this.fails(operation, path)
     }
     this.quorum = new SimulatedStore({
-      // The device works on while the process is paused or dead.
+      // The device keeps working while the process is paused or dead.
       clock: new SimClock(world, new Owner(owner.id)),
       random: random.fork(3),
       delayMs: { min: Math.floor(syncMinUs / 1000), max: Math.ceil(syncMaxUs / 1000) },
@@ -95,7 +97,7 @@ export class NodeDisks {
         this.#watch.writing(write)
         this.quorum.write(write, () => {
           if (owner.incarnation !== incarnation) return
-          // Writes complete in the order of the calls, although the world shuffles events of the same instant.
+          // Writes complete in call order, even though simultaneous events are shuffled.
           lastUs = Math.max(lastUs + 1, world.nowUs)
           world.at(lastUs, owner, () => this.#complete('metadata', done))
         })
@@ -103,7 +105,7 @@ export class NodeDisks {
     }
   }
 
-  /** Returns the path of the partition's folder; null if there is none. */
+  /** Returns the path of the partition's directory, or null if there is none. */
   folderOf(
     topic: { readonly name: string; readonly id: string },
     partition: number,

@@ -8,7 +8,7 @@ import { gaveUpAtStop } from './volumes.ts'
 /** Nodes may log these after a power loss: reordered writes look like corruption. */
 const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
 
-/** A power loss may keep the node's own removal of a folder, and lose the inventory's entry of it. */
+/** After a power loss, a directory removal may be durable while its inventory update is not. */
 const isOwnRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
   phrase === 'directory of a replica is missing' &&
   node.lostWrites &&
@@ -25,7 +25,7 @@ const ofFailingDisk: ReadonlySet<string> = new Set([
   'node halts',
 ])
 
-/** Nodes may log these errors about damaged records after bits have flipped. */
+/** Errors that nodes may log after injected corruption. */
 const ofRot: ReadonlySet<string> = new Set([
   'log damaged',
   'replica damaged',
@@ -43,7 +43,7 @@ const ofHarm: ReadonlySet<string> = new Set([
   'end of a log is missing',
   'log damaged',
   'partition offline',
-  // Only this node had these records. The checkers judge whether a committed one is among them.
+  // Only this node had these records. The checkers verify that none was committed.
   'partition goes on without its missing records',
 ])
 
@@ -75,14 +75,17 @@ const ofReadErrors: ReadonlySet<string> = new Set(['replica is unreadable', 'rep
 
 const ofSecondQuorum: ReadonlySet<string> = new Set(['another quorum met', 'node stands aside'])
 
-/** Tells the errors that a fault explains from those that fail the seed. */
+/** Distinguishes logged errors that an injected fault explains from those that fail the seed. */
 export class ExpectedErrors {
-  /** Logs that were damaged when their node came back, as they may be. */
+  /** Logs that were legitimately found corrupt on restart. */
   readonly #damaged = new Set<string>()
   /** For each partition, the highest offset up to which an operator has deleted segments. */
   readonly #prefixErased = new Map<string, number>()
 
-  /** Returns the failure that an error in the node's log means, or null. Beyond the budget, only a bug is one. */
+  /**
+   * Returns the failure for a logged error, or null if it is expected. After an over-budget fault,
+   * only unexpected exception types are failures.
+   */
   judge(
     node: SimNode,
     phrase: string,
@@ -90,7 +93,7 @@ export class ExpectedErrors {
     { isBeyondBudget, histories }: Oracle,
   ): Error | null {
     const { directory, topic, partition, err } = fields
-    // A node logs the damage again at each start, until it can set the log aside.
+    // A node logs the corruption on every start until it can quarantine the log.
     const log = `${node.id} ${String(directory ?? `logs/${String(topic)}-${String(partition)}`)}`
     const name = `${String(topic)}-${String(partition)}`
     const erasedTo = this.#prefixErased.get(name) ?? -1

@@ -5,8 +5,9 @@ import type { SimNode } from './node-host.ts'
 import type { Rot } from './rot.ts'
 
 /**
- * Keeps faults within what the product promises to survive. Crashes that lose writes hit one broker at a time, and only
- * while others hold every committed record (KIP-966). Everything else may happen at any time.
+ * Restricts faults to those that Trimaran guarantees to survive. Crashes that lose writes affect
+ * one broker at a time, and only while others have every committed record (KIP-966). Other faults
+ * may occur at any time.
  */
 export class FaultBudget {
   readonly #nodes: readonly SimNode[]
@@ -29,27 +30,29 @@ export class FaultBudget {
     this.#areVotersChanging = options.areVotersChanging
   }
 
-  /** A killed process loses nothing, but it leaves ISR and ELR, so no partition may depend on it. */
+  /**
+   * A killed process loses nothing, but it leaves ISR and ELR, so no partition may depend on it.
+   */
   mayKill(victim: SimNode): boolean {
     return !this.isLossPending() && this.#rot.leavesGoodCopies(victim.id)
   }
 
-  /** True if a node has lost writes and the controller may still count on them. */
+  /** True if a node has lost writes and the controller may not know yet. */
   isLossPending(): boolean {
     if (this.#isSomeWiped()) return true
     if (this.#fsyncs) return false
     return this.#nodes.some(node => node.hasFailingDisk || (node.lostWrites && node.diedUncleanly))
   }
 
-  /** True if a node has lost even synced writes and the controller may still count on them. */
+  /** True if a node has lost synced writes and the controller may not know yet. */
   #isSomeWiped(): boolean {
     return this.#nodes.some(node => node.isWiped && node.diedUncleanly)
   }
 
   /**
-   * True if the victim may lose writes. The controller must know the state of all other nodes, and for each
-   * partition of the victim one of them must be in the ISR or ELR. That replica has every committed record, and it
-   * stays when the victim drops out.
+   * True if the victim may lose writes. The controller must know the state of all other nodes, and
+   * each of the victim's partitions needs another ISR or ELR member, which has every committed
+   * record.
    */
   mayLoseWrites(victim: SimNode): boolean {
     if (!this.#rot.leavesGoodCopies(victim.id)) return false
@@ -62,7 +65,10 @@ export class FaultBudget {
     return this.#isAllHeldBesides(victim)
   }
 
-  /** True if files of a stopped node may be harmed, where `isHeldBesides` agrees. The others may be down, too. */
+  /**
+   * True if a stopped node's files may be corrupted, subject to `isHeldBesides` for each partition.
+   * Other nodes may also be down.
+   */
   mayHarm(victim: SimNode): boolean {
     const mayHaveLost = (node: SimNode): boolean =>
       node.hasFailingDisk || (node.diedUncleanly && (node.lostWrites || node.isWiped))
@@ -82,19 +88,23 @@ export class FaultBudget {
     )
   }
 
-  /** True if another replica has every committed record of the partition, and stays when the victim drops out. */
+  /** True if another replica has every committed record and stays electable without the victim. */
   isHeldBesides(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
     const { partition, replicas, addingReplicas, isr, elr = [], lastKnownElr = [] } = image
     // If the reassignment is cancelled, the victim is the only replica again.
     if (replicas.every(id => id === victim.id || addingReplicas.includes(id))) return false
     const isGood = (id: NodeId): boolean => this.#rot.isGood(topicId, partition, id)
-    // A change under way may add the victim to the ISR, which empties the ELR. A damaged copy would then be the last.
+    // A pending change may add the victim to the ISR and empty the ELR, leaving only a corrupt
+    // replica.
     const holders = isr.every(isGood) ? [...isr, ...elr] : isr
-    // The last member stays in the ISR also when it is in doubt, and may have lost everything.
+    // The last ISR member stays in the ISR even when it is in doubt and may have lost everything.
     return holders.some(id => id !== victim.id && isGood(id) && !lastKnownElr.includes(id))
   }
 
-  /** True if the victim may lose its store of the quorum. The quorum must have made up for the last such loss. */
+  /**
+   * True if the victim may lose its quorum store. The quorum must have recovered from the last
+   * loss.
+   */
   mayLoseStore(victim: SimNode): boolean {
     if (!victim.spec.roles.controller) return true
     const voters = this.#areVotersChanging() ? null : agreedVoters(this.#nodes)
@@ -105,7 +115,10 @@ export class FaultBudget {
 /** With fewer voters the quorum does not survive the loss of one. */
 const votersMin = 3
 
-/** Returns the voters if all nodes agree on them, on disk and in memory, and each has the store that they name. */
+/**
+ * Returns the voters if all nodes agree on them, on disk and in memory, and each voter's directory
+ * ID matches its store. Otherwise returns null.
+ */
 export function agreedVoters(nodes: readonly SimNode[]): SimNode[] | null {
   const sets = nodes.flatMap(node => {
     const { entries, snapshot } = node.disks.quorum.durable

@@ -18,7 +18,10 @@ export interface NemesisOptions extends RotOptions {
   readonly plan: readonly Decision[]
   readonly swarm: Swarm
   readonly network: SimNetwork
-  /** Runs before a disk operation fails. Returns false if the operation is a checker's and so must succeed. */
+  /**
+   * Called before a disk operation fails. Returns false for a checker's operation, which must
+   * succeed.
+   */
   readonly diskFails: (node: SimNode) => boolean
   readonly areVotersChanging: () => boolean
 }
@@ -34,7 +37,7 @@ const clockJumpMaxMs = 120_000
 /** Operations that need free space. */
 const fillingOperations: readonly DiskOperation[] = ['append', 'writeFileAtomic']
 
-/** Operations that put a compacted segment into its place. If one of them fails, the node stops at once. */
+/** The operations of a compaction segment swap. If one fails, the node halts immediately. */
 const swapOperations: readonly DiskOperation[] = [
   'append',
   'rename',
@@ -43,7 +46,9 @@ const swapOperations: readonly DiskOperation[] = [
 ]
 const swapOperationsMax = 16
 
-/** One of these hits a node in the few milliseconds in which it ends a transaction. */
+/**
+ * Faults that `strike-deciding` injects in the few milliseconds in which a node ends a transaction.
+ */
 const decidingFaults: readonly FaultKind[] = [
   'kill',
   'cut-power',
@@ -54,26 +59,26 @@ const decidingFaults: readonly FaultKind[] = [
   'break-link',
 ]
 
-/** A transaction coordinator lets requests wait five seconds for its log. */
+/** Just over the five seconds that a transaction coordinator waits for a log write. */
 const stallMs = 5_100
 
 /** Crash modes in which writes that were not synced may be lost. */
 const lossyModes = crashModes.filter(mode => mode !== 'process')
 
-/** Carries out the faults of a seed as far as the `FaultBudget` allows. See also network-faults.ts and operators/. */
+/** Injects a seed's faults within the `FaultBudget`. See also network-faults.ts and operators/. */
 export class Nemesis {
   readonly counts: Record<FaultKind, number>
   readonly badDisks: BadDisks
   readonly #options: NemesisOptions
-  /** The random stream of the decision that is carried out. */
+  /** The random stream of the fault being injected. */
   #random = new Prng(0)
   #isOver = false
   readonly #rot: Rot
   readonly #budget: FaultBudget
   readonly #operators: OperatorFaults
-  /** The crash modes of nodes that die while they compact. */
+  /** The crash mode for each node that is being killed during compaction. */
   readonly #endings = new Map<NodeId, CrashMode>()
-  /** The random streams of the faults that wait for a node to end a transaction. */
+  /** The random streams of pending `strike-deciding` faults, by victim. */
   readonly #ambushes = new Map<SimNode, Prng>()
 
   constructor(options: NemesisOptions) {
@@ -96,7 +101,7 @@ export class Nemesis {
       this.#after(decision.atMs, () => this.#execute(decision))
   }
 
-  /** Runs something later, unless the time of faults is over by then. */
+  /** Runs an action later, unless the fault phase has ended by then. */
   readonly #after = (delayMs: number, run: () => void): void => {
     const { world } = this.#options
     world.after(delayMs * 1000, world.outside, () => {
@@ -132,7 +137,7 @@ export class Nemesis {
     return nodes.find(({ node }) => node?.controller?.isActive === true) ?? this.#random.pick(nodes)
   }
 
-  /** Returns false if the fault must not strike now. */
+  /** Returns false if the fault is not allowed now. */
   #strike(kind: FaultKind, victim: SimNode): boolean {
     const { network, nodes, trace } = this.#options
     const all = nodes.map(({ id }) => id)
@@ -198,7 +203,7 @@ export class Nemesis {
     }
   }
 
-  /** The node has appended the decision of a transaction, or a marker. */
+  /** Called when the node appends a transaction decision or marker. */
   deciding(victim: SimNode): void {
     const random = this.#ambushes.get(victim)
     if (random === undefined) return
@@ -210,7 +215,7 @@ export class Nemesis {
     })
   }
 
-  /** All other nodes stand still, so the victim stays the leader and cannot commit. */
+  /** Pauses all other nodes, so that the victim remains the leader but cannot commit. */
   #stallWrites(victim: SimNode): void {
     const { world, nodes } = this.#options
     this.#trace(`pause all but ${victim.id} for ${stallMs} ms`)
@@ -236,8 +241,8 @@ export class Nemesis {
   }
 
   /**
-   * Lets writes or fsyncs fail until the machine is restarted. What a failed fsync was to write is in the page cache
-   * only, and a process that reads it there would take it for durable.
+   * Makes writes or fsyncs fail until the machine restarts. Restarting only the process is not
+   * enough: data from a failed fsync stays in the page cache, where it would look durable.
    */
   #failDisk(
     victim: SimNode,
@@ -257,8 +262,8 @@ export class Nemesis {
   }
 
   /**
-   * Kills the process or its machine the next time that a compacted segment replaces others, at one of the disk
-   * operations that this takes. To the product this looks like a failing disk.
+   * Kills the process or machine at a random disk operation of the next compaction segment swap.
+   * The node sees a disk failure.
    */
   #killCompacting(victim: SimNode): boolean {
     const { mark } = this.#options
@@ -268,7 +273,7 @@ export class Nemesis {
     /** The directory of the log whose segments are being replaced; null if there is none. */
     let directory: string | null = null
     let done = 0
-    this.#trace(`${victim.id} is to die while it compacts`)
+    this.#trace(`${victim.id} will crash during compaction`)
     victim.disks.fails = (operation, path) => {
       if (victim.hasFailingDisk) return 'DISK_FAILED'
       if (operation === 'rename' && path.endsWith(cleanedSuffix)) {
@@ -299,14 +304,14 @@ export class Nemesis {
   }
 
   /**
-   * Restarts a machine whose disk has failed. If other nodes are down by now, one more that loses writes would be too
-   * many, so its page cache is written back after all.
+   * Restarts a machine whose disk has failed. If losing its writes would now exceed the fault
+   * budget, its page cache is written back instead.
    */
   #replaceDisk(victim: SimNode): void {
     const ending = this.#endings.get(victim.id)
     this.#endings.delete(victim.id)
     if (ending !== undefined) {
-      this.#trace(`${victim.id} died while it compacted (${ending})`)
+      this.#trace(`${victim.id} crashed during compaction (${ending})`)
       victim.crash(ending)
       this.#startLater(victim)
       return
@@ -318,7 +323,7 @@ export class Nemesis {
     this.#startLater(victim)
   }
 
-  /** All machines lose power at once. Only seeds that fsync before the acknowledgement have this fault. */
+  /** Cuts power to all machines at once. Used only in seeds that fsync before acknowledging. */
   #blackout(): boolean {
     const { nodes } = this.#options
     if (this.#budget.isLossPending() || this.#rot.isAnywhere) return false
@@ -342,16 +347,16 @@ export class Nemesis {
     return true
   }
 
-  /** Stops or kills the node, which comes back with other settings. */
+  /** Stops or kills the node and restarts it with different settings. */
   #reconfigure(victim: SimNode): boolean {
     if (!(this.#random.chance(1, 2) ? this.#stop(victim) : this.#kill(victim))) return false
     const settings = drawOtherSettings(this.#random)
-    this.#trace(`${victim.id} will have ${settings.map(one => one.join('=')).join(' ')}`)
+    this.#trace(`${victim.id} will restart with ${settings.map(one => one.join('=')).join(' ')}`)
     victim.reconfigure(settings)
     return true
   }
 
-  /** The node comes back without its logs but with the quorum's store. `#loseDisk` takes both. */
+  /** Restarts the node without its logs but with its quorum store. `#loseDisk` removes both. */
   #wipe(victim: SimNode): boolean {
     if (!victim.isUp || !this.#budget.mayLoseLogs(victim)) return false
     this.#trace(`wipe ${victim.id}`)
@@ -375,8 +380,8 @@ export class Nemesis {
   }
 
   /**
-   * Puts an old copy of the logs' disk back, or makes such a copy, of a node that runs or has stopped cleanly. Making
-   * one is no fault and does not count.
+   * Restores the log disk from a backup, or backs up a running or cleanly stopped node. Taking a
+   * backup does not count as a fault.
    */
   #backUpOrRestore(victim: SimNode): boolean {
     if (!victim.isUp) return false
@@ -417,7 +422,7 @@ export class Nemesis {
     return true
   }
 
-  /** Sets the wall clock forward or back. Time-outs do not depend on it, because they use the monotonic clock. */
+  /** Moves the wall clock forward or back. Timeouts use the monotonic clock and are unaffected. */
   #jumpClock(victim: SimNode): boolean {
     const byMs = this.#random.between(-clockJumpMaxMs, clockJumpMaxMs)
     this.#trace(`wall clock of ${victim.id} jumps by ${byMs} ms`)
@@ -430,7 +435,7 @@ export class Nemesis {
     const downUs = this.#random.between(5, swarm.downMaxMs) * 1000
     const wasOver = this.#isOver
     world.after(downUs, world.outside, () => {
-      // Healing has started the node in between. If it is down again, a disaster has stopped it.
+      // The healing phase has already started the node. If it is down again, a disaster stopped it.
       if (node.isUp || this.#isOver !== wasOver) return
       this.#trace(`start ${node.id}`)
       node.start()

@@ -1,6 +1,7 @@
 /**
- * A focus bends the cluster of any seed towards one kind of trouble, which the swarm alone meets only once in hundreds of
- * seeds. It changes the load, the settings and the pace of faults. The checks and the fault budget stay as they are.
+ * A focus biases every seed toward one failure scenario that random configurations reach only once
+ * in hundreds of seeds. It changes the load, settings and fault rate, but not the checks or the
+ * fault budget.
  */
 import {
   calmNetwork,
@@ -19,7 +20,7 @@ const series = (kinds: readonly FaultKind[], gapMinMs: number, gapMaxMs: number)
   gapMaxMs,
 })
 
-/** Short time-outs and quick restarts let a few seconds hold many fail-overs. */
+/** Uses short timeouts and quick restarts to fit many failovers into a few seconds. */
 function hurried(swarm: Swarm, settings: Readonly<Record<string, number>> = {}): Swarm {
   const changed = Object.entries({
     'broker.session.timeout.ms': 600,
@@ -44,7 +45,10 @@ function hurried(swarm: Swarm, settings: Readonly<Record<string, number>> = {}):
   }
 }
 
-/** Busy producers write to one topic that keeps every record, so that each replica that falls behind lacks some. */
+/**
+ * Writes heavily to one topic without deletion, so that a lagging replica is always missing
+ * records.
+ */
 const busy = (swarm: Swarm): Swarm => ({
   ...swarm,
   properties: new Map([...swarm.properties, ['log.cleaner.enable', 'false']]),
@@ -66,7 +70,9 @@ const focuses = {
     faults: [series(['hang-disk'], 2_000, 5_000), series(['fail-reads', 'stop'], 300, 1_500)],
   }),
 
-  /** Leaders return from a blackout with an old high watermark, while a follower still lags and copies slowly. */
+  /**
+   * Leaders restart after a blackout with a stale high watermark, while a slow follower still lags.
+   */
   blackouts: swarm => ({
     ...hurried(busy(swarm), {
       'log.flush.interval.messages': 1,
@@ -89,13 +95,16 @@ const focuses = {
     faults: [series(['fail-disk', 'fail-disk', 'cut-power', 'cut'], 200, 1_000)],
   }),
 
-  /** Leaders are deposed with records that no other replica has, come back to truncate them, and lead again. */
+  /**
+   * Leaders are deposed with records that no other replica has, come back to truncate them, and
+   * lead again.
+   */
   failovers: swarm => ({
     ...hurried(busy(swarm), { 'leader.imbalance.check.interval.seconds': 1 }),
     faults: [series(['cut', 'mute-or-deafen', 'kill', 'cut-power', 'break-link'], 200, 1_000)],
   }),
 
-  /** Coordinators lose their followers or their leadership while they write, and old requests come again. */
+  /** Coordinators lose followers or leadership during writes, and old requests are replayed. */
   coordinators: swarm => ({
     ...hurried(swarm),
     topics: swarm.topics.slice(0, 1),
@@ -115,7 +124,10 @@ const focuses = {
     ],
   }),
 
-  /** Groups of every type lose members, coordinators and leaders, while their topics grow, vanish and return. */
+  /**
+   * Groups of every type lose members, coordinators and leaders, while their topics are expanded,
+   * deleted and recreated.
+   */
   groups: swarm => ({
     ...hurried(swarm),
     topics: swarm.topics.slice(0, 2),
@@ -126,7 +138,7 @@ const focuses = {
     faults: [series(['kill', 'stop', 'cut', 'pause', 'bridge', 'cut-clients'], 500, 3_000)],
   }),
 
-  /** Volumes fill up, by the load and by other programs, and little else happens. */
+  /** The workload and other programs fill up volumes. Other faults are rare. */
   volumes: swarm => ({
     ...hurried(busy(swarm)),
     faults: [
@@ -135,7 +147,7 @@ const focuses = {
     ],
   }),
 
-  /** Operators harm the disks of a small cluster, to which little else happens. */
+  /** Operators corrupt or replace the disks of a small cluster. Other faults are rare. */
   operators: swarm => ({
     ...hurried(busy(swarm), { 'replica.high.watermark.checkpoint.interval.ms': 300 }),
     producers: 2,
@@ -144,7 +156,7 @@ const focuses = {
     faults: [series(['kill', 'cut'], 1_500, 3_000)],
   }),
 
-  /** ACLs change while clients call every api. `access/` has the clients, the faults and the checks of this focus. */
+  /** ACLs change while clients call every API. The clients, faults and checks are in `access/`. */
   access: swarm => ({
     ...hurried(swarm, {
       'metadata.log.max.record.bytes.between.snapshots': 1_000,
@@ -158,7 +170,9 @@ const focuses = {
     disk: { ...swarm.disk, stallOneIn: 0 },
   }),
 
-  /** No time-out is named, and nodes and links fall silent for about as long as the others wait for them. */
+  /**
+   * Uses adaptive failure detection, with pauses and partitions close to the detection threshold.
+   */
   silence: swarm => ({
     ...withoutTimeouts(hurried(busy(swarm))),
     downMaxMs: 4_000,
@@ -205,7 +219,9 @@ const focuses = {
     ],
   }),
 
-  /** Batches need seconds on links with a bandwidth. The seed keeps its time-outs, clients and faults. */
+  /**
+   * Batches take seconds to cross rate-limited links. Timeouts, clients and faults are unchanged.
+   */
   bandwidth: withNarrowLinks,
 } as const satisfies Record<string, (swarm: Swarm) => Swarm>
 

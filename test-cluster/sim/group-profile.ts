@@ -1,4 +1,4 @@
-/** Draws the consumer groups (KIP-848) and the share group (KIP-932) of a seed. */
+/** Generates a seed's consumer group (KIP-848) and share group (KIP-932) configuration. */
 import type { Prng } from '@trimaran/common'
 import type { ShareRules } from '../checkers/groups/deliveries.ts'
 import { type Swarm, withFaults } from './swarm.ts'
@@ -7,19 +7,19 @@ export interface GroupProfile extends ShareRules {
   /** The number of processes in the consumer group, and in the share group. */
   readonly consumers: number
   readonly workers: number
-  /** After about this time a process ends, and another takes its place. With 0 it stays to the end. */
+  /** The approximate time after which a member exits and is replaced. 0 means never. */
   readonly lifeMs: number
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly hasStaticMembers: boolean
   readonly hasPatterns: boolean
-  /** The processes of the consumer group speak the classic protocol and the new one by turns. */
+  /** Consumer group members alternate between the classic protocol and KIP-848. */
   readonly migrates: boolean
-  /** Now and then the share group's members leave, and an administrator takes its offsets back. */
+  /** The share group's members occasionally leave, and an administrator resets its offsets. */
   readonly resets: boolean
 }
 
-/** `isFocus` gives the seed every type of group, and members that come and go faster. */
+/** `isFocus` enables every group type and replaces members more often. */
 export function withGroups(swarm: Swarm, random: Prng, isFocus: boolean): Swarm {
   const types = isFocus ? 'both' : random.pick(['consumer', 'share', 'both'] as const)
   const sessionTimeoutMs = random.pick([1_000, 2_500])
@@ -43,7 +43,7 @@ export function withGroups(swarm: Swarm, random: Prng, isFocus: boolean): Swarm 
       ? swarm
       : withFaults(swarm, 'transactionFaults', [500, isFocus ? 2_500 : 5_000])),
     properties: new Map([...swarm.properties, ...drawSettings(groups, random)]),
-    // These groups take the place of some other clients, so that the seed costs about the same.
+    // These groups replace some other clients, to keep the seed's CPU time about the same.
     ...(isFocus ? {} : { members: 0, consumers: 1, producers: Math.min(swarm.producers, 2) }),
     plainProducers: Math.min(swarm.plainProducers, 1),
     groups,
@@ -52,7 +52,8 @@ export function withGroups(swarm: Swarm, random: Prng, isFocus: boolean): Swarm 
 
 function drawSettings(groups: GroupProfile, random: Prng): (readonly [string, string])[] {
   const heartbeatIntervalMs = random.pick([150, 300])
-  // A group of just this size refuses the successor of a process that has died, until the session of that one ends.
+  // A group at its maximum size rejects a crashed member's replacement until the old session
+  // expires.
   const isTight = random.chance(1, 4)
   const ofBoth = (type: string) => ({
     [`group.${type}.session.timeout.ms`]: groups.sessionTimeoutMs,

@@ -18,19 +18,20 @@ export interface GroupSetting {
 const consumerGroup = 'consumers'
 
 /**
- * The members of a consumer group and of a share group. Each has a seat, on which one process follows the other. They
- * go on when all other clients have ended, until both groups have dealt with every record.
+ * Runs the members of a consumer group and a share group. Each group has a fixed number of slots
+ * (seats), and a member that exits is replaced in its slot. Members keep running after all other
+ * clients finish, until both groups have processed every record.
  */
 export class GroupWorkload {
   readonly scene: GroupScene
   readonly admin: GroupAdmin
   readonly #shared: ClientWorld
   readonly #random: Prng
-  /** The process on each seat of each group. A seat is empty between two processes. */
+  /** The member in each slot of each group, or null while it is being replaced. */
   readonly #seats = new Map<string, (Life | null)[]>()
   #streams = 0
   #running = 0
-  /** True while the share group's members stay away for an administrator. */
+  /** True while the share group is kept empty for an offset reset. */
   #isQueueClosed = false
   #isOver = false
 
@@ -53,19 +54,20 @@ export class GroupWorkload {
     if (this.#seats.size > 0) this.#spawn(this.#administer())
   }
 
-  /** The groups have settled, and their members leave. */
+  /** Makes the members leave once the groups are stable. */
   stop(): void {
     for (const group of this.#seats.keys()) this.scene.checker.rebalances.atEnd(group)
     this.#isOver = true
   }
 
-  /** Returns what a group lacks to be settled, or null. */
+  /** Returns the reason why a group is not yet stable and caught up, or null. */
   unsettled(): string | null {
     for (const [group, seats] of this.#seats) {
       const lives = seats.filter(life => life !== null)
-      if (lives.length < seats.length) return `a seat of ${group} is empty`
+      if (lives.length < seats.length) return `a member of ${group} has not been replaced yet`
       const { checker } = this.scene
-      // A new coordinator commits its predecessor's last records before it has loaded the group and can tell of it.
+      // A new coordinator commits its predecessor's last records before it loads the group and can
+      // emit its event.
       const missing = checker.unsettled(group, lives) ?? checker.rebalances.untold(group)
       if (missing !== null) return missing
     }
@@ -87,7 +89,8 @@ export class GroupWorkload {
         : this.#consumer(client, at, isClassic)
       const endUs =
         client.nowUs + (lifeMs === 0 ? Infinity : client.random.between(500, 1_500) * lifeMs)
-      // In the end the first seat speaks the new protocol, since a classic leader would not notice new partitions.
+      // While draining, the first slot uses KIP-848, because a classic leader would miss new
+      // partitions.
       const isOld = (): boolean =>
         shared.isDraining ? isClassic && at === 0 : client.nowUs >= endUs
       let hasEnded = false
@@ -99,7 +102,9 @@ export class GroupWorkload {
     }
   }
 
-  /** Each protocol has its turn for somewhat longer than a process lives, so that the group converts both ways. */
+  /**
+   * Alternates protocols at 1.5 times the member lifetime, so that the group migrates both ways.
+   */
   #isClassicTurn(at: number): boolean {
     const { migrates, lifeMs } = this.scene.profile
     if (!migrates || this.#shared.isDraining) return false

@@ -64,7 +64,7 @@ export class HealthChecker {
     return nowMs - stall.sinceMs > stallMsMax ? `${log.name} is stalled at offset ${log.end}` : null
   }
 
-  /** Remembers a batch that was acknowledged with acks=1, and the process that leads its epoch. */
+  /** Records a batch acknowledged with acks=1, and the leader process for its epoch. */
   acknowledged(log: CommittedLog, batch: StoredBatch): void {
     if (log.committedAt(batch.baseOffset) === batch) return
     for (const node of this.#oracle.views.values()) {

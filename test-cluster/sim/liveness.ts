@@ -5,18 +5,21 @@ import type { Workload } from './workload.ts'
 
 const replicaCount = 3
 
-/** Checks P16, M5 and G6, which must hold some time after the last fault. Returns what is missing, or null. */
+/**
+ * Checks P16, M5 and G6, which must eventually hold after the last fault. Returns the first unmet
+ * condition, or null.
+ */
 export const isSettled = (
   nodes: readonly SimNode[],
   image: Image,
   workload: Workload,
 ): string | null => clusterPicture(nodes, image) ?? groupPicture(workload)
 
-/** Returns what nodes and partitions lack to be well, or null. `image` is the newest one. */
+/** Describes the first unhealthy node or partition in the latest `image`, or returns null. */
 export function clusterPicture(nodes: readonly SimNode[], image: Image): string | null {
   for (const node of nodes) {
     if (node.node === null) return `node ${node.id} is down`
-    if (node.isPaused) return `node ${node.id} stands still`
+    if (node.isPaused) return `node ${node.id} is paused`
     if (node.isStopping) return `node ${node.id} is stopping`
     if (node.isForeign) return `node ${node.id} is in a second quorum`
     if (node.node.image.endOffset < image.endOffset) {
@@ -58,7 +61,10 @@ function uncoveredPicture({ members }: Workload): string | null {
   return null
 }
 
-/** P16: readers that are behind read on. The returned function names one that has not, or returns null. */
+/**
+ * P16: lagging consumers make progress. The returned function describes one that has not, or
+ * returns null.
+ */
 export function watchReaders(
   { consumers, members }: Workload,
   endOf: (topicId: string, partition: number) => number,
@@ -74,10 +80,10 @@ export function watchReaders(
   return () => {
     for (const { reader, position, from } of waiting) {
       const { topic, topicId, partition } = position
-      // After a seek or a rebalance the reader has another position, and this one does not count.
+      // Ignore a position that a seek or rebalance has replaced.
       const isSame = reader.positions.get(`${topicId}/${partition}`) === position
       if (isSame && position.offset === from)
-        return `${topic}-${partition} is not read on at ${from}`
+        return `a consumer of ${topic}-${partition} is stuck at offset ${from}`
     }
     return null
   }

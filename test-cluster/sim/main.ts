@@ -15,7 +15,7 @@ import { SimulatorProcess } from './simulator-process.ts'
 const regressionsUrl = new URL('regressions/', import.meta.url)
 const progressEveryMs = 5_000
 
-/** A run without a bug stays in this process, where a debugger or a profiler can reach it. */
+/** Unmutated runs stay in this process, so that a debugger or profiler can attach. */
 async function simulate(bug: BugName | null, options: SimulationOptions): Promise<Outcome> {
   if (bug === null) return runSeed(options)
   using simulator = new SimulatorProcess(bug)
@@ -77,7 +77,7 @@ async function runMany(options: RunOptions): Promise<number> {
     const done =
       tally.seeds <= seeds
         ? `${tally.seeds} of ${seeds} seeds`
-        : `${tally.seeds} seeds (marks still missing: ${tally.marksMissed.length})`
+        : `${tally.seeds} seeds (coverage points missing: ${tally.marksMissed.length})`
     say(`… ${done}, ${Math.round(perSecond)} simulated seconds per second`)
   }, progressEveryMs)
   await campaign.run(
@@ -97,7 +97,7 @@ async function runMany(options: RunOptions): Promise<number> {
   return options.marks && summary.marksMissed.length > 0 ? exitCodes.liveness : 0
 }
 
-/** Runs a failed seed once more to get its last lines. To keep the trace of every seed would cost too much. */
+/** Reruns a failed seed to get its trace, because tracing every seed would be too slow. */
 async function lastMoments(
   { seed, failure, simulatedMs }: Outcome,
   options: RunOptions,
@@ -109,7 +109,7 @@ async function lastMoments(
   return failureText(outcome, options)
 }
 
-/** Finds the smallest part of a seed that still fails. */
+/** Minimizes a failing seed. */
 async function runShrink(options: RunOptions): Promise<number> {
   const { from: seed, nodes, seconds, bug, transactions, operators, groups, focus } = options
   const scenario = await shrink(
@@ -136,10 +136,10 @@ async function runShrink(options: RunOptions): Promise<number> {
     writeFileSync(new URL(name, regressionsUrl), text)
     console.log(`written to test-cluster/sim/regressions/${name}, which regressions.test.ts runs`)
   } else {
-    // This scenario may stop failing with the next change of the product, so the repository does not keep it.
+    // Any code change may stop this scenario from failing, so it is not stored in the repository.
     const path = join(mkdtempSync(join(tmpdir(), 'trimaran-scenario-')), name)
     writeFileSync(path, text)
-    console.log(`written to ${path}, which --replay runs`)
+    console.log(`written to ${path}; run it with --replay`)
   }
   return exitCodes.correctness
 }
@@ -148,7 +148,7 @@ async function runReplay(options: RunOptions): Promise<number> {
   const scenario = parseScenario(readFileSync(options.replay ?? '', 'utf8'))
   const trace = options.trace ? 'print' : 'keep'
   const { failure } = await simulate(scenario.bug, { ...scenario, trace })
-  console.log(failure === null ? 'nothing fails' : failureOf(failure))
+  console.log(failure === null ? 'the scenario passes' : failureOf(failure))
   return failure === null ? 0 : exitCodes[failure.kind]
 }
 

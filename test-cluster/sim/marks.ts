@@ -6,8 +6,8 @@ import { waitedForRoom } from './small-budgets.ts'
 import { faultKinds } from './swarm.ts'
 
 /**
- * Counts situations that a campaign meets, for it proves nothing about one that it was never in. They come from the
- * logs of the nodes, messages of the quorum, responses to clients, and the faults.
+ * Counts coverage points, because a run proves nothing about situations that it never reached. They
+ * come from node logs, quorum messages, client responses and injected faults.
  */
 export class Marks {
   readonly counts: Record<string, number> = {}
@@ -70,7 +70,7 @@ const groupPhrases = [
   'poison archived',
 ]
 
-/** The phrases that are counted, with the fields whose values are told apart. */
+/** The log messages to count, each with the fields whose values are counted separately. */
 const namesByPhrase = new Map<string, readonly string[]>([
   ['controller active', []],
   ['controller resigned', []],
@@ -109,7 +109,7 @@ const namesByPhrase = new Map<string, readonly string[]>([
   ...groupPhrases.map(phrase => [phrase, []] as const),
 ])
 
-/** The situations of transactions that only the log of a node tells, by its phrase. */
+/** Transaction coverage points that are visible only in node logs, by log message. */
 const transactionMarks: ReadonlyMap<string, string> = new Map([
   ['transaction coordinator loaded', 'transaction coordinator loaded'],
   ['transaction timed out', 'txn: timed out'],
@@ -161,7 +161,7 @@ const ofNewGroups: readonly string[] = [
   ...['grown', 'deleted', 'remade'].map(what => `topic ${what} under a group`),
 ]
 
-/** Every campaign of some hundred seeds must hit these marks. */
+/** The coverage points that a run of several hundred seeds must reach. */
 export const marksWanted: readonly string[] = [
   ...faultKinds.filter(kind => kind !== 'blackout').flatMap(ofRoles),
   waitedForRoom,

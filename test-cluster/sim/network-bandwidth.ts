@@ -2,7 +2,7 @@ import { concatBytes } from '@trimaran/common'
 import { type Direction, LaneFraming } from '@trimaran/server/testing'
 import type { World } from './world.ts'
 
-/** The product's limits, scaled down as the time-outs of a seed are. A part takes 10 ms or so. */
+/** The production limits, scaled down like the timeouts. A part takes about 10 ms to transfer. */
 const limits = {
   smallBytesMax: 512,
   partBytesMin: 1024,
@@ -10,7 +10,7 @@ const limits = {
   windowBytesMax: 64 * 1024,
   queueingMs: 20,
 }
-/** The longest poll of a follower, and the margin after which its response counts as lost. */
+/** A follower's maximum fetch wait, plus the margin after which the response counts as lost. */
 const fetchWaitsUs = 2_500_000
 
 interface NarrowEvents {
@@ -20,7 +20,10 @@ interface NarrowEvents {
   slowRecordsArrived(): void
 }
 
-/** One end of a link with a bandwidth. Frames pass the product's own lanes and window, and then a buffer without limit. */
+/**
+ * One end of a rate-limited link. Frames pass through the production lanes and flow control, then
+ * an unbounded buffer.
+ */
 export class NarrowEnd {
   readonly framing: LaneFraming
   readonly #world: World

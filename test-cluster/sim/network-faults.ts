@@ -10,11 +10,13 @@ interface Strike {
   readonly peer: NodeId
   readonly random: Prng
   readonly trace: (what: string) => void
-  /** Runs something later, unless the time of faults is over by then. */
+  /** Runs an action later, unless the fault phase has ended by then. */
   readonly after: (delayMs: number, run: () => void) => void
 }
 
-/** These faults lose no data, so they need no budget. Each returns false if it has changed nothing. */
+/**
+ * These faults lose no data, so they need no budget. Each returns false if it has changed nothing.
+ */
 export const networkFaults = {
   cut: strike => separate(strike, [strike.victim], othersOf(strike)),
 
@@ -42,7 +44,7 @@ export const networkFaults = {
     return true
   },
 
-  /** Cuts some nodes off, one after the other. They come back one after the other, in another order. */
+  /** Isolates some nodes one by one, then reconnects them in a different order. */
   swizzle({ network, all, random, trace, after }) {
     const chosen = all.filter(() => random.chance(2, 3))
     if (chosen.length === 0) return false

@@ -6,30 +6,37 @@ import type { Direction, Lane, Transfer } from '@trimaran/server/testing'
 import { NarrowEnd } from './network-bandwidth.ts'
 import type { Owner, World } from './world.ts'
 
-/** These times equal those of the links over gRPC (transport/src/grpc-links.ts). */
+/** These timings match the gRPC links (transport/src/grpc-links.ts). */
 const goneAfterUs = 200_000
 const dialTimeoutUs = 1_000_000
 const redialBackoffMinUs = 20_000
 const redialBackoffMaxUs = 200_000
 const interestUs = 10_000_000
-/** The HTTP/2 keepalive pings after 5 s of silence, then waits 4 s for the answer. */
+/** The HTTP/2 keepalive pings after 5 s of inactivity, then waits 4 s for the response. */
 const keepaliveUs = 9_000_000
 
 export interface NetworkProfile {
   readonly delayMinUs: number
   readonly delayMaxUs: number
-  /** One frame in this many is late by up to `lateMaxUs`, and delays those behind it. With 0 none is. */
+  /**
+   * One in this many frames is delayed by up to `lateMaxUs`, with those behind it. 0 disables this.
+   */
   readonly lateOneIn: number
   readonly lateMaxUs: number
-  /** One frame in this many is dropped while its link lives on, as from a full queue. With 0 none is. */
+  /**
+   * One in this many frames is dropped without breaking the link, as by a full queue. 0 disables
+   * this.
+   */
   readonly lossOneIn: number
-  /** One quorum message in this many arrives twice. With 0 none does. */
+  /** One in this many quorum messages is duplicated. 0 disables this. */
   readonly repeatOneIn: number
-  /** What each direction of a link carries. Without it, a frame of any size takes only the delay. */
+  /** The bandwidth in each direction. Unlimited by default. */
   readonly bytesPerMs?: number | undefined
 }
 
-/** A process with links. A `dead` process refuses dials, a `vanished` one does not even answer them. */
+/**
+ * A process on the network. A `dead` one refuses connections; a `vanished` one does not respond.
+ */
 export interface Host {
   readonly nodeId: NodeId
   readonly owner: Owner
@@ -37,17 +44,17 @@ export interface Host {
   links: SimLinks | null
 }
 
-/** Tells the checkers of the quorum's messages. */
+/** Notifies the checkers of quorum messages. */
 export interface QuorumWatch {
   sending(from: NodeId, to: NodeId, message: Message): void
   delivered(from: NodeId, to: NodeId, message: Message): void
   partDelivered(from: NodeId, to: NodeId): void
-  /** Records have arrived that were under way for longer than a fetch waits for a lost response. */
+  /** Called when records arrive after a transfer that took longer than the fetch timeout. */
   slowRecordsArrived(): void
 }
 
 interface Item {
-  /** A `message` is what a link with a bandwidth carries: a frame, a part of one, or a receipt. */
+  /** Rate-limited links carry a `message`: a frame, part of a frame, or a flow control receipt. */
   readonly kind: 'frame' | 'message' | 'hello' | 'close'
   readonly frame: Uint8Array
   /** The decoded message if the frame belongs to the quorum. */
@@ -58,8 +65,8 @@ const closing: Item = { kind: 'close', frame: new Uint8Array(0), message: null }
 const greeting: Item = { ...closing, kind: 'hello' }
 
 /**
- * One direction of a connection. It keeps the order of its frames, however late they are. Frames that a network
- * partition holds up wait here, as in a kernel's buffer.
+ * One direction of a connection. Frames stay in order however long they are delayed. During a
+ * network partition they are buffered here, as in a socket buffer.
  */
 class Pipe {
   readonly from: End
@@ -82,7 +89,7 @@ class End {
   out!: Pipe
   heardUs = 0
   narrow: NarrowEnd | null = null
-  /** The side that has dialled calls this when the other side first answers. */
+  /** Called on the dialing side when the peer's hello arrives. */
   greeted: ((end: End) => void) | null = null
 
   constructor(host: Host) {
@@ -101,7 +108,7 @@ function connect(a: Host, b: Host): [End, End] {
   return ends
 }
 
-/** An attempt to connect. A side that gives it up must close the connection that the other side may have opened. */
+/** A connection attempt. Abandoning it must close any connection that the peer has accepted. */
 interface Dial {
   readonly from: Host
   readonly to: NodeId
@@ -111,7 +118,7 @@ interface Dial {
   isOver: boolean
 }
 
-/** The network between the nodes: which of them reach each other, and how late. */
+/** The network between the nodes: reachability, latency and loss. */
 export class SimNetwork {
   readonly world: World
   readonly watch: QuorumWatch
@@ -123,7 +130,7 @@ export class SimNetwork {
   readonly #blocked = new Set<string>()
   readonly #random: Prng
   readonly #ends = new Set<End>()
-  /** Pipes in which frames wait. */
+  /** Pipes with buffered frames. */
   readonly #stalled = new Set<Pipe>()
   #connections = 0
 
@@ -150,7 +157,7 @@ export class SimNetwork {
   }
 
   isBlocked(from: number | string, to: number | string): boolean {
-    // Mostly nothing is blocked, and then the key need not be built.
+    // Avoid building the key in the common case that nothing is blocked.
     return this.#blocked.size > 0 && this.#blocked.has(`${from}→${to}`)
   }
 
@@ -163,7 +170,10 @@ export class SimNetwork {
     else this.#slowUs.delete(`${from}→${to}`)
   }
 
-  /** Ends all partitions and delays. Waiting frames arrive in a burst, or their connection turns out broken. */
+  /**
+   * Ends all partitions and delays. Buffered frames arrive in a burst, unless their connection
+   * broke.
+   */
   heal(): void {
     this.#blocked.clear()
     this.#slowUs.clear()
@@ -177,7 +187,7 @@ export class SimNetwork {
     }
   }
 
-  /** Breaks all connections between the two nodes, and both learn of it. */
+  /** Breaks all connections between the two nodes and notifies both. */
   breakLink(a: NodeId, b: NodeId): void {
     for (const end of Array.from(this.#ends)) {
       if (!end.isOpen || end.host.nodeId !== a || end.peer.host.nodeId !== b) continue
@@ -187,7 +197,7 @@ export class SimNetwork {
     }
   }
 
-  /** The kernel of a dead process ends its streams; a machine that lost its power says nothing. */
+  /** The kernel closes a dead process's connections. A machine that lost power sends nothing. */
   died(host: Host, how: 'dead' | 'vanished'): void {
     host.state = how
     host.links = null
@@ -206,7 +216,7 @@ export class SimNetwork {
     const { world } = this
     const { incarnation } = from.owner
     if (target === undefined || this.isBlocked(from.nodeId, to)) return
-    // The process that dialled may have been replaced by now. Its kernel then knows nothing of that connection.
+    // The dialing process may have restarted since, in which case the connection no longer exists.
     const isGone = (): boolean => from.owner.incarnation !== incarnation
     world.after(this.delayUs(from.nodeId, to), world.outside, () => {
       if (target.state === 'vanished' || isGone()) return
@@ -215,7 +225,7 @@ export class SimNetwork {
         world.after(this.delayUs(to, from.nodeId), from.owner, refused)
         return
       }
-      // Only the process itself sends a hello, so a paused one does not answer.
+      // The hello is sent by the process, not the kernel, so a paused process does not respond.
       world.after(0, target.owner, () => {
         if (!isGone()) this.#accept(dial, target)
       })
@@ -290,7 +300,7 @@ export class SimNetwork {
     const there = from.host.nodeId
     const delayUs = this.delayUs(there, to.host.nodeId)
     if (to.incarnation !== to.host.owner.incarnation) {
-      // The process at the other side is gone. Its kernel answers with a reset, a machine without power does not.
+      // The peer process is gone. Its kernel responds with a reset, unless the machine lost power.
       if (item.kind === 'close' || to.host.state === 'vanished') return
       if (from.isOpen) this.push(to.out, closing)
       return
@@ -334,7 +344,7 @@ export class SimNetwork {
     to.host.links?.received(there, to, frame)
   }
 
-  /** Delivers the frames that wait, one after the other. Frames that arrive meanwhile queue up behind them. */
+  /** Delivers the buffered frames in order. New frames queue up behind them. */
   #release(pipe: Pipe, delayUs = this.delayUs(pipe.from.host.nodeId, pipe.to.host.nodeId)): void {
     if (pipe.held.length === 0) {
       this.#stalled.delete(pipe)
@@ -350,7 +360,7 @@ export class SimNetwork {
     })
   }
 
-  /** Returns one line per node and peer, to explain why nothing moves. */
+  /** Describes every link, one per line, to help diagnose a liveness failure. */
   picture(): string {
     const lines: string[] = []
     for (const { nodeId, links } of this.hosts.values()) {
@@ -359,12 +369,12 @@ export class SimNetwork {
     return lines.join('\n')
   }
 
-  /** Closes connections that have long been silent. The simulation must call this regularly. */
+  /** Closes connections whose keepalive has timed out. Must be called periodically. */
   keepAlive(): void {
     for (const end of Array.from(this.#ends)) {
       const { host, peer } = end
       const from = peer.host.nodeId
-      // A ping and its answer need both directions.
+      // A ping and its response need both directions.
       const hears =
         !this.isBlocked(from, host.nodeId) &&
         !this.isBlocked(host.nodeId, from) &&

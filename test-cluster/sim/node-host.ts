@@ -23,18 +23,21 @@ export interface NodeSpec {
   readonly properties: ReadonlyMap<string, string>
   readonly budgets?: SmallBudgets | undefined
   readonly threads?: ThreadProfile | undefined
-  /** A sole voter with an empty store listens this long for a quorum, before it founds one. */
+  /**
+   * How long a sole voter with an empty store waits for an existing quorum before bootstrapping
+   * one.
+   */
   readonly foundingDelayMs: number
   readonly wallSkewMs: number
-  /** The time that a turn of the event loop takes: see SimClock. */
+  /** The duration of an event loop iteration: see SimClock. */
   readonly turnUs: number
 }
 
-/** Tells the checkers and the trace what a node does. */
+/** Reports a node's activity to the checkers and the trace. */
 export interface NodeWatch {
   started(node: SimNode): void
   stopped(node: SimNode): void
-  /** The quorum's store of a node that is down is now empty, or an older one. */
+  /** Called when a stopped node's quorum store is wiped or restored from a backup. */
   storeReplaced(node: SimNode): void
   log(
     node: SimNode,
@@ -42,10 +45,10 @@ export interface NodeWatch {
     phrase: string,
     fields: Readonly<Record<string, unknown>>,
   ): void
-  /** A consumer's fetch has found no memory for its records. */
+  /** Called when a consumer fetch has to wait for memory. */
   waitedForRoom(): void
   failed(error: unknown): void
-  /** The node stopped itself; its process ends. */
+  /** Called when the node halts itself, which terminates its process. */
   halted(node: SimNode, error: unknown): void
 }
 
@@ -54,34 +57,39 @@ export const controllerListenerName = 'CONTROLLER'
 
 const host = (id: NodeId): string => `node-${id}`
 
-/** A machine of the simulated cluster. It runs one ClusterNode after the other on disks that outlive them. */
+/** A simulated machine. It runs successive ClusterNode incarnations on the same disks. */
 export class SimNode {
   readonly spec: NodeSpec
   readonly owner: Owner
   readonly host: Host
   readonly disks: NodeDisks
-  /** The events of all its processes. */
+  /** The events of all its incarnations. */
   readonly journal = new Journal()
   /** This is null while the process is down. */
   node: ClusterNode | null = null
   isStopping = false
-  /** True from an unclean stop until the node is registered anew. It counts against the fault budget meanwhile. */
+  /**
+   * True from an unclean shutdown until the node re-registers. It counts against the fault budget.
+   */
   diedUncleanly = false
-  /** True if it has lost unsynced writes in that time. */
+  /** True if it lost unsynced writes during that period. */
   lostWrites = false
-  /** True if it has lost synced writes in that time, too. */
+  /** True if it also lost synced writes during that period. */
   isWiped = false
-  /** True from a failure of its disk until its next start. Writes that the disk has confirmed may be lost. */
+  /**
+   * True from a failure of its disk until its next start. Writes that the disk has confirmed may be
+   * lost.
+   */
   hasFailingDisk = false
-  /** True if its volume has ever been short of room. */
+  /** True if its volume has ever been low on space. */
   hadSmallVolume = false
-  /** True if bits of its files have ever flipped. */
+  /** True if its files have ever been corrupted. */
   hasRot = false
   /** True if an operator has ever changed its files or its store. */
   wasHarmed = false
-  /** True while it belongs to a second quorum. Clients do not reach it then. */
+  /** True while it belongs to a second quorum, during which clients cannot connect to it. */
   isForeign = false
-  /** The voters that its settings name. A change holds from the next start on. */
+  /** The configured voters. A change takes effect on the next start. */
   voters: readonly NodeId[]
   readonly clients = new Set<{ serverDied(isNoticed: boolean): void }>()
   readonly #world: World
@@ -93,7 +101,9 @@ export class SimNode {
   readonly #clock: SimClock
   #backup: SimDisk | null = null
   #storeBackup: DurableState | null = null
-  /** The voter's identity when its last process ended; null if its store was replaced since. */
+  /**
+   * The voter's directory ID when it last stopped, or null if its store has been replaced since.
+   */
   #lastVoterId: string | null = null
   #whenDown: ((isClean: boolean) => void)[] = []
   #wallPeakMs = 0
@@ -130,7 +140,10 @@ export class SimNode {
     return this.node !== null
   }
 
-  /** True if the node runs and the controller knows its state. A crashed node may leave the ISR on registering. */
+  /**
+   * True if the node runs and the controller knows its state. A crashed node may leave the ISR on
+   * registering.
+   */
   get isSound(): boolean {
     return this.isUp && !this.diedUncleanly && !this.hasFailingDisk
   }
@@ -147,7 +160,8 @@ export class SimNode {
     freeBallast(this)
     const { nodeId, roles } = this.spec
     if (!roles.broker) {
-      // It has no logs that the cluster could count on. A real process makes the directory for its meta.properties.
+      // A controller-only node has no logs to lose. A real process creates this directory for
+      // meta.properties.
       this.diedUncleanly = false
       this.disks.logs.makeDirectory('logs')
       this.disks.logs.writeBack()
@@ -195,7 +209,7 @@ export class SimNode {
         onFatal: error => this.#watch.halted(this, error),
       })
     } catch (error) {
-      // No fault of this simulation may keep a node from starting.
+      // No injected fault may prevent a node from starting.
       this.#watch.failed(error)
       return
     }
@@ -204,12 +218,12 @@ export class SimNode {
   }
 
   /**
-   * In mode `process` this is a kill -9, which the page cache survives. In any other mode the machine loses its power,
-   * and with it unsynced writes.
+   * Mode `process` is a kill -9, which the page cache survives. Other modes are a power loss, which
+   * discards unsynced writes.
    */
   crash(mode: CrashMode): void {
     if (this.node === null) return
-    // Former losses still count until the controller has registered the node anew.
+    // Earlier losses still count until the node has re-registered.
     if (!this.diedUncleanly) {
       this.isWiped = false
       this.lostWrites = false
@@ -238,13 +252,13 @@ export class SimNode {
     )
   }
 
-  /** Returns the room of a new connection, in a seed with small budgets. */
+  /** Returns a new connection's memory reservation, in seeds with small memory budgets. */
   newRecordRoom(): Reservation | undefined {
     if (this.#responses === null) return undefined
     return new WatchedReservation(this.#responses, () => this.#watch.waitedForRoom())
   }
 
-  /** Calls `down` once, when the process has ended in whatever way. */
+  /** Calls `down` once when the process exits for any reason. */
   whenDown(down: (isClean: boolean) => void): void {
     this.#whenDown.push(down)
   }
@@ -253,14 +267,14 @@ export class SimNode {
     this.#watch.failed(error)
   }
 
-  /** The settings hold from the next start on. */
+  /** The settings take effect on the next start. */
   reconfigure(settings: Iterable<readonly [string, string]>): void {
     this.#properties = new Map([...this.#properties, ...settings])
   }
 
   /**
-   * Empties the logs' disk of a node that is down. A voter keeps the id of its directory, because the quorum knows it
-   * by its node id and that id.
+   * Wipes a stopped node's log disk. A voter keeps its directory ID, which is part of its identity
+   * in the quorum.
    */
   wipe(): void {
     this.isWiped = true
@@ -268,7 +282,7 @@ export class SimNode {
     if (!this.spec.roles.controller) this.#renewDirectory()
   }
 
-  /** The node is down, and comes back with nothing on its disk: neither logs nor the quorum's store. */
+  /** Wipes a stopped node's logs and quorum store. */
   loseDisk(): void {
     this.#losesLogs()
     this.disks.logs.wipe()
@@ -277,7 +291,7 @@ export class SimNode {
     this.#renewDirectory()
   }
 
-  /** The node is down, and comes back with its logs and an empty store of the quorum. */
+  /** Wipes a stopped node's quorum store and keeps its logs. */
   loseStore(): void {
     this.#storeBackup = null
     this.#replaceStore(null)
@@ -289,9 +303,9 @@ export class SimNode {
     return backup && backup.logStartOffset + backup.entries.length
   }
 
-  /** The node is down, and comes back with its logs and an old copy of its store. */
+  /** Restores a stopped node's quorum store from the backup and keeps its logs. */
   restoreStore(): void {
-    this.#replaceStore(must(this.#storeBackup, 'there is a copy'))
+    this.#replaceStore(must(this.#storeBackup, 'a backup exists'))
     this.#storeBackup = null
   }
 
@@ -305,7 +319,7 @@ export class SimNode {
     this.#watch.storeReplaced(this)
   }
 
-  /** Founds the quorum anew from this node, which is down. */
+  /** Recovers the quorum from this node, which must be stopped. */
   recoverQuorum(): void {
     const { durable } = this.disks.quorum
     const voter = {
@@ -318,7 +332,7 @@ export class SimNode {
     durable.apply(recoverQuorum(survivorOf(durable.load()), { voter, name }))
   }
 
-  /** Changes files of the logs while the node is down. */
+  /** Modifies a stopped node's log files. */
   harm(change: () => void): void {
     this.#losesLogs()
     this.wasHarmed = true
@@ -326,13 +340,13 @@ export class SimNode {
     change()
   }
 
-  /** Even a node that has stopped cleanly counts against the fault budget from now on. */
+  /** Counts the node against the fault budget, even if it stopped cleanly. */
   #losesLogs(): void {
     this.isWiped = true
     this.diedUncleanly = true
   }
 
-  /** The id by which the quorum knows this node's store; null if the node has not started since it lost that. */
+  /** The voter's directory ID, or null if the node has not started since it lost its store. */
   get voterId(): string | null {
     return this.node === null ? this.#lastVoterId : this.node.raft.status.directoryId
   }
@@ -353,23 +367,25 @@ export class SimNode {
     return this.#backup
   }
 
-  /** Copies the logs and the store as they are now, whether the node runs or not. */
+  /** Backs up the logs and quorum store, whether or not the node is running. */
   backUp(): void {
     this.#backup = this.disks.logs.clone()
     this.#storeBackup = this.disks.quorum.durable.load()
   }
 
-  /** Puts the copy back while the node is down. What was written since is gone, and nothing on the disk says so. */
+  /**
+   * Restores a stopped node's logs from the backup. Later writes are lost without a trace on disk.
+   */
   restore(): void {
     this.isWiped = true
-    this.disks.logs.restore(must(this.#backup, 'there is a copy'))
+    this.disks.logs.restore(must(this.#backup, 'a backup exists'))
   }
 
   get wallMs(): number {
     return this.#clock.wallMs()
   }
 
-  /** The latest time that its clock ever showed. */
+  /** The highest wall clock time that the node has ever had. */
   get wallPeakMs(): number {
     return Math.max(this.wallMs, this.#wallPeakMs)
   }

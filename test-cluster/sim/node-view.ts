@@ -36,7 +36,7 @@ export class SimNodeView implements NodeView {
     return this.#node.wallPeakMs
   }
 
-  /** Returns what the node's coordinator holds of the id, or null if it does not know it. */
+  /** Returns the coordinator's state for the transactional ID, or null if it is unknown. */
   transaction(transactionalId: string): StateRecord | null {
     const told = this.#node.node?.broker?.transactions.coordinator.describe(transactionalId)
     if (told?.errorCode !== errorCodes.NONE) return null

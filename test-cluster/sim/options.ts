@@ -8,13 +8,15 @@ export interface RunOptions {
   readonly nodes: number
   readonly seconds: number
   readonly workers: number
-  /** Turns transactions on or off in all seeds. If it is undefined, each seed decides, or the bug. */
+  /**
+   * Enables or disables transactions in all seeds. If undefined, the mutation or each seed decides.
+   */
   readonly transactions: boolean | undefined
-  /** Does the same for what operators do to machines. */
+  /** Like `transactions`, for operator actions. */
   readonly operators: boolean | undefined
-  /** Does the same for consumer groups and share groups. */
+  /** Like `transactions`, for consumer groups and share groups. */
   readonly groups: boolean | undefined
-  /** The focus that was asked for, or that of the bug. */
+  /** The requested focus, or the mutation's own. */
   readonly focus: FocusName | undefined
   /** True if one seed is run and reported in full. */
   readonly isSingle: boolean
@@ -22,40 +24,43 @@ export interface RunOptions {
   readonly bug: BugName | null
   readonly json: boolean
   readonly stopsAtFirst: boolean
-  /** True if the run scores the bugs of the bank. */
+  /** True to run mutation tests. */
   readonly bank: boolean
-  /** The number of seeds that the bank gives to each bug, or null if each has its own budget. */
+  /** The number of seeds per mutation, or null to use each mutation's own budget. */
   readonly bankSeeds: number | null
-  /** True if the run fails when a mark is not hit. */
+  /** True if missing a coverage point fails the run. */
   readonly marks: boolean
   readonly shrinks: boolean
   /** The file of a scenario to replay. */
   readonly replay: string | null
 }
 
-export const usage = `Simulates the whole cluster, seed by seed.
+export const usage = `Simulates a whole cluster deterministically, one seed at a time.
 
-  node test-cluster/sim/main.ts --seeds 500 [--from 1]   so many seeds, beginning with this one
-  node test-cluster/sim/main.ts --seed 7 [--trace]       one seed, reported in full; a seed always runs the same way
+Usage: node test-cluster/sim/main.ts OPTIONS
 
-  node test-cluster/sim/main.ts --seed 7 --shrink        its smallest part that still fails, as a scenario in regressions/
-  node test-cluster/sim/main.ts --replay FILE [--trace]  a scenario
+  --seeds N [--from 1]     run N seeds (default 100)
+  --seed 7 [--trace]       run one seed and report it in full
+  --seed 7 --shrink        minimize a failing seed and write the scenario to regressions/
+  --replay FILE [--trace]  run a scenario
 
-  --nodes N      brokers (3), of which up to three are controllers
-  --seconds N    simulated seconds with faults (12); recovery and checks come on top
-  --workers N    processes (2)
-  --transactions, --no-transactions   in all seeds or in none (in a third of them)
-  --operators, --no-operators         what operators do to machines, in all seeds or in none (in half of them)
-  --groups, --no-groups               consumer groups and share groups, in all seeds or in none (in a quarter of them)
-  --focus NAME   bends every seed towards one kind of trouble: ${focusNames.join(', ')}
-  --bug NAME     breaks a rule of the product on purpose and stops at the first seed that notices:
-                 ${bugNames.join(' ')}
-  --bank         says what notices each bug (or --bug NAME), and ends with the score; seeds have 6 s here, and
-                 --seeds N replaces each bug's own budget
-  --marks        goes on until every situation of marks.ts is met, and fails after three times the seeds
-  --json         the summary as JSON
+  --nodes N                brokers (default 3), of which up to three are controllers
+  --seconds N              simulated seconds of faults, excluding recovery (default 12)
+  --workers N              worker processes (default 2)
+  --[no-]transactions      transactions in all seeds or none (default: a third of the seeds)
+  --[no-]operators         operator actions in all seeds or none (default: half)
+  --[no-]groups            consumer and share groups in all seeds or none (default: a quarter)
+  --focus NAME             bias every seed toward one failure scenario:
+                           ${focusNames.join(', ')}
+  --bug NAME               apply a mutation and stop at the first seed that detects it:
+                           ${bugNames.join(' ')}
+  --mutations              report what detects each mutation, or only --bug NAME, and the score;
+                           seeds run for 6 s, and --seeds N overrides the budgets (alias: --bank)
+  --coverage-points        continue until every coverage point is reached, and fail after three
+                           times the requested seeds (alias: --marks)
+  --json                   print the summary as JSON
 
-Exit codes: 1 the bank has missed a bug, 2 wrong usage, 127 crash, 128 liveness, 129 correctness.`
+Exit codes: 1 undetected mutation, 2 usage error, 127 crash, 128 liveness, 129 correctness.`
 
 class UsageError extends Error {}
 
@@ -83,8 +88,10 @@ function parsed(args: readonly string[]): RunOptions {
       operators: { type: 'boolean' },
       groups: { type: 'boolean' },
       trace: { type: 'boolean', default: false },
+      mutations: { type: 'boolean', default: false },
       bank: { type: 'boolean', default: false },
       missing: { type: 'boolean', default: false },
+      'coverage-points': { type: 'boolean', default: false },
       marks: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },
       replay: { type: 'string' },
@@ -97,16 +104,17 @@ function parsed(args: readonly string[]): RunOptions {
   if (values.help) throw new UsageError(usage)
   const bug = values.bug ?? null
   if (bug !== null && !isBugName(bug)) {
-    throw new UsageError(`there is no bug ${bug}; there are ${bugNames.join(', ')}`)
+    throw new UsageError(`unknown mutation ${bug}; choose from ${bugNames.join(', ')}`)
   }
   if (values.missing) {
     throw new UsageError(
-      '--missing is gone, since the bank stores no seeds; for a longer search use --bank --bug NAME --seeds N',
+      '--missing was removed because no seeds are stored; for a longer search, use --mutations --bug NAME --seeds N',
     )
   }
-  const { bank, focus = bug === null ? undefined : mutations[bug].focus } = values
+  const bank = values.mutations || values.bank
+  const { focus = bug === null ? undefined : mutations[bug].focus } = values
   if (focus !== undefined && !isFocusName(focus)) {
-    throw new UsageError(`there is no focus ${focus}; there are ${focusNames.join(', ')}`)
+    throw new UsageError(`unknown focus ${focus}; choose from ${focusNames.join(', ')}`)
   }
   const isSingle = values.seed !== undefined
   const seeds = isSingle ? 1 : whole('--seeds', values.seeds ?? '100', 1)
@@ -127,7 +135,7 @@ function parsed(args: readonly string[]): RunOptions {
     stopsAtFirst: bug !== null,
     bank,
     bankSeeds: isSingle || values.seeds !== undefined ? seeds : null,
-    marks: values.marks,
+    marks: values['coverage-points'] || values.marks,
     shrinks: values.shrink,
     replay: values.replay ?? null,
   }
@@ -136,5 +144,5 @@ function parsed(args: readonly string[]): RunOptions {
 function whole(name: string, text: string, min: number): number {
   const value = Number(text)
   if (Number.isSafeInteger(value) && value >= min) return value
-  throw new UsageError(`${name} must be a whole number from ${min} on, not '${text}'`)
+  throw new UsageError(`${name} must be an integer of at least ${min}, not '${text}'`)
 }

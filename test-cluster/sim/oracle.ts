@@ -40,9 +40,9 @@ export class Oracle {
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #world: World
   readonly #nodes: readonly SimNode[]
-  /** The nodes that run. */
+  /** The running nodes. */
   readonly #views = new Map<NodeId, SimNodeView>()
-  /** The defaults that all nodes give to topics. */
+  /** The broker properties, which provide the topic defaults. */
   readonly #properties: ReadonlyMap<string, string>
   readonly #compacts: boolean
   /** The cleanup.policy of each topic, by its id. */
@@ -121,7 +121,10 @@ export class Oracle {
     this.journal.started(node.id, node.node.raft)
   }
 
-  /** A node that is outside may be in a quorum of its own, whose offsets mean other events. */
+  /**
+   * Checks a journal event. A node that has not joined yet may be in a second quorum, where the
+   * same offsets identify different events.
+   */
   told(nodeId: NodeId, event: ClusterEvent): void {
     if (this.#isBeyondBudget) return
     this.groups?.rebalances.told(event)
@@ -130,7 +133,7 @@ export class Oracle {
       this.journal.told(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
   }
 
-  /** A new leader says that it leaves out the offsets which its files have lost. */
+  /** Records that a new leader skips offsets that its files have lost. */
   skips({ topic, partition, logEndOffset, formerEndOffset }: Record<string, unknown>): void {
     const topicId = this.metadata.latest.topicsByName.get(String(topic))?.id ?? ''
     const log = this.logs.log(topicId, Number(partition))
@@ -142,7 +145,7 @@ export class Oracle {
     this.quorum.stopped(node.id)
   }
 
-  /** The node is down, and its store of the quorum is empty. */
+  /** Called when a stopped node's quorum store is wiped. */
   emptied(nodeId: NodeId): void {
     this.quorum.wiped(nodeId)
     this.histories.emptied(nodeId)
@@ -160,7 +163,7 @@ export class Oracle {
     return this.#isBeyondBudget
   }
 
-  /** A fault beyond the budget strikes. From now on only R18 is checked after each event. */
+  /** Called before an over-budget fault. From then on only R18 is checked after each event. */
   leaveBudget(): void {
     this.#isBeyondBudget = true
     this.#views.clear()
@@ -172,7 +175,10 @@ export class Oracle {
     this.lastCopies.check([...this.logs.logs.values()].filter(log => topicsById.has(log.topicId)))
   }
 
-  /** Checks R18, and begins all other checks of a node that was empty once it has joined the cluster's own history. */
+  /**
+   * Checks R18, and enables the other checks for a wiped node once it has joined the original
+   * quorum.
+   */
   #lookAtHistory(node: SimNode): void {
     const { id } = node
     const raft = node.node?.raft
@@ -186,7 +192,7 @@ export class Oracle {
   readonly #isStandingStill = (id: NodeId): boolean =>
     (this.#nodes[id - 1]?.owner.pausedUntilUs ?? 0) >= this.#world.nowUs
 
-  /** Checks the cluster after an event of this node. 0 means that no node had the event. */
+  /** Checks the cluster after an event on this node. 0 means an event outside the nodes. */
   afterEvent(nodeId: NodeId): void {
     const simNode = this.#nodes[nodeId - 1]
     if (simNode !== undefined) this.#lookAtHistory(simNode)
@@ -247,7 +253,7 @@ export class Oracle {
     )
   }
 
-  /** A coordinator has loaded its partition of the offsets’ topic. */
+  /** Called when a coordinator has loaded a `__consumer_offsets` partition. */
   offsetsLoaded(nodeId: NodeId, partition: number): void {
     for (const log of this.logs.logs.values()) {
       const isMeant = log.name === `__consumer_offsets-${partition}`
@@ -256,14 +262,16 @@ export class Oracle {
     }
   }
 
-  /** A coordinator has loaded its partition of `__transaction_state`, and has not acted on it yet. */
+  /**
+   * A coordinator has loaded its partition of `__transaction_state`, and has not acted on it yet.
+   */
   transactionsLoaded(nodeId: NodeId, partition: number): void {
     const view = this.#views.get(nodeId)
     if (view === undefined) return
     this.transactions?.loaded(nodeId, partition, id => view.transaction(id))
   }
 
-  /** A compacted segment takes the place of others in one of the node's logs. */
+  /** Called when compaction replaces segments in one of the node's logs. */
   compacted(nodeId: NodeId, directory: string): void {
     this.compactions.segmentsReplaced++
     const view = this.#views.get(nodeId)

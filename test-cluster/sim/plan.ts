@@ -1,9 +1,11 @@
 import type { NodeId } from '@trimaran/common'
 import type { FaultKind, Streams, Swarm } from './swarm.ts'
 
-/** One fault. Its details come from a random stream of its own, so that they do not depend on other faults. */
+/**
+ * One planned fault. It has its own random stream, so its details do not depend on other faults.
+ */
 export interface Decision {
-  /** The time since the faults began. */
+  /** The time since the fault phase started. */
   readonly atMs: number
   readonly kind: FaultKind
   /** 0 stands for the node that is the active controller at that time. */
@@ -13,7 +15,7 @@ export interface Decision {
 
 const controllerOneIn = 3
 
-/** Draws all faults of a seed before the first one strikes, so that one can be left out without changing the others. */
+/** Plans all of a seed's faults up front, so that removing one does not change the others. */
 export function drawPlan(streams: Streams, swarm: Swarm, seconds: number): Decision[] {
   const plan: Decision[] = []
   for (const { stream, kinds, gapMinMs, gapMaxMs, firstAtMs } of swarm.faults) {

@@ -2,15 +2,20 @@ import type { Clock } from '@trimaran/common'
 import { simStartWallMs } from '@trimaran/common/testing/sim-clock'
 import type { Owner, World } from './world.ts'
 
-/** The time that one look at the clock takes. All looks together stay far below the world's microsecond. */
+/**
+ * How far each clock read advances the clock. The total stays far below the 1 µs time resolution.
+ */
 const lookMs = 1e-7
 
-/** Virtual time for one process. Timers end with it and wait while it is paused. The wall clock may be wrong. */
+/**
+ * Virtual time for one process. Timers are canceled when it exits and delayed while it is paused.
+ * The wall clock may be skewed.
+ */
 export class SimClock implements Clock {
   readonly #world: World
   readonly #owner: Owner
   wallSkewMs: number
-  /** The time that a turn of the event loop takes. With 0, everything that is due happens at the same instant. */
+  /** The duration of an event loop iteration. With 0, all due timers fire at the same instant. */
   readonly #turnUs: number
   #lastMs = 0
 
@@ -21,7 +26,10 @@ export class SimClock implements Clock {
     this.#turnUs = turnUs
   }
 
-  /** If turns take time, so does each look at the clock. Work put off to the next turn is then not due in this one. */
+  /**
+   * If iterations take time, each read advances the clock, so that work deferred to the next
+   * iteration is not due in this one.
+   */
   monotonicMs(): number {
     const nowMs = this.#world.nowUs / 1000
     if (this.#turnUs === 0) return nowMs

@@ -14,13 +14,13 @@ export interface Summary {
   readonly failedSeeds: readonly number[]
   readonly simulatedSeconds: number
   readonly wallSeconds: number
-  /** Simulated seconds per second of one core's time. */
+  /** Simulated seconds per second of CPU time. */
   readonly speedPerCore: number
   readonly events: number
   readonly faults: Readonly<Record<string, number>>
   readonly counts: Readonly<Record<string, number>>
   readonly marks: Readonly<Record<string, number>>
-  /** The marks that marks.ts wants and no seed has hit. */
+  /** The required coverage points that no seed reached. */
   readonly marksMissed: readonly string[]
   /** The number of distinct states that leaders have been in. */
   readonly states: number
@@ -76,7 +76,7 @@ function addTo(sums: Record<string, number>, values: Readonly<Record<string, num
 
 const marksText = ({ marksMissed }: Summary): string => {
   const hit = `${marksWanted.length - marksMissed.length} of ${marksWanted.length} hit`
-  return marksMissed.length === 0 ? hit : `${hit}, not: ${marksMissed.join('; ')}`
+  return marksMissed.length === 0 ? hit : `${hit}, missing: ${marksMissed.join('; ')}`
 }
 
 export function summaryText(summary: Summary): string {
@@ -87,26 +87,26 @@ export function summaryText(summary: Summary): string {
       .join(' · ')
   return [
     `${seeds} seeds, ${failedSeeds.length} failed${failedSeeds.length > 0 ? `: ${failedSeeds.join(' ')}` : ''}`,
-    `${simulatedSeconds} simulated seconds in ${wallSeconds} s: ${speedPerCore} per second of a core, ${events} events`,
+    `${simulatedSeconds} simulated seconds in ${wallSeconds} s: ${speedPerCore} per CPU second, ${events} events`,
     `faults   ${numbers(summary.faults)}`,
     `clients  ${numbers(summary.counts)}`,
-    `marks    ${marksText(summary)} · ${summary.states} states of leaders`,
+    `coverage ${marksText(summary)} · ${summary.states} leader states`,
   ].join('\n')
 }
 
-/** Returns the id of the invariant that broke, or the kind of the failure. */
+/** Returns the ID of the violated invariant, or else the failure kind. */
 export function noticedBy({ kind, message }: Failure): string {
   if (kind !== 'correctness') return kind
   return /^([A-Z]+\d*|log):/.exec(message)?.[1] ?? 'assertion'
 }
 
-/** Everything but the seed and the bug that decides what happens in a run. */
+/** The options, other than the seed and mutation, that determine a run. */
 export type SeedSettings = Pick<
   RunOptions,
   'nodes' | 'seconds' | 'transactions' | 'operators' | 'groups' | 'focus'
 >
 
-/** Returns the command that repeats a run. */
+/** Returns the command that reproduces a run. */
 export function againText(seed: number, settings: SeedSettings, bug: BugName | null): string {
   const { nodes, seconds, transactions, operators, groups, focus } = settings
   return (
@@ -121,12 +121,12 @@ export function againText(seed: number, settings: SeedSettings, bug: BugName | n
   )
 }
 
-/** Says what went wrong in a seed, and how to see it again. */
+/** Describes a seed's failure and how to reproduce it. */
 export function failureText(outcome: Outcome, options: RunOptions): string {
   const { seed, failure, trace } = outcome
   if (failure === null) return ''
   const lines = [`seed ${seed}: ${failure.kind}: ${failure.message}`]
   if (trace.length > 0) lines.push(failure.stack, '', ...trace, '')
-  lines.push(`again: ${againText(seed, options, options.bug)}`)
+  lines.push(`reproduce: ${againText(seed, options, options.bug)}`)
   return lines.join('\n')
 }

@@ -16,7 +16,7 @@ export interface RotOptions {
     partition: number,
     offset: number,
   ) => boolean
-  /** Bits of this replica's records have flipped. */
+  /** Called when a replica's records are corrupted. */
   readonly rotten: (nodeId: NodeId, topicId: TopicId, partition: number) => void
 }
 
@@ -24,26 +24,28 @@ export type FileKind = 'segment' | 'index' | 'epochs' | 'snapshot' | 'checkpoint
 /** Files that are derived from records. */
 export const derivedKinds: readonly FileKind[] = ['index', 'epochs', 'snapshot', 'checkpoint']
 
-/** These are positions in a batch. Base offset and leader epoch are spared, because no checksum covers them. */
+/**
+ * Byte positions in a batch. Base offset and leader epoch are never corrupted: no CRC covers them.
+ */
 const batchLengthAt = 8
 const leaderEpochAt = 12
 const magicAt = 16
 
-/** With fewer replicas a damaged one cannot be replaced: see `replicasKept` in workload.ts. */
+/** With fewer replicas, a corrupt one cannot be replaced: see `replicasKept` in workload.ts. */
 const replicasMin = 3
 
 /**
- * Flips bits in the files of a node.
+ * Injects bit rot into a node's files.
  *
- * Records are damaged only while other replicas in sync have them whole, and always in the same replica of a partition:
- * if all copies were bad, nothing could be saved. Files that are derived from records may be damaged anywhere.
+ * Records are corrupted only while another in-sync replica has them intact, and only ever in one
+ * replica per partition, so that repair is possible. Derived files may be corrupted on any node.
  *
- * In a text file the top bit of a byte flips, so that the file cannot be read. Like Kafka's these files have no
- * checksum, so another digit would be as good as the right one.
+ * In text files only the top bit of a byte is flipped, which makes the file unparsable. Like
+ * Kafka's, these files have no checksum, so a changed digit would be undetectable.
  */
 export class Rot {
   readonly #options: RotOptions
-  /** The node whose replica is damaged, by topic id and partition. */
+  /** The node with the corrupt replica, by topic ID and partition. */
   readonly #badCopies = new Map<string, NodeId>()
 
   constructor(options: RotOptions) {
@@ -54,7 +56,10 @@ export class Rot {
     return this.#badCopies.size > 0
   }
 
-  /** False if the victim may have a partition's last good copy. It must then neither lose writes nor stay down. */
+  /**
+   * False if the victim may have a partition's last intact replica, and so must not lose writes or
+   * stay down.
+   */
   leavesGoodCopies(victim: NodeId): boolean {
     for (const [key, bad] of this.#badCopies) {
       const partition = this.#partition(key)
@@ -64,7 +69,7 @@ export class Rot {
     return true
   }
 
-  /** False if this replica is damaged, so that nothing may depend on it. */
+  /** False if this replica is corrupt. */
   isGood(topicId: TopicId, partition: number, nodeId: NodeId): boolean {
     return this.#badCopies.get(keyOf(topicId, partition)) !== nodeId
   }
@@ -86,7 +91,9 @@ export class Rot {
     return true
   }
 
-  /** Notes that an operator damages records of this replica. Returns false if that would leave too few good ones. */
+  /**
+   * Records that an operator corrupts this replica. Returns false if too few would remain intact.
+   */
   damages(victim: SimNode, topicId: TopicId, { partition, replicas }: PartitionImage): boolean {
     if (replicas.length < replicasMin || this.#badCopies.has(keyOf(topicId, partition)))
       return false
@@ -96,7 +103,9 @@ export class Rot {
     return true
   }
 
-  /** Picks a replica that may become unreadable, and returns its folder; null if there is none. */
+  /**
+   * Picks a replica that may become unreadable and returns its directory, or null if there is none.
+   */
   claimReplica(victim: SimNode, random: Prng): string | null {
     const candidates = [...this.#replicas(victim)].filter(
       ({ topicId, image }) =>

@@ -6,14 +6,17 @@ import { SimulatorProcess } from './simulator-process.ts'
 import { faultKinds } from './swarm.ts'
 import { isTrimName, type TrimName, trimNames } from './trims.ts'
 
-/** The smallest part of a seed that still fails. `--replay` runs it, and `regressions/` keeps it. */
+/** A minimized failing seed, as run by `--replay` and stored in `regressions/`. */
 export interface Scenario {
   readonly title: string
   readonly seed: number
   readonly nodes: number
   readonly seconds: number
   readonly bug: BugName | null
-  /** These turn transactions, operators and the new types of groups on or off. If one is left out, the seed decides. */
+  /**
+   * Enable or disable transactions, operator actions and the newer group types. If omitted, the
+   * seed decides.
+   */
   readonly transactions?: boolean | undefined
   readonly operators?: boolean | undefined
   readonly groups?: boolean | undefined
@@ -21,7 +24,7 @@ export interface Scenario {
   /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
   readonly plan: readonly Decision[]
-  /** What the scenario breaks: an id of docs/internals/invariants.md, or the kind of the failure. */
+  /** The violated invariant's ID in docs/internals/invariants.md, or else the failure kind. */
   readonly noticedBy: string
 }
 
@@ -29,8 +32,8 @@ export interface Scenario {
 const usualRunsMax = 250
 
 /**
- * Makes a failing seed small: first by a shorter run, then without the faults that the failure does not need (ddmin),
- * then without clients and features that it does not need. Returns null if the seed does not fail.
+ * Minimizes a failing seed: shortens the run, removes unnecessary faults (ddmin), then removes
+ * unnecessary clients and features. Returns null if the seed does not fail.
  */
 export async function shrink(
   from: Pick<
@@ -63,7 +66,7 @@ export async function shrink(
     best = { ...next, title: failure.message.split('\n')[0] ?? title }
     return true
   }
-  say(`seed ${seed} fails by ${promise}, with ${best.plan.length} decisions`)
+  say(`seed ${seed} fails with ${promise} and has ${best.plan.length} faults`)
   for (let less = Math.ceil(seconds / 2); less < best.seconds;) {
     if (!(await attempt({ seconds: less, plan: before(best.plan, less) }))) less++
     else less = Math.ceil(less / 2)
@@ -74,7 +77,7 @@ export async function shrink(
   )
   for (const trim of trimNames) await attempt({ trims: [...best.trims, trim] })
   say(
-    `after ${runs} runs: ${best.plan.length} decisions, ${best.seconds} s, left out: ${best.trims.join(', ') || 'nothing'}`,
+    `after ${runs} runs: ${best.plan.length} faults, ${best.seconds} s, removed: ${best.trims.join(', ') || 'nothing'}`,
   )
   for (const decision of best.plan) say(decisionText(decision))
   say(`${promise}: ${best.title}`)
@@ -84,7 +87,9 @@ export async function shrink(
 const before = (plan: readonly Decision[], seconds: number): Decision[] =>
   plan.filter(({ atMs }) => atMs < seconds * 1000)
 
-/** Leaves decisions out by ddmin: halves first, then smaller parts, until no single decision can go. */
+/**
+ * Removes faults by ddmin: halves first, then smaller chunks, until no single fault can be removed.
+ */
 async function leaveOut(
   plan: () => readonly Decision[],
   attempt: (plan: readonly Decision[]) => Promise<boolean>,
@@ -102,7 +107,7 @@ async function leaveOut(
   }
 }
 
-/** Parses the text of a scenario's file. Throws an error that says what is wrong with it. */
+/** Parses and validates a scenario file. */
 export function parseScenario(text: string): Scenario {
   const scenario = JSON.parse(text) as Scenario
   for (const key of ['seed', 'nodes', 'seconds'] as const) {

@@ -9,13 +9,13 @@ import { Owner, World } from './world.ts'
 const simulate = (seed: number, options: Partial<SimulationOptions> = {}): Promise<Outcome> =>
   new Simulation({ seed, nodes: 3, seconds: 6, ...options }).run()
 
-/** A few seeds are usually enough. The others are there for a change of the product that deals them badly. */
+/** A few seeds usually suffice. The rest are a margin, since code changes alter what seeds do. */
 const seedsMax = 60
 const slow = { timeout: 180_000 }
 
 /**
- * Runs seeds, each of which must keep every promise, until they have met each count or mark so many times. A run in which
- * nothing happens proves nothing. Returns the names that are still short.
+ * Runs seeds, all of which must pass, until each counter or coverage point reaches its wanted
+ * count, because a run in which nothing happens proves nothing. Returns the names that fall short.
  */
 async function unmet(
   options: Partial<SimulationOptions>,
@@ -35,29 +35,33 @@ async function unmet(
   return short
 }
 
-test('clusters keep every promise under faults and are well again afterwards', slow, async () => {
+test('clusters satisfy every invariant under faults and recover afterward', slow, async () => {
   expect(await unmet({}, { ackedRecords: 500, faults: 10 })).toEqual([])
 })
 
 test.for(focusNames.filter(name => name !== 'access' && name !== 'groups'))(
-  'clusters keep every promise in the focus %s',
+  'clusters satisfy every invariant with the focus %s',
   slow,
   async focus => {
     expect(await unmet({ focus }, { ackedRecords: 50, faults: 3 })).toEqual([])
   },
 )
 
-test('partitions move between five brokers under faults, and every move ends', slow, async () => {
-  const wanted = { reassignmentsBegun: 6, reassignmentsDone: 6, reassignmentsCancelled: 1 }
-  expect(await unmet({ nodes: 5 }, { ...wanted, faults: 5 })).toEqual([])
-})
+test(
+  'partitions are reassigned among five brokers under faults, and every reassignment ends',
+  slow,
+  async () => {
+    const wanted = { reassignmentsBegun: 6, reassignmentsDone: 6, reassignmentsCancelled: 1 }
+    expect(await unmet({ nodes: 5 }, { ...wanted, faults: 5 })).toEqual([])
+  },
+)
 
-test('voters of the quorum come and go among five nodes under faults', slow, async () => {
+test('voters are added and removed among five nodes under faults', slow, async () => {
   const wanted = { votersAdded: 6, votersRemoved: 6, voterChanges: 21, faults: 5 }
   expect(await unmet({ nodes: 5 }, wanted)).toEqual([])
 })
 
-test('transactions commit, abort and fail over, the same way each time', slow, async () => {
+test('transactions commit, abort and fail over deterministically', slow, async () => {
   const options = { transactions: true }
   const wanted = {
     transactionsCommitted: 51,
@@ -68,7 +72,7 @@ test('transactions commit, abort and fail over, the same way each time', slow, a
   expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
 })
 
-test('consumer groups and share groups settle, the same way each time', slow, async () => {
+test('consumer groups and share groups stabilize deterministically', slow, async () => {
   const options = { focus: 'groups', transactions: false, seconds: 3 } as const
   const wanted = { 'target computed: uniform': 1, shareConfirmed: 50, faults: 1 }
   expect(await unmet(options, wanted)).toEqual([])
@@ -76,18 +80,14 @@ test('consumer groups and share groups settle, the same way each time', slow, as
   expect((await simulate(2, short)).hash).toBe((await simulate(2, short)).hash)
 })
 
-test(
-  'operators harm disks, and the way back from a disaster is the same each time',
-  slow,
-  async () => {
-    const options = { focus: 'operators' } as const
-    const wanted = { 'harm-files: after a kill': 1, 'disaster: lose-majority': 1 }
-    expect(await unmet(options, wanted)).toEqual([])
-    expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
-  },
-)
+test('operator faults and disaster recovery are deterministic', slow, async () => {
+  const options = { focus: 'operators' } as const
+  const wanted = { 'harm-files: after a kill': 1, 'disaster: lose-majority': 1 }
+  expect(await unmet(options, wanted)).toEqual([])
+  expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
+})
 
-test('a seed is the same every time, also in a process that has done nothing else', async () => {
+test('a seed gives the same run in a reused process and in a fresh one', async () => {
   const seed = 5
   const first = await simulate(seed)
   await simulate(seed + 1)
@@ -101,7 +101,7 @@ test('a seed is the same every time, also in a process that has done nothing els
   expect(Number.parseInt(hash, 16)).toBe(first.hash)
 })
 
-test('events during a pause wait in their order, even when the pause is made longer', () => {
+test('events during a pause keep their order, even if the pause is extended', () => {
   const world = new World(new Prng(1))
   const node = new Owner(1)
   const came: string[] = []

@@ -41,21 +41,23 @@ import { gaveUpAtStop } from './volumes.ts'
 export interface SimulationOptions {
   readonly seed: number
   readonly nodes: number
-  /** Simulated seconds with faults. Recovery and checks come on top. */
+  /** Simulated seconds of faults, excluding recovery and final checks. */
   readonly seconds: number
-  /** Turns transactions on or off. If this is left out, the seed decides. */
+  /** Enables or disables transactions. If omitted, the seed decides. */
   readonly transactions?: boolean | undefined
-  /** Does the same for what operators do to machines. */
+  /** Like `transactions`, for operator actions. */
   readonly operators?: boolean | undefined
-  /** Does the same for consumer groups and share groups. */
+  /** Like `transactions`, for consumer groups and share groups. */
   readonly groups?: boolean | undefined
-  /** Bends the seed's cluster towards one kind of trouble. */
+  /** Biases the seed toward one failure scenario. */
   readonly focus?: FocusName | undefined
-  /** This plan replaces the one that is drawn from the seed. */
+  /** Overrides the fault plan generated from the seed. */
   readonly plan?: readonly Decision[]
   /** Parts of the seed's cluster that this run leaves out. */
   readonly trims?: readonly TrimName[]
-  /** Keeps the last lines of the trace, or prints all lines as well. It also gives errors their stacks, which is slow. */
+  /**
+   * Keeps the last trace lines, or also prints every line. Both enable stack traces, which is slow.
+   */
   readonly trace?: 'keep' | 'print'
 }
 
@@ -77,7 +79,7 @@ export interface Outcome {
   readonly hash: number
   readonly faults: Record<FaultKind, number>
   readonly counts: Record<string, number>
-  /** How often each situation was met; see marks.ts. */
+  /** The hit count of each coverage point; see marks.ts. */
   readonly marks: Readonly<Record<string, number>>
   /** Distinct states of leaders, as text. */
   readonly states: readonly string[]
@@ -85,17 +87,19 @@ export interface Outcome {
   readonly trace: readonly string[]
 }
 
-/** Liveness: everything must be well again this long after the last fault. */
+/** Liveness: the cluster must recover within this time after the last fault. */
 const recoveryMaxMs = 60_000
-/** This time is enough for twenty thousand records, even if a fetch returns only a few at a time. */
+/**
+ * This time is enough for twenty thousand records, even if a fetch returns only a few at a time.
+ */
 const finalReadsMaxMs = 120_000
 /** The time in which all brokers must be up and the topics created. */
 const warmUpMaxMs = 30_000
-/** A coordinator may still move to its preferred leader, and a call that the network lost has to time out. */
+/** Allows for a coordinator moving to its preferred leader, and for a lost request timing out. */
 const lastMovesMs = 10_000
 const traceLinesMax = 200
 const keepAliveEveryUs = 500_000
-/** A simulated second has about a thousand events. With a hundred times as many, nodes only keep each other busy. */
+/** A simulated second has about a thousand events. A hundred times as many indicates a livelock. */
 const eventsPerSecondMax = 100_000
 
 const diskFailures: ReadonlySet<string> = new Set(['DISK_FAILED', 'DISK_FULL'])
@@ -213,7 +217,10 @@ export class Simulation {
     )
   }
 
-  /** Never rejects. Runs in a turn of its own, because promise jobs cannot be run from within a promise job. */
+  /**
+   * Never rejects. Uses a new event loop iteration, because microtasks cannot be drained from
+   * within a microtask.
+   */
   run(): Promise<Outcome> {
     return new Promise(resolve => {
       setImmediate(() => {
@@ -227,7 +234,7 @@ export class Simulation {
         } catch (error) {
           this.#fail(error)
         } finally {
-          // Nodes that are still alive must not run on into the next seed.
+          // Running nodes must not leak into the next seed.
           for (const node of this.#nodes) node.node?.halt()
           process.off('unhandledRejection', onRejection)
           Error.stackTraceLimit = stackTraceLimit
@@ -268,7 +275,7 @@ export class Simulation {
     const endOf = (topicId: string, partition: number): number =>
       this.#oracle.logs.log(topicId, partition)?.end ?? 0
     const stuck = watchReaders(this.#workload, endOf)
-    this.#runUntil('reading on', recoveryMaxMs, () => stuck() === null, stuck)
+    this.#runUntil('consumer progress', recoveryMaxMs, () => stuck() === null, stuck)
     this.#note(0, '== drain')
     this.#workload.drain()
     const busy = (): string => `busy: ${this.#workload.busy.join(', ')}`
@@ -276,7 +283,8 @@ export class Simulation {
     this.#endTransactions()
     this.#settleGroups()
     this.#note(0, '== final reads')
-    // A batch whose producer has given up may still be committed, so the history is judged before any further event.
+    // An abandoned batch may still be committed later, so check the history before any further
+    // event.
     this.#finish('final reads', finalReadsMaxMs, this.#workload.readAll(endOf))
     this.#oracle.atEnd()
     if (this.#swarm.keepsAcksOne) this.#oracle.clients.leases.checkNoneLost(this.#oracle.logs)
@@ -302,12 +310,12 @@ export class Simulation {
       stop: node => {
         this.#note(0, `! stop ${node.id}`)
         node.stop(() => {})
-        this.#runUntil(`the stop of node ${node.id}`, recoveryMaxMs, () => !node.isUp)
+        this.#runUntil(`shutdown of node ${node.id}`, recoveryMaxMs, () => !node.isUp)
       },
     }
   }
 
-  /** Runs until a client's task has ended, and no event further. */
+  /** Runs until a client's task completes, and not one event longer. */
   #finish<T>(phase: string, withinMs: number, task: Promise<T>): T {
     const results: T[] = []
     task.then(
@@ -318,32 +326,35 @@ export class Simulation {
     return results[0] as T
   }
 
-  /** V8: the transactions that clients have left open end by their time-out. */
+  /** V8: transactions that clients left open must time out. */
   #endTransactions(): void {
     if (this.#swarm.transactions === null) return
     const { timeoutMs, sweepMs } = this.#swarm.transactions
     const open = (): string | null => this.#oracle.transactions?.unfinished() ?? null
     this.#runUntil(
-      'V8: the end of transactions',
+      'V8: transaction completion',
       timeoutMs + sweepMs + lastMovesMs,
       () => open() === null,
       open,
     )
   }
 
-  /** G6, G7, Q5: the groups become stable and deal with every record. A partition that is added then is noticed without another reason. */
+  /**
+   * G6, G7, Q5: the groups stabilize and process every record. They must then pick up a new
+   * partition without any other trigger.
+   */
   #settleGroups(): void {
     const { groups } = this.#workload
     if (groups === null) return
     const missing = (): string | null => groups.unsettled()
     const settle = (): void =>
-      this.#runUntil('the work of groups', finalReadsMaxMs, () => missing() === null, missing, 64)
+      this.#runUntil('group stabilization', finalReadsMaxMs, () => missing() === null, missing, 64)
     settle()
     const { admin, topics } = this.#workload
     this.#finish('a new partition', recoveryMaxMs, admin.addPartition(topics[0] ?? ''))
     settle()
     groups.stop()
-    this.#runUntil('the end of groups', recoveryMaxMs, () => groups.isIdle)
+    this.#runUntil('group shutdown', recoveryMaxMs, () => groups.isIdle)
   }
 
   #addNode(id: NodeId, random: Prng): void {
@@ -456,12 +467,12 @@ export class Simulation {
   ): void {
     const untilUs = this.#world.nowUs + withinMs * 1000
     for (let steps = 0; ; steps++) {
-      // To check everything after every event would cost more than the event.
+      // Evaluating the condition after every event would cost more than the event itself.
       if (steps % stepsPerLook === 0 && isDone()) return
       if (!this.#step(untilUs)) {
         const links = this.#network.picture()
         throw new LivenessError(
-          `${phase} is not over after ${withinMs} ms: ${picture() ?? ''}\n${links}`,
+          `${phase} timed out after ${withinMs} ms: ${picture() ?? ''}\n${links}`,
         )
       }
     }
@@ -479,26 +490,28 @@ export class Simulation {
     return isMore
   }
 
-  /** Runs the checkers, for which all disks work: they must see what is stored, even if a disk fails for its node. */
+  /** Runs the checkers with disk faults suspended, so that they can see what is stored. */
   #look(nodeId: NodeId): void {
     const disk = this.#nodes[nodeId - 1]?.disks.logs
     this.#isLooking = true
     try {
-      // Checkers read the logs of the node at once, which the node itself must not.
+      // Checkers read logs synchronously, which the node itself must not do.
       disk?.offLoop(() => this.#oracle.afterEvent(nodeId))
     } finally {
       this.#isLooking = false
     }
   }
 
-  /** Runs before a disk operation fails and ends the process: the last chance to check what it did in this event. */
+  /**
+   * Called before a fatal disk error, as the last chance to check what the node did in this event.
+   */
   #diskFails(victim: SimNode): boolean {
     if (this.#isLooking) return false
     this.#check(() => this.#look(victim.id))
     return true
   }
 
-  /** Runs a check from within the product's code, which must not see its exception. */
+  /** Runs a check from inside production code, without letting its exception propagate there. */
   #check(check: () => void): void {
     try {
       if (this.#failure === null) check()
@@ -507,7 +520,7 @@ export class Simulation {
     }
   }
 
-  /** Returns all marks of this run, including those that the checkers have counted. */
+  /** Returns all coverage points of this run, including those counted by the checkers. */
   #marksHit(): Readonly<Record<string, number>> {
     const { electionsFromElr, electionsFromLastKnownElr, reassignmentsDone } =
       this.#oracle.metadata.counts
@@ -562,7 +575,10 @@ export class Simulation {
   }
 }
 
-/** Half of the seeds have operators and a quarter the new types of groups, unless the options or a focus decide it. */
+/**
+ * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
+ * focus overrides that.
+ */
 function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
   const { nodes, transactions, operators, trims = [] } = options
   const focus = options.focus ?? (operators ? undefined : drawFocus(streams))

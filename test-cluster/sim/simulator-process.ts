@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { type BugName, groupsOf, operatorsOf, transactionsOf } from './bank/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
-/** A seed takes a second or two; one that takes this long has an endless loop in it. */
+/** A seed takes a second or two, so one that takes this long is in an infinite loop. */
 const hangAfterMs = 180_000
 
-/** Returns the arguments and the environment of a Node process that loads the product with the bug. */
+/** Returns the Node arguments and environment for a process that runs with the mutation, if any. */
 export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJS.ProcessEnv } {
   // V8 would drop the compiled code that a few seeds did not need, and compile it again and again.
   // Most objects of a seed die young, so a large young generation saves collections.
@@ -21,8 +21,8 @@ export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJ
 }
 
 /**
- * Runs one simulation at a time in a child process. The child can load mutated sources, and an endless loop or a lack of
- * memory costs only one seed: the next run starts a new child.
+ * Runs one simulation at a time in a child process. The child can load mutated sources, and an
+ * infinite loop or out-of-memory error fails only one seed, since the next run starts a new child.
  */
 export class SimulatorProcess {
   readonly #bug: BugName | null
@@ -64,7 +64,7 @@ export class SimulatorProcess {
 }
 
 function died(seed: number): Outcome {
-  const message = `the process died, or the seed did not end within ${hangAfterMs / 1000} s`
+  const message = `the process crashed, or the seed did not finish within ${hangAfterMs / 1000} s`
   return {
     seed,
     failure: { kind: 'crash', message, stack: '' },

@@ -2,7 +2,7 @@ import type { Prng } from '@trimaran/common'
 import { Reservation, type ResponseBudget } from '@trimaran/listener/response-budget'
 import type { Swarm } from './swarm.ts'
 
-/** Budgets of memory that are so small that the few kilobytes of a seed reach them. */
+/** Memory budgets small enough for a seed's few kilobytes to exhaust. */
 export interface SmallBudgets {
   readonly tailBytes: number
   readonly unwrittenBytes: number
@@ -31,7 +31,7 @@ export const withUsualBudgets = (swarm: Swarm): Swarm => ({
   properties: new Map([...swarm.properties].filter(([name]) => name !== keyBudget)),
 })
 
-/** The room of a connection, which tells when a fetch has found none. */
+/** A connection's memory reservation that reports when a fetch cannot reserve any. */
 export class WatchedReservation extends Reservation {
   readonly #refused: () => void
 

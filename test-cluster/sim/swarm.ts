@@ -1,6 +1,6 @@
 /**
- * Draws the cluster of a seed: its settings, its clients and its kinds of faults. Each seed gets another random subset of
- * the features, which finds more bugs than having all of them in every run (swarm testing).
+ * Generates a seed's settings, clients and fault kinds. Each seed enables a random subset of the
+ * features, which finds more bugs than enabling all of them in every run (swarm testing).
  */
 import { Prng } from '@trimaran/common'
 import type { KeyProfile } from './clients/values.ts'
@@ -12,8 +12,8 @@ import type { SmallBudgets } from './small-budgets.ts'
 import type { ThreadProfile } from './threads.ts'
 
 /**
- * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The scenarios
- * in regressions/ depend on these numbers, on the order of the forks, and on the order of the draws.
+ * Each concern has its own random stream, so that an extra draw does not affect the others. The
+ * scenarios in regressions/ depend on these numbers and on the order of forks and draws.
  */
 export function streamsOf(seed: number) {
   const root = new Prng(seed)
@@ -52,7 +52,10 @@ export function streamsOf(seed: number) {
 
 export type Streams = ReturnType<typeof streamsOf>
 
-/** The kinds of faults, by the stream that plans them. A fault that `trimaran chaos` has too has the same name here. */
+/**
+ * The fault kinds, by the stream that plans them. Names match `trimaran chaos` where it has the
+ * fault.
+ */
 const faultGroups = {
   commonFaults: [
     'kill',
@@ -85,22 +88,22 @@ type FaultGroup = keyof typeof faultGroups
 export const faultKinds = Object.values(faultGroups).flat()
 export type FaultKind = (typeof faultKinds)[number]
 
-/** Faults of these kinds strike one after the other, with a random gap between them. */
+/** A sequence of faults of these kinds, separated by random gaps. */
 export interface FaultSeries {
   readonly stream: FaultGroup
   readonly kinds: readonly FaultKind[]
   readonly gapMinMs: number
   readonly gapMaxMs: number
-  /** By default the first fault follows a gap too. */
+  /** Defaults to a random gap. */
   readonly firstAtMs?: number
 }
 
 export interface Swarm {
   readonly nodeCount: number
-  /** The first so many nodes are brokers. The others are only controllers. */
+  /** Nodes 1 to `brokerCount` are brokers. The rest are dedicated controllers. */
   readonly brokerCount: number
   readonly voterCount: number
-  /** These series run side by side. The list is empty in a seed without faults. */
+  /** These series run concurrently. Empty in a seed without faults. */
   readonly faults: readonly FaultSeries[]
   readonly downMaxMs: number
   readonly network: NetworkProfile
@@ -109,7 +112,10 @@ export interface Swarm {
   /** Without this every job runs on the event loop. */
   readonly threads?: ThreadProfile | undefined
   readonly properties: ReadonlyMap<string, string>
-  /** True if nodes fsync before they acknowledge (log.flush.interval.messages=1), so a blackout loses nothing. */
+  /**
+   * True if nodes fsync before they acknowledge (log.flush.interval.messages=1), so a blackout
+   * loses nothing.
+   */
   readonly fsyncs: boolean
   readonly fetchTimeoutMs: number
   readonly wallSkewMaxMs: number
@@ -128,21 +134,24 @@ export interface Swarm {
   readonly memberLifeMs: number
   readonly hasAdmin: boolean
   readonly pauseMaxMs: number
-  /** Partitions move to other brokers, and back, all the time. */
+  /** Partitions are reassigned continuously. */
   readonly hasReassignments: boolean
-  /** Voters of the quorum are added and removed all the time. */
+  /** Voters are added and removed continuously. */
   readonly hasVoterChanges: boolean
   /** A client deletes records that others read (DeleteRecords). */
   readonly deletesRecords: boolean
-  /** The first topic's max.message.bytes. A client sends batches of about that size, unless this is 0. */
+  /**
+   * The first topic's max.message.bytes. A client sends batches of about that size, unless this is
+   * 0.
+   */
   readonly giantBytes: number
   /** This is null if cleaners are off and records have no keys. */
   readonly compaction: CompactionProfile | null
   /** This is null if no client uses transactions. */
   readonly transactions: TransactionProfile | null
-  /** This is null if no client speaks the protocols of consumer groups and share groups. */
+  /** Null if no client uses the consumer group or share group protocol. */
   readonly groups: GroupProfile | null
-  /** This is null if no operator touches the machines. */
+  /** Null if there are no operator actions. */
   readonly operators: OperatorProfile | null
 }
 
@@ -150,9 +159,11 @@ type Topic = Swarm['topics'][number]
 
 export interface CompactionProfile {
   readonly keys: KeyProfile
-  /** An administrator changes cleanup.policy of topics all the time. */
+  /** An administrator keeps changing the topics' cleanup.policy. */
   readonly changesPolicies: boolean
-  /** The time of a turn of a node's event loop. A cleaner's pass takes many turns, so faults strike within it. */
+  /**
+   * The duration of an event loop iteration. A cleaner pass spans many, so faults can interrupt it.
+   */
   readonly turnUs: number
 }
 
@@ -164,7 +175,7 @@ export interface TransactionProfile {
   readonly sweepMs: number
   readonly writers: number
   readonly pauseMaxMs: number
-  /** One more writer uses the transactional id of the first. */
+  /** An additional writer shares the first writer's transactional ID. */
   readonly hasRival: boolean
   readonly copiers: number
   /** Some requests arrive a second time, up to five seconds later. */
@@ -175,7 +186,7 @@ export interface TransactionProfile {
 
 const ms = 1000
 
-/** A third of the seeds have transactions, unless `transactions` decides it. */
+/** A third of the seeds have transactions, unless `transactions` overrides that. */
 export function drawSwarm(streams: Streams, nodeCount: number, transactions?: boolean): Swarm {
   let swarm = drawCluster(streams.cluster, nodeCount)
   if (streams.storage.chance(1, 3)) swarm = withStorageStress(swarm, streams.storage)
@@ -198,7 +209,10 @@ export function drawSwarm(streams: Streams, nodeCount: number, transactions?: bo
   return swarm
 }
 
-/** Gives the links a bandwidth, for good, and the first topic batches that need more than three seconds on them. */
+/**
+ * Limits link bandwidth for the whole run, and gives the first topic batches that take more than
+ * three seconds to transfer.
+ */
 export function withNarrowLinks(swarm: Swarm): Swarm {
   const giantBytes = 400_000
   const limit = [{ name: 'max.message.bytes', value: String(giantBytes) }]
@@ -213,8 +227,8 @@ export function withNarrowLinks(swarm: Swarm): Swarm {
 }
 
 /**
- * Takes the time-outs out of the settings, so that nodes suspect each other by what their links have shown. They also
- * choose their own intervals, which grow while they are idle.
+ * Removes the configured timeouts, so that nodes use adaptive failure detection and choose their
+ * own heartbeat and fetch intervals, which grow while idle.
  */
 export function withoutTimeouts(swarm: Swarm): Swarm {
   const properties = new Map(swarm.properties)
@@ -226,8 +240,9 @@ export function withoutTimeouts(swarm: Swarm): Swarm {
 }
 
 /**
- * Lets some jobs, or all, run in threads that take a while. Topics that encode anew make a job of every batch, also of
- * a transactional one. The first topic does not, because its largest batches must keep their size.
+ * Runs some or all jobs in simulated worker threads with delays. Topics that recompress create a
+ * job for every batch, including transactional ones. The first topic does not recompress, because
+ * its largest batches must keep their size.
  */
 export function withThreads(swarm: Swarm, random: Prng): Swarm {
   const threads = {
@@ -260,7 +275,7 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
     ['offsets.commit.timeout.ms', String(random.pick([300, 5_000]))],
     ['replica.high.watermark.checkpoint.interval.ms', String(random.pick([300, 2_000, 5_000]))],
     ['log.flush.offset.checkpoint.interval.ms', String(random.pick([700, 3_000, 60_000]))],
-    // Segments cannot be smaller than 1 MiB, so they roll by their age.
+    // Segments cannot be smaller than 1 MiB, so roll them by age.
     ['log.roll.ms', String(random.pick([400, 3_000, 604_800_000]))],
     ['log.cleaner.enable', 'false'],
     ['log.index.interval.bytes', String(random.pick([200, 4_096]))],
@@ -360,7 +375,7 @@ export const calmNetwork: NetworkProfile = {
   repeatOneIn: 0,
 }
 
-/** Adds deleted records, retention, batches of the largest size, and faults that change what a node has stored. */
+/** Adds DeleteRecords, retention, maximum-size batches, and faults that modify stored data. */
 function withStorageStress(swarm: Swarm, random: Prng): Swarm {
   const deletesRecords = random.chance(1, 2)
   const retains = random.chance(1, 2)
@@ -395,7 +410,7 @@ const drawRetention = (random: Prng) => [
 /** The values of cleanup.policy that topics have and change between. */
 export const cleanupPolicies = ['compact', 'delete', 'compact,delete'] as const
 
-/** Adds cleaners that run all the time, on young segments and few keys. */
+/** Adds frequent compaction, with short-lived segments and few keys. */
 function withCompaction(swarm: Swarm, random: Prng): Swarm {
   const properties = new Map([
     ...swarm.properties,
@@ -405,7 +420,7 @@ function withCompaction(swarm: Swarm, random: Prng): Swarm {
     ['log.cleaner.delete.retention.ms', random.pick(['0', '500', '86400000'])],
     ['log.cleaner.min.compaction.lag.ms', random.pick(['0', '0', '0', '800'])],
     ['log.segment.delete.delay.ms', random.pick(['0', '300', '60000'])],
-    // This default also holds for __consumer_offsets.
+    // This default also applies to __consumer_offsets.
     ['log.roll.ms', String(random.pick([150, 400, 3_000]))],
     ['log.retention.check.interval.ms', String(random.pick([200, 1_000]))],
   ])
@@ -426,7 +441,9 @@ const drawPolicy = (random: Prng) => [
   { name: 'segment.ms', value: String(random.pick([100, 300, 1_000])) },
 ]
 
-/** Adds transactional clients. They take the place of some others, so that the seed costs about the same. */
+/**
+ * Adds transactional clients. They replace some others, to keep the seed's CPU time about the same.
+ */
 function withTransactions(swarm: Swarm, random: Prng): Swarm {
   const level = random.pick([0, 1, 2, 2, 2, 2, 2, 2])
   const hangs = level === 2 && random.chance(1, 5)
@@ -443,12 +460,14 @@ function withTransactions(swarm: Swarm, random: Prng): Swarm {
     ['transactional.id.expiration.ms', random.pick(['1000', '604800000', '604800000'])],
   ])
   const copiers = random.pick([0, 0, 2])
-  // Without verification any late batch of version 1 may hang, so only the stray client speaks that version then.
+  // Without verification, any late version 1 batch may hang, so only the hanging transaction client
+  // uses that version.
   const versions = ([1, 2] as const).filter(version => (version === 1 ? !hangs : level === 2))
   return {
     ...swarm,
     properties,
-    // A transaction needs several partitions at once, so few would end between faults at their full pace.
+    // A transaction needs several partitions to be available, so few would complete at the full
+    // fault rate.
     faults: swarm.faults.map(series => ({ ...series, gapMaxMs: 2 * series.gapMaxMs })),
     producers: 1,
     plainProducers: Math.min(swarm.plainProducers, 1),
@@ -475,8 +494,8 @@ function withConfigs(topic: Topic, more: Topic['configs']): Topic {
 }
 
 /**
- * Settings that a broker may come back with, whatever the others have. None of them decides which records are
- * committed, and none makes an election faster than the quorum's fetch timeout, which all nodes have in common.
+ * Returns settings that a broker may restart with, independently of the others. None affects which
+ * records are committed, or makes an election faster than the shared quorum fetch timeout.
  */
 export function drawOtherSettings(random: Prng): readonly (readonly [string, string])[] {
   const settings: readonly (readonly [string, readonly number[]])[] = [

@@ -3,12 +3,15 @@ import { runOnClones } from '@trimaran/common/testing/held-threads'
 import type { Owner, World } from './world.ts'
 
 export interface ThreadProfile {
-  /** One job in so many runs in a thread, and the others on the loop. */
+  /** One in this many jobs runs in a thread; the rest run on the event loop. */
   readonly lateOneIn: number
   readonly delayMaxUs: number
 }
 
-/** The threads of one process. Jobs overtake each other, wait while the process is paused, and end with it. */
+/**
+ * The worker threads of one process. Jobs can finish out of order, wait while the process is
+ * paused, and die with it.
+ */
 export function simThreads(
   world: World,
   owner: Owner,
@@ -20,7 +23,7 @@ export function simThreads(
       if (!random.chance(1, lateOneIn)) return job.run(input)
       const delayUs = random.between(50, delayMaxUs)
       const due = new Promise<void>(resolve => void world.after(delayUs, owner, resolve))
-      // The input is read late, so that a caller that frees or changes it too early is noticed.
+      // Read the input late, to detect a caller that frees or modifies it too early.
       return due.then((): LateResult<Output> => runOnClones(job, input, delayUs / 1000))
     },
   }

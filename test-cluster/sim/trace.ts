@@ -21,7 +21,7 @@ export class Trace {
   }
 }
 
-/** Formats the fields of a log event in one line. Long values are cut. */
+/** Formats a log event's fields on one line, truncating long values. */
 export function fieldsText(fields: Readonly<Record<string, unknown>>): string {
   const parts = Object.entries(fields).map(([key, value]) => `${key}=${valueText(value)}`)
   return parts.join(' ')

@@ -19,7 +19,7 @@ export interface TransactionSetting {
   readonly random: Prng
 }
 
-/** The transactional clients of a seed. They write to the topics of the other clients, between the plain records. */
+/** The transactional clients of a seed. They share topics with the non-transactional clients. */
 export class TransactionWorkload {
   readonly clients = new Map<string, { run(): Promise<void> }>()
   readonly #writers: Writer[] = []
@@ -80,7 +80,10 @@ export class TransactionWorkload {
     }
   }
 
-  /** Fetches the writers' offsets when all transactions have ended, so that the checker sees one that stays unstable. */
+  /**
+   * Fetches the writers' offsets after all transactions have ended, to detect any that stay
+   * unstable.
+   */
   async fetchOffsets(): Promise<void> {
     for (const writer of this.#writers) await writer.fetchOffset()
   }

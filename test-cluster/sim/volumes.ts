@@ -1,7 +1,10 @@
 import { ClusterError, type Prng } from '@trimaran/common'
 import type { SimNode } from './node-host.ts'
 
-/** The reserve is an eighth of this, which holds what coordinators and checkpoints write in some seconds. */
+/**
+ * The reserve is an eighth of this, enough for several seconds of coordinator and checkpoint
+ * writes.
+ */
 const capacityBytes = 8 * 1024 * 1024
 const reserveBytes = capacityBytes / 8
 
@@ -13,7 +16,7 @@ export interface VolumeStrike {
   readonly trace: (what: string) => void
 }
 
-/** The volume of one node, or of each, has so little above its reserve that the producers soon fill it. */
+/** Leaves one or all volumes so little space above the reserve that producers soon fill it. */
 export function shrinkVolume({ victim, nodes, ...strike }: VolumeStrike): boolean {
   const victims = strike.random.chance(1, 2) ? nodes : [victim]
   const struck = victims.filter(node =>
@@ -22,7 +25,10 @@ export function shrinkVolume({ victim, nodes, ...strike }: VolumeStrike): boolea
   return struck.length > 0
 }
 
-/** Another program takes the volume to its last bytes, so that a write is cut short and has to wait. */
+/**
+ * Simulates another program filling the volume completely, so that a write is partial and must
+ * wait.
+ */
 export function crowdVolume({ victim, ...strike }: VolumeStrike): boolean {
   if (!victim.isUp || victim.isStopping) return false
   return leaveFree(victim, strike.random.between(0, 300), strike)
@@ -48,13 +54,16 @@ export function growVolume({ disks: { logs } }: SimNode): void {
   logs.foreignBytes = 0
 }
 
-/** Stands in for the ballast, with which a real node stops and starts. The volume stays full. */
+/** Simulates releasing the ballast file, which lets a real node stop and start on a full volume. */
 export function freeBallast({ disks: { logs } }: SimNode): void {
   const foreignBytesMax = Math.max(0, capacityBytes - logs.usedBytes - reserveBytes * 0.75)
   logs.foreignBytes = Math.min(logs.foreignBytes, foreignBytesMax)
 }
 
-/** Returns true if the node has halted because it was stopped, and its last writes did not fit even so. */
+/**
+ * True if the node halted during shutdown because its final writes did not fit, despite the
+ * ballast.
+ */
 export const gaveUpAtStop = (node: SimNode, error: unknown): boolean =>
   node.isStopping &&
   node.hadSmallVolume &&

@@ -1,4 +1,6 @@
-/** The child of a `SimulatorProcess`: it answers the options of a simulation with its outcome. */
+/**
+ * The child of a `SimulatorProcess`. It receives simulation options and responds with the outcome.
+ */
 import { flushCompileCache } from 'node:module'
 import { runSeed } from './run-seed.ts'
 import type { SimulationOptions } from './simulation.ts'
@@ -8,7 +10,7 @@ flushCompileCache()
 
 process.on('message', async (options: SimulationOptions) => {
   const outcome = await runSeed(options)
-  // The outcome follows the trace, so that the kill cannot cut the trace short.
+  // Send the outcome after the trace is flushed, so that the kill cannot truncate the trace.
   process.stdout.write('', () => process.send?.(outcome))
 })
 process.on('disconnect', () => process.exit(0))

@@ -18,7 +18,9 @@ import { shuffled } from './shuffled.ts'
 import { cleanupPolicies, type Swarm } from './swarm.ts'
 import { type TransactionSetting, TransactionWorkload } from './transaction-workload.ts'
 
-/** min.insync.replicas of all topics: with fewer replicas, one broker that loses writes is one too many. */
+/**
+ * The min.insync.replicas of all topics. With fewer replicas, one broker's lost writes lose data.
+ */
 const replicasMin = 2
 const replicasMax = 4
 const easeEveryMs = 7_500
@@ -27,7 +29,7 @@ const pauseFactorMax = 16
 const compressions = ['none', 'none', 'none', 'none', 'none', 'none', 'snappy', 'snappy'] as const
 const mostlyCompressed = ['none', 'snappy', 'snappy', 'snappy'] as const
 
-/** The random streams of clients that only some seeds have. Producers and consumers count theirs from 1. */
+/** Random stream numbers for optional clients. Producers and consumers are numbered from 1. */
 const streams = {
   witness: 89,
   policies: 90,
@@ -87,7 +89,7 @@ export class Workload {
     return this.#swarm.hasAdmin ? [...this.topics, churnTopic] : this.topics
   }
 
-  /** The names of clients that have not finished what they began. */
+  /** The names of clients that still have operations in progress. */
   get busy(): readonly string[] {
     const producers = this.producers.filter(({ isIdle }) => !isIdle)
     return [...this.#running, ...producers.map(({ name }) => `${name}'s batches`)]
@@ -98,14 +100,14 @@ export class Workload {
   }
 
   /**
-   * Halves the load at intervals while a recovery lasts. Some seeds write faster than a replica can copy with small
-   * fetches, each of which waits for a slow read and a slow fsync.
+   * Periodically halves the load during recovery. Some seeds write faster than a follower can
+   * replicate with small fetches, each of which waits for a slow read and a slow fsync.
    */
   ease(sinceHealMs: number): void {
     this.#shared.pauseFactor = Math.min(pauseFactorMax, 2 ** Math.floor(sinceHealMs / easeEveryMs))
   }
 
-  /** Nothing new begins; what is under way goes on to its end. */
+  /** Stops starting new operations and lets those in progress finish. */
   drain(): void {
     this.#shared.isDraining = true
   }
@@ -115,7 +117,8 @@ export class Workload {
   }
 
   async #begin(): Promise<void> {
-    // A leader that knows a topic then also knows where the share group begins.
+    // Configure the share group first, so that any leader that knows a topic also has these
+    // configs.
     if (this.groups !== null) await this.groups.admin.configure()
     for (const topic of this.#swarm.topics) await this.admin.create(topic)
     if ((this.#swarm.operators?.founding ?? 'together') !== 'together') {
@@ -167,7 +170,7 @@ export class Workload {
     if (this.#swarm.deletesRecords) this.#spawn('deleter', this.#deleteRecords())
     if (this.#swarm.compaction?.changesPolicies) this.#spawn('policies', this.#changePolicies())
     if (this.#swarm.giantBytes > 0) this.#spawn('giant producer', this.#produceGiants())
-    // Two operators change the voters without knowing of each other.
+    // Two uncoordinated operators change the voters.
     for (let at = 0; at < (this.#swarm.hasVoterChanges ? 2 : 0); at++) {
       this.#spawn(`voters-${at}`, this.#changeVoters(at))
     }
@@ -230,9 +233,9 @@ export class Workload {
   }
 
   /**
-   * The number of replicas that a reassignment has to leave, so that a damaged replica can be replaced. If there were
-   * just min.insync.replicas of them, the damaged one would stay in the ELR: no other replica could join the ISR, and the
-   * controller must be able to count on the members of the ELR.
+   * The minimum replica count after a reassignment, so that a corrupt replica can be replaced. With
+   * only min.insync.replicas replicas, the corrupt one would stay in the ELR because no other could
+   * join the ISR, and the controller must be able to trust ELR members.
    */
   get #replicasKept(): number {
     const rots = this.#swarm.faults.some(
@@ -249,10 +252,11 @@ export class Workload {
     if (this.groups !== null) topics.push(shareStateTopic)
     const nodeIds = [...this.#shared.nodes.keys()]
     while (!this.#shared.isDraining) {
-      // On narrow links a move takes seconds, so a recovery would never see all replicas in sync.
+      // On slow links a reassignment takes seconds, so back off or recovery would never see a full
+      // ISR.
       await client.sleep(random.between(50, 800) * this.#shared.pauseFactor)
       const [topic, partition] = [random.pick(topics), random.between(0, 2)]
-      // Most reassignments run to their end. Some get another target on the way, or are cancelled.
+      // Most reassignments complete. Some are retargeted or canceled midway.
       const steps = random.pick([1, 1, 2, 3])
       for (let step = 0; step < steps; step++) {
         if (this.#shared.isDraining) return
@@ -300,7 +304,7 @@ export class Workload {
     }
   }
 
-  /** Reads all partitions from beginning to end when everything else is over. */
+  /** Reads all partitions from start to end, after all other clients have finished. */
   async readAll(endOf: (topicId: string, partition: number) => number): Promise<void> {
     const client = this.#client('final')
     if (this.#transactions !== null) await this.#transactions.fetchOffsets()

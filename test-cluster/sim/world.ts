@@ -3,9 +3,13 @@ import { Heap, type HeapItem, type Prng } from '@trimaran/common'
 /** An owner of events: a node, or everything that never dies (the world itself, the clients). */
 export class Owner {
   readonly id: number
-  /** The incarnation grows with every death. Events that were planned in an earlier one do not happen. */
+  /**
+   * Incremented each time the process exits. Events scheduled by earlier incarnations are dropped.
+   */
   incarnation = 0
-  /** Until then the owner is paused, as under SIGSTOP: nothing reaches it, and no timer wakes it. */
+  /**
+   * The owner is paused until this time, as by SIGSTOP: it receives no messages and no timers fire.
+   */
   pausedUntilUs = 0
 
   constructor(id: number) {
@@ -15,9 +19,9 @@ export class Owner {
 
 interface Event extends HeapItem {
   atUs: number
-  /** When the event was due before a pause of its owner held it up. */
+  /** When the event was originally due, before any pause of its owner. */
   readonly dueUs: number
-  /** This random number orders events of the same instant, in the same way for the same seed. */
+  /** A seeded random tiebreaker for simultaneous events. */
   readonly tie: number
   readonly sequence: number
   readonly owner: Owner
@@ -25,7 +29,7 @@ interface Event extends HeapItem {
   readonly run: () => void
 }
 
-/** The number of different ties. More would be of no use, since so many events never share an instant. */
+/** The range of tiebreakers, which exceeds the number of events that ever share an instant. */
 const ties = 256
 
 /** Adds a value to an FNV-1a hash. */
@@ -33,21 +37,23 @@ export const mix = (hash: number, value: number): number =>
   Math.imul(hash ^ (value & 0xffff) ^ (value >>> 16), 16777619) >>> 0
 
 /**
- * Runs every promise job there is, now. Node's own entry for native code that called into JavaScript; it must not be
- * called from within a promise job, so the loop runs in a timer's callback (see `Simulation.run`).
+ * Drains the microtask queue synchronously, using Node's entry point for native callers. It must
+ * not be called from a microtask, so the simulation runs in a timer callback (see
+ * `Simulation.run`).
  */
 const runPromiseJobs = (process as unknown as { _tickCallback: () => void })._tickCallback
 
 /**
- * Virtual time: one heap of events in whole microseconds; time moves only when an event is taken. An event belongs to an
- * owner in one of its incarnations. All promises that an event settles run to their end before the next event.
+ * Virtual time: a heap of events with microsecond resolution. Time advances only from one event to
+ * the next. Each event belongs to one incarnation of an owner, and all microtasks that it triggers
+ * run before the next event.
  */
 export class World {
   nowUs = 0
   events = 0
   /** A hash of everything that happened. Two runs of a seed must have the same one. */
   hash = 2166136261
-  /** The owner of the event that runs. */
+  /** The owner of the current event. */
   current: Owner
   readonly outside = new Owner(0)
   readonly #random: Prng
@@ -63,7 +69,7 @@ export class World {
     return this.nowUs / 1000
   }
 
-  /** Plans an event. The result cancels it. */
+  /** Schedules an event and returns a function that cancels it. */
   at(atUs: number, owner: Owner, run: () => void): () => void {
     const dueUs = Math.max(atUs, this.nowUs)
     const event: Event = {
@@ -84,7 +90,9 @@ export class World {
     return this.at(this.nowUs + delayUs, owner, run)
   }
 
-  /** Adds a value to the hash, to tell runs apart whose events have the same times and owners. */
+  /**
+   * Mixes a value into the hash, to distinguish runs whose events have the same times and owners.
+   */
   note(value: number): void {
     this.hash = mix(this.hash, value)
   }
@@ -119,7 +127,7 @@ export class World {
   }
 }
 
-/** Events that a pause has held up come first, in the order in which they were due. */
+/** Events delayed by a pause run first, in their original order. */
 function isBefore(a: Event, b: Event): boolean {
   if (a.atUs !== b.atUs) return a.atUs < b.atUs
   if (a.dueUs !== b.dueUs) return a.dueUs < b.dueUs

@@ -18,7 +18,7 @@ export interface ShareRules {
 export interface Holder {
   readonly name: string
   readonly nodeId: NodeId
-  /** False from the moment that the client gives up the session or its connection. */
+  /** False once the client abandons the session or its connection. */
   readonly isOpen: boolean
 }
 
@@ -26,31 +26,34 @@ interface Lock {
   readonly holder: Holder
   readonly reign: string
   readonly toldAtMs: number
-  /** The lock holds at least until then. */
+  /** The earliest time at which the lock can expire. */
   untilMs: number
 }
 
-/** What clients have seen and done of one record. */
+/** The delivery and acknowledgement history of one record, as observed by clients. */
 interface Fate {
-  /** The highest delivery count, and when the fetch that brought it was sent. */
+  /** The highest delivery count, and the send time of the fetch that returned it. */
   count: number
   countedAtMs: number
   lock: Lock | null
   /** True once a member has sent an accept, a reject or a gap for it. */
   isEnded: boolean
-  /** The time at which a member was told that such an acknowledgement stands. */
+  /** When a member received confirmation of that acknowledgement. */
   confirmedAtMs: number
 }
 
-/** The leader may have seen a fetch that was given up this long before it served another. */
+/** How long after a client abandons a fetch the leader may still process it. */
 const lateMs = 1_000
 
 /**
- * Checks what the members of the share group get and acknowledge.
+ * Checks the records that share group members receive and acknowledge.
  *
- * Q1: one member at a time has the lock of a record, and only it can acknowledge. Q2: a confirmed acknowledgement is
- * committed, and its record never comes again. Q3: a record is done only for a reason. Q4: the delivery count is above
- * the stored one and within the limit, and a leader has stored its epoch before it delivers. Q5: see `unfinished`.
+ * - Q1: at most one member holds a record's lock, and only that member can acknowledge it.
+ * - Q2: a confirmed acknowledgement is committed, and the record is never redelivered.
+ * - Q3: a record is never completed without a valid reason.
+ * - Q4: the delivery count exceeds the stored count and is within the limit, and a leader persists
+ *   its epoch before delivering.
+ * - Q5: see `unfinished`.
  */
 export class Deliveries implements ShareWatch {
   readonly states: ShareStates
@@ -61,13 +64,15 @@ export class Deliveries implements ShareWatch {
   readonly #nowMs: () => number
   readonly #mark: (name: string) => void
   readonly #fates = new Map<StoredShare, Map<Offset, Fate>>()
-  /** Records that were done before any member ended them. A response that explains it may be on its way. */
+  /**
+   * Records completed without a known acknowledgement. A response in flight may still explain them.
+   */
   readonly #unexplained = new Map<Fate, readonly [StoredShare, Offset]>()
-  /** The times at which fetches of each partition were given up. Each may have raised delivery counts. */
+  /** When fetches were abandoned, by partition. Each may have incremented delivery counts. */
   readonly #lostFetches = new Map<PartitionName, number[]>()
-  /** The node that led a partition in an epoch, by `partition epoch`, as far as fetches have met it. */
+  /** The leaders observed by fetches, keyed by `partition epoch`. */
   readonly #leaders = new Map<string, NodeId>()
-  /** How often each node has loaded a share partition, which forgets the locks. */
+  /** How many times each node has loaded a share partition. Loading discards the locks. */
   readonly #loads = new Map<NodeId, number>()
 
   constructor(options: {
@@ -96,10 +101,10 @@ export class Deliveries implements ShareWatch {
 
   undone(share: StoredShare, offset: Offset): void {
     if (this.#fate(share, offset).confirmedAtMs < Infinity)
-      violated('Q2', `${this.#text(share, offset)} was acknowledged, and is stored as available`)
+      violated('Q2', `${this.#text(share, offset)} was acknowledged but is stored as available`)
   }
 
-  /** A member sends a ShareFetch that may bring records of this partition. */
+  /** Called when a member sends a ShareFetch that may return records from this partition. */
   fetching(holder: Holder, name: PartitionName) {
     const sentAtMs = this.#nowMs()
     const share = this.states.get(name)
@@ -113,18 +118,18 @@ export class Deliveries implements ShareWatch {
       acquired: (first: Offset, last: Offset, count: number): void => {
         const now = this.states.get(name)
         if (now === undefined) return
-        // A deposed leader goes on with what it has in memory until it learns of its successor.
+        // A deposed leader keeps serving from memory until it discovers the new leader.
         const isCurrent =
           now === share &&
           leaderEpoch === this.#leaderEpoch(holder.nodeId, name) &&
           leaderEpoch >= Math.max(0, now.leaderEpoch)
-        // A node that has led all the time may go on with the epoch that it has stored.
+        // A node that has remained the leader may keep using its stored epoch.
         const storedBy = this.#leaders.get(`${name} ${now.leaderEpoch}`) ?? holder.nodeId
         const isUnfenced = now.leaderEpoch < 0 || storedBy !== holder.nodeId
         if (isCurrent && isUnfenced && !this.states.mayBeReset)
           violated(
             'Q4',
-            `${name} is served in epoch ${leaderEpoch}, and ${now.leaderEpoch} is stored`,
+            `${name} is served in leader epoch ${leaderEpoch}, but the stored epoch is ${now.leaderEpoch}`,
           )
         const untilMs = sentAtMs + this.#rules.lockMs
         for (let offset = first; offset <= last; offset++) {
@@ -145,30 +150,30 @@ export class Deliveries implements ShareWatch {
     const wrong = (id: string, why: string): never =>
       violated(
         id,
-        `${lock.holder.name} gets ${this.#text(share, offset)} in delivery ${count}, ${why}`,
+        `${lock.holder.name} received ${this.#text(share, offset)} with delivery count ${count}, ${why}`,
       )
     this.counts[count === 1 ? 'shareDeliveries' : 'shareRedeliveries']++
-    if (count < 1 || count > this.#rules.deliveryLimit) wrong('Q4', 'beyond the limit')
-    if (isCurrent && fate.confirmedAtMs <= sentAtMs) wrong('Q2', 'and it was acknowledged')
+    if (count < 1 || count > this.#rules.deliveryLimit) wrong('Q4', 'which is outside the limit')
+    if (isCurrent && fate.confirmedAtMs <= sentAtMs) wrong('Q2', 'but it was already acknowledged')
     const stored = share.records.get(offset)
-    // A response that has taken longer than its lock may be older than what is stored by now.
+    // A response that arrives after its lock expired may be older than the stored state.
     const isFresh = isCurrent && this.#nowMs() < lock.untilMs
     if (isFresh && stored !== undefined && count <= stored.count)
-      wrong('Q4', `and ${stored.count} are stored`)
+      wrong('Q4', `but the stored count is ${stored.count}`)
     const other = fate.lock
     if (
       this.#holds(other, share.name) &&
       other.reign === lock.reign &&
       lock.untilMs > other.toldAtMs
     )
-      wrong('Q1', `while ${other.holder.name} has its lock`)
+      wrong('Q1', `while ${other.holder.name} holds its lock`)
     if (other !== null && other.holder.nodeId !== lock.holder.nodeId)
       this.#mark('share: leader lost with locks held')
     if (other === null || other.untilMs <= lock.untilMs) fate.lock = lock
     if (count > fate.count) Object.assign(fate, { count, countedAtMs: sentAtMs })
   }
 
-  /** A member sends acknowledgements, by offset. The returned function checks the response. */
+  /** Called when a member sends acknowledgements. Returns a function that checks the response. */
   acknowledging(
     holder: Holder,
     name: PartitionName,
@@ -190,7 +195,10 @@ export class Deliveries implements ShareWatch {
       const isOwn = (lock: Lock | null): boolean =>
         this.#holds(lock, name) && lock.holder === holder
       if (errorCode === errorCodes.INVALID_RECORD_STATE && sent.every(({ lock }) => isOwn(lock)))
-        violated('Q1', `${holder.name} has its locks in ${name}, and may not acknowledge`)
+        violated(
+          'Q1',
+          `${holder.name} holds its locks in ${name}, but its acknowledgement was rejected`,
+        )
       if (errorCode !== errorCodes.NONE) return
       for (const { offset, type, fate, lock, ends } of sent) {
         if (this.#log(name)?.mayLack(offset) !== false) continue
@@ -198,7 +206,7 @@ export class Deliveries implements ShareWatch {
         if (isOthers && lock.holder.nodeId === holder.nodeId)
           violated(
             'Q1',
-            `${holder.name} acknowledges ${this.#text(share, offset)}, which ${lock.holder.name} has`,
+            `${holder.name} acknowledged ${this.#text(share, offset)}, which is locked by ${lock.holder.name}`,
           )
         if (type === acknowledgeTypes.renew && lock?.holder === holder && isOwn(lock))
           lock.untilMs = sentAtMs + this.#rules.lockMs
@@ -210,12 +218,16 @@ export class Deliveries implements ShareWatch {
   #confirmed(share: StoredShare, offset: Offset, fate: Fate): void {
     this.counts.shareConfirmed++
     if (share.isDone(offset)) fate.confirmedAtMs = Math.min(fate.confirmedAtMs, this.#nowMs())
-    // A leader ignores what is below its start offset, which passes a poison record even if that write has failed.
+    // The leader ignores offsets below its start offset, which moves past a poison record even if
+    // persisting that fails.
     else if (!this.#mayBePoison(share.name, fate) && !this.states.mayBeReset)
-      violated('Q2', `${this.#text(share, offset)} is confirmed, and not stored so`)
+      violated(
+        'Q2',
+        `the acknowledgement of ${this.#text(share, offset)} was confirmed but not persisted`,
+      )
   }
 
-  /** Q5: names a record of the partition that is neither acknowledged nor archived, or returns null. */
+  /** Q5: describes a record that is neither acknowledged nor archived, or returns null. */
   unfinished(name: PartitionName): string | null {
     const share = this.states.get(name)
     if (share === undefined) return `${name} has no state`
@@ -223,7 +235,7 @@ export class Deliveries implements ShareWatch {
     for (let offset = Math.max(0, share.startOffset); offset < end; offset++) {
       if (share.isDone(offset) || this.#isNotDue(name, offset)) continue
       const fate = this.#fate(share, offset)
-      // A lock that has run out stands even if its write has failed.
+      // A lock expiry takes effect even if persisting it fails.
       if (fate.count > 0 && this.#mayBePoison(name, fate)) continue
       return `${this.#text(share, offset)} is not done after ${fate.count} deliveries`
     }
@@ -234,11 +246,14 @@ export class Deliveries implements ShareWatch {
     for (const [fate, [share, offset]] of this.#unexplained) {
       const { name } = share
       if (fate.isEnded || this.#isNotDue(name, offset) || this.#mayBePoison(name, fate)) continue
-      violated('Q3', `${this.#text(share, offset)} is given up after ${fate.count} deliveries`)
+      violated(
+        'Q3',
+        `${this.#text(share, offset)} was archived after only ${fate.count} deliveries`,
+      )
     }
   }
 
-  /** True if the group need not get the record. */
+  /** True if the record does not have to be delivered to the group. */
   #isNotDue(name: PartitionName, offset: Offset): boolean {
     const log = this.#log(name)
     const batch = log?.batches[log.indexOf(offset)]
@@ -252,13 +267,13 @@ export class Deliveries implements ShareWatch {
     return count + lost.length >= this.#rules.deliveryLimit
   }
 
-  /** True if nothing can have ended the lock by now. */
+  /** True if the lock is certainly still held. */
   #holds(lock: Lock | null, name: PartitionName): lock is Lock {
     if (lock === null || !lock.holder.isOpen || this.#nowMs() >= lock.untilMs) return false
     return lock.reign === this.#reign(lock.holder.nodeId, name)
   }
 
-  /** Changes whenever the node may have forgotten the locks of the partition. */
+  /** Returns a token that changes whenever the node may have discarded the partition's locks. */
   #reign(nodeId: NodeId, name: PartitionName): string {
     const incarnation = this.#log(name)?.mirrors.get(nodeId)?.incarnation
     return [nodeId, incarnation, this.#leaderEpoch(nodeId, name), this.#loads.get(nodeId)].join()

@@ -15,22 +15,25 @@ export interface GroupWatch {
   readonly rules: ShareRules & { readonly sessionTimeoutMs: number }
   nowMs(): number
   mark(name: string): void
-  /** The node of this event has appended a decision about members or share partitions. */
+  /** Called when the current node appends a membership or share state change. */
   deciding(): void
   /** This is null unless the run is traced. */
   readonly trace: ((what: string) => void) | null
 }
 
-/** A member that the group must have in the end. */
+/** A member that must be in the group at the end of the run. */
 export interface Subscriber {
   readonly memberId: string
   subscribes(topic: string): boolean
 }
 
-/** Share partitions write far more often than groups, and would draw all faults on themselves. */
+/** Share state is written far more often than group state, so sample it to spread the faults. */
 const shareWritesPerDecision = 8
 
-/** Checks consumer groups and share groups: each record when it is committed, and each response when it arrives. */
+/**
+ * Checks consumer groups and share groups: each record when it is committed, and each response when
+ * it arrives.
+ */
 export class GroupChecker implements LogWatch {
   readonly members: ToldMembers
   readonly deliveries: Deliveries
@@ -73,7 +76,7 @@ export class GroupChecker implements LogWatch {
     return members.some(({ assigned }) => assigned.some(one => one.startsWith(topicId)))
   }
 
-  /** A node has logged a line. */
+  /** Called for each line that a node logs. */
   logged(nodeId: NodeId, phrase: string, fields: Readonly<Record<string, unknown>>): void {
     if (phrase === 'share partition loaded') this.deliveries.loaded(nodeId)
     if (phrase !== 'group coordinator loaded') return
@@ -124,27 +127,30 @@ export class GroupChecker implements LogWatch {
   }
 
   /**
-   * G6, G7, Q5: in the end a group is stable with just its living members, who have every partition that they subscribe
-   * to and no other, and have dealt with all its records. Returns what is missing, or null.
+   * G6, G7, Q5: a group must eventually be stable and contain exactly its live members, which are
+   * assigned exactly the subscribed partitions and have processed all records. Returns a
+   * description of the first unmet condition, or null.
    */
   unsettled(name: string, subscribers: readonly Subscriber[]): string | null {
     const { type, epoch, targetEpoch, members } = this.members.stored.get(name)
     const ids = subscribers.map(({ memberId }) => memberId)
     if (members.size !== ids.length || !ids.every(id => members.has(id)))
       return `${name} has the members ${[...members.keys()].join(' ')}, not ${ids.join(' ')}`
-    if (targetEpoch < epoch) return `${name} has no target for epoch ${epoch}`
+    if (targetEpoch < epoch) return `${name} has no target assignment for epoch ${epoch}`
     const due = new Map<PartitionName, CommittedLog | undefined>()
     for (const { memberId, subscribes } of subscribers) {
       const member = members.get(memberId)
       if (member?.epoch !== epoch || !member.isStable) return `${memberId} is not reconciled`
       const own = this.#partitionsOf(subscribes)
       const foreign = member.assigned.find(one => !own.has(one))
-      if (foreign !== undefined) return `${memberId} has ${foreign} without a subscription`
+      if (foreign !== undefined)
+        return `${memberId} is assigned ${foreign} without subscribing to it`
       for (const [partition, log] of own) due.set(partition, log)
     }
     const assigned = new Set([...members.values()].flatMap(member => member.assigned))
     for (const [partition, log] of due) {
-      if (!assigned.has(partition)) return `no member of ${name} has ${log?.name ?? partition}`
+      if (!assigned.has(partition))
+        return `no member of ${name} is assigned ${log?.name ?? partition}`
       const left =
         type === 'share' ? this.deliveries.unfinished(partition) : log && this.#unread(name, log)
       if (left) return left

@@ -1,4 +1,7 @@
-/** Reads the records of consumer groups, share groups and share partitions by Kafka's layouts, without the product's decoders. */
+/**
+ * Decodes consumer group, share group and share partition records using Kafka's schemas,
+ * independently of the broker's decoders.
+ */
 import type { Offset, TopicId } from '@trimaran/common'
 import { type DecodedRecord, Reader } from '@trimaran/protocol'
 
@@ -24,7 +27,10 @@ export function partitionOf(name: PartitionName): { topicId: TopicId; partition:
   return { topicId, partition: Number(partition) }
 }
 
-/** Says who has committed an offset. Clients put it into the offset's metadata, since no other field of the record does. */
+/**
+ * Identifies the member that committed an offset. Clients put it in the offset metadata because the
+ * record has no field for it.
+ */
 export interface Signature {
   readonly memberId: string
   readonly epoch: number
@@ -90,7 +96,7 @@ const membershipKeys = new Map<number, readonly [GroupType, MembershipRecord['ki
   [14, ['share', 'current']],
 ])
 
-/** Returns null for a record that no checker of groups needs. */
+/** Returns null for record types that the group checkers do not use. */
 export function readGroupRecord(record: DecodedRecord): OffsetRecord | MembershipRecord | null {
   const key = new Reader(record.key ?? new Uint8Array())
   const keyType = key.int16()

@@ -8,14 +8,14 @@ import {
   type ShareStateRecord,
 } from './records.ts'
 
-/** One share partition in the committed log, from its initialisation until an administrator resets or deletes it. */
+/** The committed state of a share partition, from initialization until it is reset or deleted. */
 export class StoredShare {
   readonly name: PartitionName
   readonly stateEpoch: number
   leaderEpoch = -1
-  /** This is -1 until a leader has written. The groups of a simulation then begin at the earliest offset. */
+  /** -1 until a leader writes it, in which case simulated groups start at the earliest offset. */
   startOffset: Offset
-  /** The records that have a state, from the start offset on. */
+  /** The stored record states, at or above the start offset. */
   readonly records = new Map<Offset, { readonly isDone: boolean; readonly count: number }>()
   /** The offset of its last snapshot in `__share_group_state`. */
   snapshotAt: Offset = -1
@@ -32,23 +32,26 @@ export class StoredShare {
 }
 
 export interface ShareWatch {
-  /** The log now says that the record needs no further delivery, or that it does after all. */
+  /** Called when a record is stored as completed (`done`) or as available again (`undone`). */
   done(share: StoredShare, offset: Offset): void
   undone(share: StoredShare, offset: Offset): void
   isDeleted(topicId: TopicId): boolean
 }
 
 /**
- * Folds the committed records of `__share_group_state`, for the one share group of a simulation.
+ * Replays the committed records of `__share_group_state` for the simulation's only share group.
  *
- * Q4: epochs and the start offset never fall, and only an administrator takes progress back. Runs are in order, apart,
- * and within the delivery limit. P14: the topic keeps the last snapshot of each share partition.
+ * - Q4: epochs and the start offset never decrease, and only an administrator can undo progress.
+ *   State batches are ordered, disjoint and within the delivery limit.
+ * - P14: the topic retains the latest snapshot of each share partition.
  */
 export class ShareStates {
-  /** True once an administrator has asked to change or delete offsets. */
+  /** True once an administrator has requested to alter or delete offsets. */
   mayBeReset = false
   readonly #shares = new Map<PartitionName, StoredShare>()
-  /** The living share partitions of each partition of the topic, and the offset below which its records may go. */
+  /**
+   * For each state topic partition: its live share partitions, and the offset it may be pruned to.
+   */
   readonly #logs = new Map<CommittedLog, { shares: Set<StoredShare>; needless: Asked }>()
   readonly #deliveryLimit: number
   readonly #watch: ShareWatch
@@ -78,7 +81,9 @@ export class ShareStates {
     needless.below = Math.min(offset + 1, ...[...shares].map(({ snapshotAt }) => snapshotAt))
   }
 
-  /** To P14, what no share partition needs is as good as asked for by DeleteRecords. */
+  /**
+   * For P14, pruning records that no share partition needs is treated as a DeleteRecords request.
+   */
   #watchPruning(log: CommittedLog) {
     const watched = { shares: new Set<StoredShare>(), needless: { below: 0 } }
     log.asked.add(watched.needless)
@@ -92,10 +97,10 @@ export class ShareStates {
     if (value?.stateEpoch === null) return before ?? violated('Q4', `${name} has no snapshot`)
     if (before !== undefined && value?.stateEpoch === before.stateEpoch) return before
     if (before !== undefined && value !== null && value.stateEpoch < before.stateEpoch)
-      violated('Q4', `the state epoch of ${name} falls to ${value.stateEpoch}`)
+      violated('Q4', `the state epoch of ${name} decreased to ${value.stateEpoch}`)
     const hasProgress = before !== undefined && (before.startOffset > 0 || before.records.size > 0)
     if (hasProgress && !this.mayBeReset && !this.#watch.isDeleted(record.topicId))
-      violated('Q4', `${name} loses its state, and no administrator has asked for that`)
+      violated('Q4', `${name} lost its state without an administrator's request`)
     return (
       value && new StoredShare(name, value.stateEpoch, this.mayBeReset ? value.startOffset : -1)
     )
@@ -108,10 +113,13 @@ export class ShareStates {
     if (falls(leaderEpoch, share.leaderEpoch))
       violated(
         'Q4',
-        `the leader epoch of ${name} falls from ${share.leaderEpoch} to ${leaderEpoch}`,
+        `the leader epoch of ${name} decreased from ${share.leaderEpoch} to ${leaderEpoch}`,
       )
     if (falls(startOffset, share.startOffset))
-      violated('Q4', `the start of ${name} falls from ${share.startOffset} to ${startOffset}`)
+      violated(
+        'Q4',
+        `the start offset of ${name} decreased from ${share.startOffset} to ${startOffset}`,
+      )
     share.leaderEpoch = Math.max(share.leaderEpoch, leaderEpoch)
     for (let offset = Math.max(0, share.startOffset); offset < startOffset; offset++) {
       this.#watch.done(share, offset)
@@ -125,7 +133,7 @@ export class ShareStates {
       if (first < end || last < first || count > this.#deliveryLimit)
         violated(
           'Q4',
-          `${name} has the run ${first}–${last}, delivered ${count} times, after ${end - 1}`,
+          `${name} has an invalid state batch ${first}–${last} with delivery count ${count} after offset ${end - 1}`,
         )
       if (isSnapshot) end = last + 1
       for (let offset = Math.max(first, share.startOffset); offset <= last; offset++) {

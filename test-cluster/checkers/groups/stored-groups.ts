@@ -16,7 +16,7 @@ import { partitionName } from './records.ts'
 export interface Member extends Current {
   readonly instanceId: string | null
   readonly target: readonly PartitionName[]
-  /** The assigned partitions and those in revocation, each with the member epoch from which its commits count. */
+  /** Assigned and revoking partitions, each with the first member epoch that may commit to it. */
   readonly owned: ReadonlyMap<PartitionName, number>
 }
 
@@ -30,14 +30,16 @@ export interface Group {
 
 /** The states that may explain the response to one request. */
 export interface Truths {
-  /** All states from what the node knew when it was asked. A deposed coordinator knows an old one. */
+  /**
+   * All states since the node's high watermark at request time, which is stale if it was deposed.
+   */
   known(): Group[]
-  /** All states from what was committed when it was asked. */
+  /** All states since the one that was committed at request time. */
   current(): Group[]
 }
 
 export interface MemberWatch {
-  /** A committed record has changed a member. `after` is null if it has removed it. */
+  /** Called when a committed record changes a member. `after` is null if the member was removed. */
   changed(change: {
     readonly group: string
     readonly memberId: string
@@ -47,7 +49,7 @@ export interface MemberWatch {
   }): void
 }
 
-/** A consumer group begins at epoch 1, without a record of that. */
+/** A consumer group starts at epoch 1, although no record stores that. */
 const noGroup: Group = { type: null, epoch: 0, targetEpoch: 1, members: new Map() }
 
 const newMember: Member = {
@@ -61,7 +63,9 @@ const newMember: Member = {
   owned: new Map(),
 }
 
-/** KIP-1251: an older epoch may commit the partitions that the member has had since then. */
+/**
+ * KIP-1251: a member may commit with an older epoch for partitions it has owned since that epoch.
+ */
 export function mayCommit(group: Group, by: Signature, partition: number): boolean {
   const member = group.members.get(by.memberId)
   if (member === undefined) return false
@@ -74,18 +78,23 @@ export const memberText = (member: Member | undefined): string =>
     ? 'no member'
     : `epoch ${member.epoch} with [${member.assigned.join(' ')}], revoking [${member.revoking.join(' ')}]`
 
-/** The last owner of a partition. A static member owns by its instance id, so that its successor inherits. */
+/**
+ * The last owner of a partition. Static members are identified by instance ID, so that a
+ * replacement inherits the partition.
+ */
 interface Grant {
   readonly owner: string
   readonly epoch: number
 }
 
 /**
- * Folds the committed records of consumer groups and share groups.
+ * Replays the committed records of consumer groups and share groups.
  *
- * G1: a partition has one owner at a time, and each new owner gets it in a later epoch. G2: member epoch ≤ assignment
- * epoch ≤ group epoch, and none falls. G3: an offset is stored only for an epoch that may commit it. G4: it never goes
- * back. G7: a target has a partition once.
+ * - G1: a partition has one owner at a time, and each new owner receives it in a later epoch.
+ * - G2: member epoch ≤ assignment epoch ≤ group epoch, and none decreases.
+ * - G3: an offset is stored only for a member epoch that may commit it.
+ * - G4: a committed offset never decreases.
+ * - G7: a target assignment contains each partition at most once.
  */
 export class StoredGroups {
   readonly #groups = new Map<string, Timeline<Group>>()
@@ -144,16 +153,22 @@ export class StoredGroups {
     this.#watch.changed({ group, memberId, before: member, after, leaderEpoch })
   }
 
-  /** One decision is one batch, so the rules that tie several records together hold at the end of each. */
+  /**
+   * Checks the rules that span several records. Each state change is one batch, so they hold at
+   * batch boundaries.
+   */
   checkWhole(name: string): void {
     const { type, epoch, targetEpoch, members } = this.get(name)
     if (type === null) return
     if (targetEpoch > Math.max(1, epoch))
-      violated('G2', `${name} is at epoch ${epoch}, and its target at ${targetEpoch}`)
+      violated('G2', `${name} is at epoch ${epoch}, but its target assignment is at ${targetEpoch}`)
     const targeted = new Set<PartitionName>()
     for (const [memberId, member] of members) {
       if (member.epoch > targetEpoch)
-        violated('G2', `${memberId} is at epoch ${member.epoch}, its target at ${targetEpoch}`)
+        violated(
+          'G2',
+          `${memberId} is at epoch ${member.epoch}, but the target assignment is at ${targetEpoch}`,
+        )
       for (const partition of type === 'consumer' ? member.target : []) {
         if (targeted.has(partition)) violated('G7', `the target of ${name} has ${partition} twice`)
         targeted.add(partition)
@@ -168,26 +183,29 @@ export class StoredGroups {
     // The log does not have every generation of a classic group.
     if (by !== null && state.type === 'consumer' && !mayCommit(state, by, partition)) {
       const member = memberText(state.members.get(by.memberId))
-      violated('G3', `${by.memberId} commits ${place} in epoch ${by.epoch}, and is ${member}`)
+      violated(
+        'G3',
+        `${by.memberId} committed ${place} in epoch ${by.epoch}, but its state is: ${member}`,
+      )
     }
     if (isTransactional) return
     const last = this.#commits.get(place)
     this.#commits.set(place, value)
     if (by === null || !value || last?.signature?.topicId !== by.topicId) return
     if (value.offset < last.offset)
-      violated('G4', `${by.memberId} takes ${place} back from ${last.offset} to ${value.offset}`)
+      violated('G4', `${by.memberId} rewound ${place} from ${last.offset} to ${value.offset}`)
   }
 
   #next(group: Group, record: MembershipRecord): Group {
     if (record.kind === 'epoch' && record.value === null) {
-      if (group.members.size > 0) violated('G9', `${record.group} ends, and its members do not`)
+      if (group.members.size > 0) violated('G9', `${record.group} was deleted while it had members`)
       this.#grants.delete(record.group)
       return noGroup
     }
     if (record.kind === 'epoch' || record.kind === 'targetEpoch') {
       const { kind, value } = record
       if (value !== null && value > 0 && value < group[kind])
-        violated('G2', `the ${kind} of ${record.group} falls from ${group[kind]} to ${value}`)
+        violated('G2', `the ${kind} of ${record.group} decreased from ${group[kind]} to ${value}`)
       return value === null ? group : { ...group, [kind]: value }
     }
     const members = new Map(group.members)
@@ -196,7 +214,8 @@ export class StoredGroups {
     const member = known ?? newMember
     if (record.kind === 'member' && record.value === null) members.delete(record.memberId)
     else if (record.kind === 'member') members.set(record.memberId, { ...member, ...record.value })
-    else if (known === undefined) violated('G9', `${record.memberId} is assigned, and no member`)
+    else if (known === undefined)
+      violated('G9', `${record.memberId} has an assignment but is not a member`)
     else if (record.kind === 'target')
       members.set(record.memberId, { ...member, target: record.value ?? [] })
     else if (record.value === null)
@@ -212,9 +231,9 @@ export class StoredGroups {
     current: Current,
   ): Member {
     const { epoch, assigned, revoking } = current
-    // A static member is at -2 while it is away, and at 0 when it returns.
+    // A static member has epoch -2 after it leaves, and epoch 0 when it rejoins.
     if (epoch > 0 && epoch < before.epoch)
-      violated('G2', `the epoch of ${memberId} falls from ${before.epoch} to ${epoch}`)
+      violated('G2', `the epoch of ${memberId} decreased from ${before.epoch} to ${epoch}`)
     if (type === 'share') return { ...before, ...current }
     if (revoking.length > 0 && before.epoch > 0 && epoch !== before.epoch)
       violated('G1', `${memberId} gets epoch ${epoch} before it has revoked ${revoking.join(' ')}`)
@@ -222,9 +241,9 @@ export class StoredGroups {
     for (const partition of [...assigned, ...revoking]) {
       for (const [other, member] of group.members) {
         if (other !== memberId && member.owned.has(partition))
-          violated('G1', `${partition} goes to ${memberId} while ${other} has it`)
+          violated('G1', `${partition} was assigned to ${memberId} while ${other} owned it`)
       }
-      // A partition that a member gets back while it revokes it has had no other owner.
+      // A partition that is reassigned to the member revoking it has had no other owner.
       const since =
         before.owned.get(partition) ?? this.#grant(name, partition, before, memberId, epoch)
       owned.set(partition, epoch < 0 ? 0 : since)
@@ -232,7 +251,7 @@ export class StoredGroups {
     return { ...before, ...current, owned }
   }
 
-  /** Returns the epoch from which the new owner's commits count. */
+  /** Returns the first epoch in which the new owner may commit. */
   #grant(
     name: string,
     partition: PartitionName,
@@ -247,7 +266,7 @@ export class StoredGroups {
     if (former !== undefined && former.owner !== owner && former.epoch >= epoch)
       violated(
         'G1',
-        `${partition} goes to ${owner} in epoch ${epoch}, and ${former.owner} got it in ${former.epoch}`,
+        `${partition} was assigned to ${owner} in epoch ${epoch}, but to ${former.owner} in epoch ${former.epoch}`,
       )
     grants.set(partition, { owner, epoch: Math.max(epoch, former?.epoch ?? 0) })
     return epoch

@@ -5,13 +5,13 @@ import type { GroupType, PartitionName, Signature } from './records.ts'
 import type { Group, Member, MemberWatch } from './stored-groups.ts'
 import { mayCommit, memberText, StoredGroups } from './stored-groups.ts'
 
-/** A client of the new protocols, as it sees itself. */
+/** The client-side state of a KIP-848 or KIP-932 group member. */
 export interface Participant {
   readonly type: GroupType
   readonly group: string
   readonly memberId: string
   readonly instanceId: string | null
-  /** The partitions that it may be reading. It is empty for a member of a share group, which revokes nothing. */
+  /** The partitions that it may be reading. Empty for share group members, which never revoke. */
   readonly held: readonly PartitionName[]
 }
 
@@ -24,17 +24,17 @@ export interface HeartbeatSent {
 export interface HeartbeatTold {
   readonly errorCode: number
   readonly epoch: number
-  /** The assignment of the response or, if it has none, the one that the member keeps. */
+  /** The assignment in the response or, if there is none, the member's current assignment. */
   readonly assigned: readonly PartitionName[]
 }
 
 interface Session {
   readonly participant: Participant
-  /** The last heartbeat that a coordinator has accepted: its leader epoch, and when it was sent. */
+  /** The leader epoch and send time of the last heartbeat that a coordinator accepted. */
   heard: { readonly leaderEpoch: number; readonly atMs: number } | null
 }
 
-/** These errors say nothing about the group, and a client tries again. */
+/** Retriable errors that carry no information about the group. */
 const passing: ReadonlySet<number> = new Set([
   errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
   errorCodes.COORDINATOR_NOT_AVAILABLE,
@@ -44,10 +44,12 @@ const passing: ReadonlySet<number> = new Set([
 const isSame = (a: readonly string[], b: readonly string[]): boolean => a.join() === b.join()
 
 /**
- * Checks the responses to members of consumer groups and share groups against the committed log.
+ * Checks the responses to consumer group and share group members against the committed log.
  *
- * G9: each response is true of a committed state. G11: an error has its reason in one. G12: a partition is not taken from
- * a member that still holds it, unless the member is removed. G13: a member keeps its place for its session.
+ * - G9: each response matches a committed state.
+ * - G11: each error is justified by a committed state.
+ * - G12: a partition is not taken from a member that still holds it, unless the member is removed.
+ * - G13: a member is not removed before its session times out.
  */
 export class ToldMembers implements MemberWatch {
   readonly stored = new StoredGroups(this)
@@ -67,7 +69,7 @@ export class ToldMembers implements MemberWatch {
     if (after !== null) {
       const isTaken = (one: string): boolean => before.owned.has(one) && !after.owned.has(one)
       const taken = session.participant.held.find(isTaken)
-      if (taken !== undefined) violated('G12', `${memberId} loses ${taken}, which it still reads`)
+      if (taken !== undefined) violated('G12', `${memberId} lost ${taken} while still reading it`)
       return
     }
     const { heard } = session
@@ -79,8 +81,9 @@ export class ToldMembers implements MemberWatch {
   }
 
   /**
-   * A member sends a heartbeat. The returned function checks the response, and returns false if it is an outdated
-   * assignment: as in Kafka, a deposed coordinator tells those until it learns of its successor.
+   * Called when a member sends a heartbeat. The returned function checks the response and returns
+   * false for a stale assignment. As in Kafka, a deposed coordinator returns those until it
+   * discovers its successor.
    */
   heartbeat(
     nodeId: NodeId,
@@ -106,7 +109,7 @@ export class ToldMembers implements MemberWatch {
         const states = new Set(truths.known().map(one => memberText(one.members.get(memberId))))
         violated(
           errorCode === errorCodes.NONE ? 'G9' : 'G11',
-          `node ${nodeId} answers epoch ${sent.epoch} of ${memberId} in ${group} with ${what}; by the log it is ${[...states].join(', then ')}`,
+          `node ${nodeId} responded to epoch ${sent.epoch} of ${memberId} in ${group} with ${what}, but the log has ${[...states].join(', then ')}`,
         )
       }
       if (errorCode !== errorCodes.NONE || sent.epoch < 0) return true
@@ -115,7 +118,7 @@ export class ToldMembers implements MemberWatch {
     }
   }
 
-  /** A member of a consumer group commits offsets. The returned function checks the error of each partition. */
+  /** Called when a member commits offsets. The returned function checks each partition's error. */
   commit(
     nodeId: NodeId,
     group: string,
@@ -129,12 +132,12 @@ export class ToldMembers implements MemberWatch {
       if (truths.known().some(state => partitions.some(one => !mayCommit(state, by, one)))) return
       violated(
         'G11',
-        `node ${nodeId} answers a commit of ${by.memberId} in epoch ${by.epoch} with ${errorInfo(errorCode).name}`,
+        `node ${nodeId} rejected a valid commit by ${by.memberId} in epoch ${by.epoch} with ${errorInfo(errorCode).name}`,
       )
     }
   }
 
-  /** An administrator describes a group. The returned function checks the epochs of the group and of its members. */
+  /** Called when a group is described. The returned function checks the group and member epochs. */
   describing(
     nodeId: NodeId,
     group: string,
@@ -164,13 +167,14 @@ function isExplained(
   const member = state.members.get(memberId)
   switch (told.errorCode) {
     case errorCodes.NONE:
-      // A static member that leaves for a moment keeps its place.
+      // A static member that leaves temporarily stays in the group.
       if (sent.epoch < 0) return member?.epoch === sent.epoch
       return member?.epoch === told.epoch && isSame(member.assigned, told.assigned)
     case errorCodes.FENCED_MEMBER_EPOCH:
       return member !== undefined && isFenced(member, sent, type)
     case errorCodes.UNKNOWN_MEMBER_ID:
-      // The join of a share group waits for the state of its partitions, and the session may end meanwhile.
+      // Joining a share group waits for partition state, and the session may expire in the
+      // meantime.
       return member === undefined && (sent.epoch !== 0 || type === 'share')
     case errorCodes.GROUP_ID_NOT_FOUND:
       return state.type !== type && (sent.epoch !== 0 || type === 'consumer')
@@ -187,7 +191,10 @@ function isExplained(
   }
 }
 
-/** The previous epoch stands for a lost response, if the member holds nothing that it should not. */
+/**
+ * The previous epoch is accepted, as a response may have been lost, if the member owns only
+ * assigned partitions.
+ */
 function isFenced(member: Member, { epoch, owned }: HeartbeatSent, type: GroupType): boolean {
   if (epoch <= 0 || epoch === member.epoch) return false
   if (epoch > member.epoch || epoch !== member.previousEpoch) return true

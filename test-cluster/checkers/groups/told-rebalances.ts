@@ -5,13 +5,16 @@ import type { StoredGroups } from './stored-groups.ts'
 type Rebalanced = Extract<ClusterEvent, { kind: 'group.rebalanced' }>
 
 /**
- * J1 for consumer groups and share groups, whose rebalances may span many epochs: each one that the journal tells has
- * ended in a committed state, and the state in which a group settles is told.
+ * Checks J1 for consumer groups and share groups, whose rebalances may span many epochs. Every
+ * rebalance event must match a committed state, and the final stable state must have an event.
  */
 export class ToldRebalances {
   readonly #stored: StoredGroups
   readonly #rebalances: Rebalanced[] = []
-  /** The groups whose coordinator has moved since their last rebalance. The former one may not have told its last. */
+  /**
+   * Groups whose coordinator changed since their last rebalance. The previous coordinator may not
+   * have emitted its last event.
+   */
   readonly #moved = new Set<string | undefined>()
 
   constructor(stored: StoredGroups) {
@@ -25,7 +28,7 @@ export class ToldRebalances {
     this.#rebalances.push(event)
   }
 
-  /** Returns what is missing until the journal has the state in which the group is now, or null. */
+  /** Returns an error message if no event reports the group's current state, and otherwise null. */
   untold(name: string): string | null {
     const { epoch, members } = this.#stored.get(name)
     // As in Kafka, a member whose regex matches no topic joins without a rebalance.
@@ -33,13 +36,14 @@ export class ToldRebalances {
       ({ previousEpoch, target }) => previousEpoch > 0 || target.length > 0,
     ).length
     if (rebalanced === 0 && members.size > 0) return null
-    // A classic generation counts: a group that converts keeps it as its epoch, without a rebalance.
+    // Classic generations count, because a migrated group keeps its generation as its epoch without
+    // rebalancing.
     const isTold = this.#toldOf(name).some(
       one => one.generation === epoch && one.members >= rebalanced && one.members <= members.size,
     )
     return isTold || this.#moved.has(name)
       ? null
-      : `J1: no event tells that ${name} is stable in epoch ${epoch}`
+      : `J1: no event reports that ${name} is stable in epoch ${epoch}`
   }
 
   atEnd(name: string): void {
@@ -50,7 +54,7 @@ export class ToldRebalances {
       if (type !== 'classic' && !states.has(`${generation} ${size}`))
         violated(
           'J1',
-          `an event tells epoch ${generation} of ${name} with ${size} members, which it never had`,
+          `an event reports epoch ${generation} of ${name} with ${size} members, but that state was never committed`,
         )
     }
   }

@@ -11,10 +11,10 @@ import {
 import type { Identity, StateName, StateRecord } from './records.ts'
 import { Timeline } from './timeline.ts'
 
-/** One transaction, as the committed records of its coordinator tell it. */
+/** One transaction, reconstructed from its coordinator's committed records. */
 export interface Transaction {
   readonly name: string
-  /** The identity that its data has. */
+  /** The producer ID and epoch of its data batches. */
   readonly identity: Identity
   partitions: readonly string[]
   /** This is null until a Prepare record is committed. The epoch is that of the markers. */
@@ -27,7 +27,7 @@ export interface TransactionalId {
   /** A value is null while the id is unknown or expired. */
   readonly records: Timeline<StateRecord | null>
   running: Transaction | null
-  /** The newest transaction, until InitProducerId or expiry makes the coordinator forget its outcome. */
+  /** The latest transaction, until InitProducerId or expiration discards its outcome. */
   newest: Transaction | null
   /** The identity that InitProducerId has replaced, while the id is still Empty. */
   replaced: Identity | null
@@ -57,10 +57,11 @@ export const recordText = (record: StateRecord | null): string =>
     : `${record.state} ${identityText(record)} [${record.partitions.toSorted().join(' ')}]`
 
 /**
- * Folds the committed records of `__transaction_state`.
+ * Replays the committed records of `__transaction_state`.
  *
- * V4: the records of an id follow the state machine. T8: a record raises the epoch by one at most, and the producer id
- * changes only when its epochs are used up.
+ * - V4: the records of a transactional ID follow the state machine.
+ * - T8: a record bumps the epoch by at most one, and the producer ID changes only when its epochs
+ *   are exhausted.
  */
 export class CoordinatorLogs {
   readonly ids = new Map<string, TransactionalId>()
@@ -92,7 +93,7 @@ export class CoordinatorLogs {
     this.ids.set(name, id)
     const [before, record] = [id.records.last, readState(stored)]
     id.records.add(stored.offset, record)
-    // A coordinator writes a record once more to prove that it still leads.
+    // A coordinator rewrites a record to confirm that it is still the leader.
     if (recordText(before) === recordText(record)) return
     const where = `${name} at ${log.name}@${stored.offset}`
     checkStep(where, before, record)

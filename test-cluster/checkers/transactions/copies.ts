@@ -14,8 +14,9 @@ export interface Original {
 }
 
 /**
- * T10: each visible record below the copiers' committed offset has one visible copy, unless it may have been deleted
- * before they came. No other record has one. `originals` maps the number of each copy that was sent to its source.
+ * T10: each visible record below the copiers' committed offset has exactly one visible copy, unless
+ * it may have been deleted before they read it. No other record has a copy. `originals` maps each
+ * copy's value to its source record.
  */
 export function checkCopies(
   logs: ReplicatedLogs,

@@ -8,9 +8,9 @@ import { Timeline } from './timeline.ts'
 interface Position {
   /** The committed offset, or -1 if there is none. */
   readonly offset: Offset
-  /** The place of its record in `__consumer_offsets`. */
+  /** The offset of its record in `__consumer_offsets`. */
   readonly writtenAt: Offset
-  /** The places of the records whose transactions are open. */
+  /** The offsets of the records that belong to open transactions. */
   readonly pending: readonly Offset[]
 }
 
@@ -18,16 +18,17 @@ const none: Position = { offset: -1, writtenAt: -1, pending: [] }
 
 /** An OffsetFetch with `requireStable` that was sent for one partition. */
 export interface AskedOffset {
-  /** False if the node lacked committed records, as a deposed coordinator does. */
+  /** False if the node was missing committed records, for example as a deposed coordinator. */
   readonly isCurrent: boolean
   told(offset: Offset | 'unstable'): void
 }
 
 /**
- * Folds the committed records of `__consumer_offsets`.
+ * Replays the committed records of `__consumer_offsets`.
  *
- * T7: an offset of a transaction counts once its marker commits it, unless a later record has the key. V6: an offset is
- * unstable just while an open transaction has one for its key.
+ * - T7: a transactional offset takes effect when its marker commits it, unless a later record has
+ *   the same key.
+ * - V6: an offset is unstable exactly while an open transaction has written to its key.
  */
 export class GroupOffsets {
   readonly #positions = new Map<string, Timeline<Position>>()
@@ -66,7 +67,10 @@ export class GroupOffsets {
     return { ...before, pending }
   }
 
-  /** The response must be true at some point between what the node knows now and what is committed when it arrives. */
+  /**
+   * The response must match a state between the node's current high watermark and the committed
+   * offset when the response arrives.
+   */
   asking(nodeId: NodeId, key: string): AskedOffset {
     const known = this.#positions.get(key)
     const from = known?.knownTo(nodeId) ?? 0
@@ -79,7 +83,7 @@ export class GroupOffsets {
         if (truths.includes(told)) return
         violated(
           told === 'unstable' ? 'V6' : 'T7',
-          `node ${nodeId} says that ${key} is ${told}; by the log it is ${truths.join(', then ')}`,
+          `node ${nodeId} reports ${key} as ${told}, but the log has ${truths.join(', then ')}`,
         )
       },
     }

@@ -1,4 +1,7 @@
-/** Reads markers and the records of the two internal topics by Kafka's layouts, without the product's decoders. */
+/**
+ * Decodes markers and internal topic records using Kafka's schemas, independently of the broker's
+ * decoders.
+ */
 import { type DecodedRecord, Reader } from '@trimaran/protocol'
 import type { Marker } from '../stored-batch.ts'
 import { violated } from '../violation.ts'
@@ -11,7 +14,7 @@ export interface Identity {
   readonly producerEpoch: number
 }
 
-/** No client holds a higher epoch, so that one more is left for the marker that fences it. */
+/** The highest epoch that a client can hold. One more is reserved for the marker that fences it. */
 export const clientEpochMax = 32_766
 
 export const identityText = ({ producerId, producerEpoch }: Identity): string =>
@@ -47,7 +50,7 @@ export function readMarker([record]: readonly DecodedRecord[]): Marker {
   }
 }
 
-/** Returns a reader behind the version with which every key and value begins. */
+/** Reads the version that starts every key and value, and returns it with a reader for the rest. */
 function versioned(bytes: Uint8Array | null): [number, Reader] {
   const reader = new Reader(bytes ?? new Uint8Array())
   return [reader.int16(), reader]
@@ -78,7 +81,7 @@ export function readState({ value }: DecodedRecord): StateRecord | null {
 export const offsetKey = (group: string, topic: string, partition: number): string =>
   `${group}'s offset of ${topic}-${partition}`
 
-/** Returns null for a record that is no committed offset. The offset of a tombstone is -1. */
+/** Returns null if the record is not an offset commit. A tombstone has offset -1. */
 export function readOffset({ key, value }: DecodedRecord): { key: string; offset: number } | null {
   const [version, reader] = versioned(key)
   if (version > 1) return null

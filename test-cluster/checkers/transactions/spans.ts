@@ -31,13 +31,13 @@ export class Spans {
     return this.#ofBatch.get(batch)
   }
 
-  /** True if a consumer with read_committed is to be shown the records of this batch. */
+  /** True if this batch is visible to read_committed consumers. */
   isVisible(batch: StoredBatch): boolean {
     if (!batch.isTransactional) return true
     return batch.marker === null && this.of(batch)?.end?.marker?.isCommit === true
   }
 
-  /** True if a transaction that has ended since was open in a log that ends at this offset. */
+  /** True if a transaction that has since ended was open at this log end offset. */
   wasOpenAt(offset: Offset): boolean {
     return [...this.#ofBatch].some(
       ([batch, { end }]) => batch.baseOffset < offset && offset <= (end?.baseOffset ?? -1),

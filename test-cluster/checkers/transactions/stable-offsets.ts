@@ -10,8 +10,9 @@ type Seen = Pick<
 >
 
 /**
- * V6: the last stable offset of a replica is neither above its high watermark nor behind a record of an open
- * transaction. Only an open transaction holds it back, and it never falls on one leader.
+ * V6: a replica's last stable offset never exceeds its high watermark or the first offset of an
+ * open transaction. Only an open transaction holds it back, and it never decreases under one
+ * leader.
  */
 export class StableOffsets {
   readonly #seen = new WeakMap<ReplicaView, Seen>()
@@ -72,12 +73,12 @@ function flawOf(
   floor: Offset,
 ): string | null {
   if (lastStableOffset > highWatermark) return `above the high watermark ${highWatermark}`
-  if (lastStableOffset < floor) return `and was ${floor}`
-  // A replica that was rebuilt knows nothing of the deleted part of a transaction.
+  if (lastStableOffset < floor) return `but was previously ${floor}`
+  // A rebuilt replica has no state for the deleted part of a transaction.
   const firstOpen = log.spans.firstOpen(Math.max(log.begin, logStartOffset))
-  if (lastStableOffset > firstOpen) return `and a transaction is open at ${firstOpen}`
+  if (lastStableOffset > firstOpen) return `but a transaction is open at ${firstOpen}`
   const due = Math.min(highWatermark, log.spans.firstOpen(0))
   return highWatermark === log.end && lastStableOffset < due
-    ? `and nothing is open below ${due}`
+    ? `but no transaction is open below ${due}`
     : null
 }

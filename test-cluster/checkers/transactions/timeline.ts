@@ -1,7 +1,7 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import type { CommittedLog } from '../committed-log.ts'
 
-/** The values that one key of a coordinator's log has had, each with the offset of the record that brought it. */
+/** The value history of one key in a coordinator's log, with the offset of each update. */
 export class Timeline<T> {
   readonly log: CommittedLog
   readonly #steps: { readonly offset: Offset; readonly value: T }[]
@@ -18,12 +18,12 @@ export class Timeline<T> {
     this.last = value
   }
 
-  /** Returns the node's high watermark. A deposed coordinator answers from an older one than its successor. */
+  /** Returns the node's high watermark, which is stale on a deposed coordinator. */
   knownTo(nodeId: NodeId): Offset {
     return this.log.mirrors.get(nodeId)?.highWatermark ?? 0
   }
 
-  /** Returns the value that the records below `offset` give, followed by all later ones. */
+  /** Returns the value in effect just before `offset`, followed by all later values. */
   since(offset: Offset): T[] {
     const first = this.#steps.findLastIndex(step => step.offset < offset)
     return this.#steps.slice(first).map(({ value }) => value)

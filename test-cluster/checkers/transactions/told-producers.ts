@@ -5,7 +5,7 @@ import { violated } from '../violation.ts'
 import type { CoordinatorLogs, Transaction } from './coordinator-logs.ts'
 import { clientEpochMax, type Identity, identityText, isSameIdentity } from './records.ts'
 
-/** One transaction, as its client means it. */
+/** One transaction from the client's point of view. */
 export interface Intent {
   readonly identity: Identity
   /** The version of the transaction protocol that the client speaks (KIP-890). */
@@ -19,7 +19,7 @@ export const isFence = (errorCode: number): boolean =>
   errorCode === errorCodes.INVALID_PRODUCER_EPOCH ||
   errorCode === errorCodes.INVALID_PRODUCER_ID_MAPPING
 
-/** Compares what transactional producers mean and are told with the committed logs. */
+/** Checks the requests and responses of transactional producers against the committed logs. */
 export class ToldProducers {
   readonly #coordinators: CoordinatorLogs
   readonly #intentOfValue = new Map<number, Intent>()
@@ -27,9 +27,9 @@ export class ToldProducers {
   readonly #transactions = new Map<Intent, Transaction>()
   /** The client instance that was given each identity. */
   readonly #holders = new Map<string, string>()
-  /** For each id, the number of InitProducerId requests of new instances that may have taken effect unseen. */
+  /** Per transactional ID: InitProducerId requests from new instances whose outcome is unknown. */
   readonly #newcomers = new Map<string, number>()
-  /** Identities with the names of their partitions. Under version 1 sequences run on in a topic that is made again. */
+  /** Producer and partition name pairs. In version 1, sequences continue in a recreated topic. */
   readonly #writers = new Set<string>()
 
   constructor(coordinators: CoordinatorLogs) {
@@ -40,7 +40,7 @@ export class ToldProducers {
     for (const value of values) this.#intentOfValue.set(value, intent)
   }
 
-  /** T5: what a client means as one transaction is one transaction in the logs, and shares it with no other. */
+  /** T5: client transactions correspond one-to-one to transactions in the logs. */
   stored(log: CommittedLog, batch: StoredBatch, transaction: Transaction): void {
     const intent = this.#intentOfValue.get(batch.values?.[0] ?? 0)
     if (intent === undefined) return
@@ -48,7 +48,8 @@ export class ToldProducers {
     const isOwn =
       (this.#intents.get(transaction) ?? intent) === intent &&
       (this.#transactions.get(intent) ?? transaction) === transaction
-    if (!isOwn) violated('T5', `${where} is in ${transaction.name}, and was sent in another`)
+    if (!isOwn)
+      violated('T5', `${where} is in ${transaction.name} but was sent in a different transaction`)
     this.#intents.set(transaction, intent)
     this.#transactions.set(intent, transaction)
     const writer = `${identityText(batch)} in ${log.name}`
@@ -64,32 +65,32 @@ export class ToldProducers {
     this.decided(transaction)
   }
 
-  /** T1: only its client commits a transaction. */
+  /** T1: a transaction commits only at its client's request. */
   decided(transaction: Transaction): void {
     if (
       transaction.decision?.isCommit === true &&
       this.#intents.get(transaction)?.isCommit === false
     ) {
-      violated('T1', `${transaction.name} is committed, and its client has not asked for that`)
+      violated('T1', `${transaction.name} was committed without a request from its client`)
     }
   }
 
-  /** T1: an end that is confirmed is in the log. T12: an end is not refused if the log has it just so. */
+  /** T1: a successful EndTxn is in the log. T12: an EndTxn that matches the log is not rejected. */
   ended(transactionalId: string, intent: Intent, errorCode: number): void {
     const { identity, isCommit } = intent
     const what = `the ${isCommit ? 'commit' : 'abort'} of ${transactionalId} ${identityText(identity)}`
     if (errorCode === errorCodes.NONE) {
       const transaction = this.#transactions.get(intent)
       if (transaction === undefined || transaction.decision?.isCommit === isCommit) return
-      violated('T1', `${what} is confirmed, and ${transaction.name} has no such record`)
+      violated('T1', `${what} succeeded, but ${transaction.name} has no matching record`)
     }
     const newest = this.#coordinators.ids.get(transactionalId)?.newest
-    // An abort in the log may be that of a successor, which fences the client. A commit is the client's own.
+    // An abort in the log may come from a successor that fenced the client. A commit cannot.
     const isRepeat =
       isCommit && newest?.decision?.isCommit === true && isSameIdentity(newest.identity, identity)
-    // These clients never change their mind, so that only a fence can refuse them.
+    // These clients never switch between commit and abort, so fencing is the only valid error.
     if (isRepeat || !isFence(errorCode))
-      violated('T12', `${what} is answered with ${errorInfo(errorCode).name}`)
+      violated('T12', `${what} failed with ${errorInfo(errorCode).name}`)
   }
 
   /** I5: a producer is fenced only after a committed record has replaced its identity. */
@@ -101,7 +102,9 @@ export class ToldProducers {
     )
   }
 
-  /** Counts an InitProducerId without an identity: 1 when it is sent, -1 when its effect is known. */
+  /**
+   * Tracks InitProducerId requests from new instances: 1 when sent, -1 when the outcome is known.
+   */
   newcomer(transactionalId: string, change: 1 | -1): void {
     this.#newcomers.set(transactionalId, (this.#newcomers.get(transactionalId) ?? 0) + change)
   }

@@ -22,7 +22,7 @@ import { ToldProducers } from './told-producers.ts'
 export interface TransactionWatch {
   mark(name: string): void
   newProducerId(producerId: number): void
-  /** The node of this event has appended a Prepare record or a marker. */
+  /** Called when the current node appends a Prepare record or a marker. */
   deciding(): void
   /** This is null unless the run is traced. */
   readonly trace: ((what: string) => void) | null
@@ -31,22 +31,25 @@ export interface TransactionWatch {
 const markerText = (identity: Identity, isCommit: boolean, partition: string): string =>
   `${isCommit ? 'COMMIT' : 'ABORT'} of ${identityText(identity)} in ${partition}`
 
-/** Checks each batch of a transaction against the coordinator's log at the moment when it is committed. */
+/** Checks each transactional batch against the coordinator's log when the batch is committed. */
 export class TransactionChecker implements LogWatch {
   readonly coordinators: CoordinatorLogs
   readonly offsets: GroupOffsets
   readonly producers: ToldProducers
   readonly stableOffsets: StableOffsets
-  /** The producer ids that write past their coordinator on purpose, while verification is off. */
+  /** Producer IDs that deliberately bypass their coordinator while verification is disabled. */
   readonly strays = new Set<number>()
   /** The source of each copy that was sent, by the copy's number. */
   readonly originals = new Map<number, Original>()
   readonly counts = { transactionsCommitted: 0, transactionsAborted: 0 }
   readonly #logs: ReplicatedLogs
   readonly #watch: TransactionWatch
-  /** The markers that committed decisions call for. */
+  /** The markers that committed decisions require. */
   readonly #ordered = new Set<string>()
-  /** The last batch and the last marker that are committed, and the last marker that was stored, by `producerKey`. */
+  /**
+   * The last batch and the last marker that are committed, and the last marker that was stored, by
+   * `producerKey`.
+   */
   readonly #lastBatches = new Map<string, StoredBatch>()
   readonly #lastMarkers = new Map<string, StoredBatch>()
   readonly #storedMarkers = new Map<string, StoredBatch>()
@@ -98,7 +101,7 @@ export class TransactionChecker implements LogWatch {
     if (log.topicName === stateTopic)
       for (const record of batch.records) this.coordinators.commit(log, record)
     if (log.topicName === offsetsTopic) this.offsets.commit(log, batch)
-    // Replicas that have not heard of a topic's deletion go on for a moment, and nothing is owed to them.
+    // Replicas of a deleted topic keep running until they apply the deletion. No guarantees apply.
     if (!batch.isTransactional || this.#deletedTopics.has(log.topicId)) return
     this.#checkEpochs(log, batch)
     if (this.strays.has(batch.producerId)) return
@@ -106,7 +109,9 @@ export class TransactionChecker implements LogWatch {
     else this.#checkMarker(log, batch, batch.marker)
   }
 
-  /** V2, T9: epochs never fall in a partition, as long as it has the batch that brought the higher one. */
+  /**
+   * V2, T9: epochs never decrease in a partition while it retains the batch with the higher epoch.
+   */
   #checkEpochs(log: CommittedLog, batch: StoredBatch): void {
     const key = producerKey(log, batch)
     const where = `${log.name}@${batch.baseOffset}`
@@ -150,7 +155,7 @@ export class TransactionChecker implements LogWatch {
     )
   }
 
-  /** V1: a marker carries out a committed decision, and ends the data of that transaction only. */
+  /** V1: a marker matches a committed decision and ends only that transaction's data. */
   #checkMarker(log: CommittedLog, batch: StoredBatch, { isCommit }: Marker): void {
     const text = markerText(batch, isCommit, log.name)
     if (!this.#ordered.has(text))
@@ -160,7 +165,10 @@ export class TransactionChecker implements LogWatch {
       running?.decision?.isCommit === isCommit &&
       running.decision.producerEpoch === batch.producerEpoch
     if (!isDue && log.spans.of(batch)?.data.length !== 0) {
-      violated('V1', `${text}@${batch.baseOffset} ends ${running?.name}, which is not decided so`)
+      violated(
+        'V1',
+        `${text}@${batch.baseOffset} ends ${running?.name}, which has no matching decision`,
+      )
     }
     if (isDue && !running.marked.has(log.name)) running.marked.add(log.name)
     else this.#watch.mark('marker: repeated')
@@ -175,23 +183,28 @@ export class TransactionChecker implements LogWatch {
     this.producers.decided(transaction)
   }
 
-  /** V4, V3: a transaction is complete only when every partition that exists has committed its marker behind its data. */
+  /**
+   * V4, V3: a transaction completes only after every existing partition has committed a marker
+   * after its data.
+   */
   #completed({ name, identity, partitions, marked }: Transaction): void {
     for (const partition of partitions) {
       if (marked.has(partition)) continue
       if (this.#deletedPartitions.has(partition)) this.#watch.mark('marker: topic deleted')
-      else violated('V4', `${name} is complete, and ${partition} has not committed its marker`)
+      else violated('V4', `${name} is complete, but ${partition} has not committed its marker`)
     }
     const hanging = this.#livingLogs().find(({ spans }) => spans.open.has(identity.producerId))
     if (hanging !== undefined)
-      violated('V3', `${name} is complete, and still open in ${hanging.name}`)
+      violated('V3', `${name} is complete but still open in ${hanging.name}`)
   }
 
   #livingLogs(): CommittedLog[] {
     return [...this.#logs.logs.values()].filter(({ topicId }) => !this.#deletedTopics.has(topicId))
   }
 
-  /** V7: a coordinator that has loaded its partition knows of each id what the committed log says. */
+  /**
+   * V7: after loading a partition, the coordinator's state for each ID matches the committed log.
+   */
   loaded(nodeId: NodeId, partition: number, describe: (id: string) => StateRecord | null): void {
     for (const [name, { records }] of this.coordinators.ids) {
       if (records.log.partition !== partition) continue
@@ -202,11 +215,14 @@ export class TransactionChecker implements LogWatch {
         record => `${recordText(record)} of ${record?.timeoutMs ?? 0} ms`,
       )
       if (told !== due)
-        violated('V7', `node ${nodeId} has loaded ${name} as ${told}, and the log says ${due}`)
+        violated('V7', `node ${nodeId} loaded ${name} as ${told}, but the log has ${due}`)
     }
   }
 
-  /** V8: names a transaction that has not ended, or returns null. V6 ties stable offsets and pending ones to this. */
+  /**
+   * V8: describes an unfinished transaction, or returns null. V6 extends this to last stable
+   * offsets and pending offset commits.
+   */
   unfinished(): string | null {
     for (const [name, { running, records }] of this.coordinators.ids) {
       if (running !== null) return `${name} is ${recordText(records.last)}`

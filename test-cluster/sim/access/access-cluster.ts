@@ -38,7 +38,7 @@ export interface Exchange<A extends Api> {
   readonly image: Image
 }
 
-/** A client that has logged in, as its node sees it. It sends one request at a time. */
+/** The server side of an authenticated connection. It carries one request at a time. */
 export class Connection implements ConnectionContext {
   readonly id: number
   readonly listenerName: string
@@ -48,7 +48,7 @@ export class Connection implements ConnectionContext {
   readonly remoteAddress: string
   readonly server: SimNode
   closed = false
-  /** The node's image when it dispatched the last request. A node that starts holds requests back. */
+  /** The node's image when it dispatched the last request. A starting node delays requests. */
   dispatchedAt: Image | undefined
   readonly #listeners = new Set<() => void>()
 
@@ -63,7 +63,7 @@ export class Connection implements ConnectionContext {
     else this.closed = true
   }
 
-  /** The dispatcher reads this just before it asks the gate. */
+  /** The dispatcher reads this just before authorization, so it is used to capture the image. */
   get requestSinceMs(): number {
     this.dispatchedAt ??= this.server.node?.image
     return 0
@@ -81,7 +81,10 @@ export class Connection implements ConnectionContext {
   }
 }
 
-/** The simulator's nodes with an authorizer, and clients whose requests go straight into `ClusterNode.handle`. */
+/**
+ * The simulator's nodes with an authorizer, and clients whose requests go straight into
+ * `ClusterNode.handle`.
+ */
 export class AccessCluster {
   readonly world: World
   readonly nodes: readonly SimNode[]
@@ -171,7 +174,10 @@ export class AccessCluster {
     this.#failure ??= error
   }
 
-  /** Runs a task in virtual time, in a turn of its own: promise jobs cannot be run from within a promise job. */
+  /**
+   * Runs a task in virtual time. Uses a new event loop iteration, because microtasks cannot be
+   * drained from within a microtask.
+   */
   run<T>(withinMs: number, task: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       setImmediate(() => {
@@ -182,7 +188,7 @@ export class AccessCluster {
             task().then(result => results.push(result), this.fail),
           )
           while (results.length === 0 && this.#failure === null) {
-            if (!this.world.step(untilUs)) throw new TookTooLong(`not over after ${withinMs} ms`)
+            if (!this.world.step(untilUs)) throw new TookTooLong(`timed out after ${withinMs} ms`)
           }
           if (this.#failure !== null) throw this.#failure
           resolve(results[0] as T)
@@ -194,7 +200,7 @@ export class AccessCluster {
     })
   }
 
-  /** Resolves when every broker serves. */
+  /** Resolves when every broker is serving requests. */
   async start(): Promise<void> {
     const keepAlive = (): void => {
       this.#network.keepAlive()
@@ -222,7 +228,7 @@ export class AccessCluster {
     return new Connection(this.#network.nextConnectionId(), server, visitor, listenerName)
   }
 
-  /** Asks what the connection's listener serves. The list is empty if the connection closes. */
+  /** Returns the listener's API versions, or an empty list if the connection closes. */
   async served(connection: Connection): Promise<Served> {
     return (await this.ask(connection, apis.apiVersions, 0, {}))?.response.apiKeys ?? []
   }

@@ -5,7 +5,7 @@ import { runSeed } from '../run-seed.ts'
 const simulate = (seed: number) => runSeed({ seed, nodes: 3, seconds: 12, focus: 'access' })
 
 test(
-  'every response fits the ACLs while they change and nodes restart (A1 to A5)',
+  'every response is consistent with the ACLs while they change and nodes restart (A1 to A5)',
   { timeout: 120_000 },
   async () => {
     const tally = new Tally()
@@ -19,6 +19,6 @@ test(
   },
 )
 
-test('a seed with ACLs is the same every time', { timeout: 60_000 }, async () => {
+test('a seed with ACLs is deterministic', { timeout: 60_000 }, async () => {
   expect((await simulate(3)).hash).toBe((await simulate(3)).hash)
 })

@@ -1,6 +1,7 @@
 /**
- * The focus `access`: an administrator changes random ACLs while clients of several principals call every api, and nodes
- * are killed, stopped and sent snapshots. Every response is judged by the slow oracle.
+ * The `access` focus: an administrator changes random ACLs while clients with several principals
+ * call every API, and nodes are killed, stopped and sent snapshots. Every response is checked
+ * against a reference authorizer.
  */
 import { AssertionError, must, uuidFromBytes, type Prng } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
@@ -71,9 +72,9 @@ const resources = [
 
 const calls = [...dataCalls, ...adminCalls]
 const clientCount = 4
-/** Nothing is to be done to this broker or voter, so that the cluster stays whole. */
+/** A nonexistent node, so that requests to remove a broker or voter leave the cluster intact. */
 const absentNodeId = 99
-/** A request whose answer was lost is no longer under way after this time. */
+/** After this time, a request whose response was lost can no longer be in flight. */
 const lostForGoodMs = 1000
 const runMaxMs = 120_000
 
@@ -97,9 +98,9 @@ export class AccessSimulation {
   readonly #settings: AuthorizerSettings
   readonly #cluster: AccessCluster
   readonly #trace: Trace | null
-  /** The ACLs after each request of the administrator. The last one may be under way. */
+  /** The ACLs after each admin request. The last request may still be in flight. */
   readonly #states: State[] = [{ acls: [], text: '' }]
-  /** The oldest of these states by which each node may decide. */
+  /** The index of the oldest state that each node may use for authorization. */
   readonly #oldest = new Map<SimNode, number>()
   readonly #texts = new WeakMap<Image['acls'], string>()
   #acknowledged = 0
@@ -185,7 +186,7 @@ export class AccessSimulation {
       this.#consume(),
       ...Array.from({ length: clientCount }, () => this.#visit()),
     ]
-    // Requests are cheap here, so an eighth of the time has hundreds of them.
+    // These requests are cheap: an eighth of the run time is enough for hundreds.
     const end = cluster.pause(this.#options.seconds * 125).then(() => (this.#isOver = true))
     await Promise.all([...tasks, end])
     const last = this.#state()
@@ -272,7 +273,9 @@ export class AccessSimulation {
     }
   }
 
-  /** A connection lives through many changes of the ACLs, so that what it has cached has to be renewed. */
+  /**
+   * Keeps connections open across many ACL changes, to exercise invalidation of cached permissions.
+   */
   async #visit(): Promise<void> {
     const random = this.#random
     while (!this.#isOver) {
@@ -319,7 +322,7 @@ export class AccessSimulation {
     )
     if (exchange === null) return undefined
     const { principal, remoteAddress: host, ceiling, listenerName, server } = connection
-    this.#note(server.id, `${principal} at ${host} has asked ${nameOf(call)} v${asked.version}`)
+    this.#note(server.id, `${principal} at ${host} sent ${nameOf(call)} v${asked.version}`)
     const isAtController = listenerName === controllerListenerName
     const scene = (acls: readonly Acl[]): Scene => {
       const oracle = new SlowOracle(acls, this.#settings, { principal, host, ceiling })
@@ -327,12 +330,13 @@ export class AccessSimulation {
     }
     const at = this.#stateOf(exchange.image)
     const isDenied = judge(call, scene(this.#state(at).acls), known, exchange)
-    // A controller's listener answers before the node knows today's ACLs, but only where they do not matter.
+    // The controller listener may respond before it has the current ACLs, if the result is the
+    // same.
     if (at < oldest && isAtController) judge(call, scene(this.#state(oldest).acls), known, exchange)
     else if (at < oldest)
       violated(
         'A5',
-        `node ${server.id} serves by the ACLs of change ${at}, but started after change ${oldest}`,
+        `node ${server.id} uses the ACLs of change ${at}, but started after change ${oldest}`,
       )
     this.#counts[isDenied ? 'denied' : 'allowed']++
     return exchange.response
@@ -342,7 +346,8 @@ export class AccessSimulation {
     const text = this.#texts.get(image.acls) ?? textOf([...image.acls.values()])
     this.#texts.set(image.acls, text)
     const at = this.#states.findLastIndex(state => state.text === text)
-    if (at < 0) violated('A4', `a node decides by ACLs that the administrator never had:\n${text}`)
+    if (at < 0)
+      violated('A4', `a node uses a set of ACLs that the administrator never configured:\n${text}`)
     return at
   }
 

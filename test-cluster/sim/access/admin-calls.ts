@@ -1,4 +1,4 @@
-/** What administrators' requests need. */
+/** The permissions that admin APIs require. */
 import { anonymous, zeroUuid } from '@trimaran/common'
 import {
   aclOperations,
@@ -40,7 +40,7 @@ export const filterOf = (acl: Acl) => ({
   permissionType: acl.permissionType,
 })
 
-/** No request is about this resource, so the clients that create and delete its ACLs change no decision. */
+/** No request uses this resource, so creating and deleting its ACLs affects no other result. */
 export const idleResource = 'idle'
 export const idleAcl = (operation: number): Acl => ({
   resourceType: resourceTypes.topic,
@@ -72,7 +72,7 @@ const configDenials = (operation: 'describeConfigs' | 'alterConfigs') => (scene:
   ...eachNamed(['1'], () => need(scene, operation, 'cluster')),
 ]
 
-/** A client that may describe a topic learns that there is none to delete. */
+/** A client with Describe permission gets "unknown topic" for a missing topic, not a denial. */
 function deletionDenial(scene: Scene, name: string): number {
   if (scene.oracle.may('delete', 'cluster')) return errorCodes.NONE
   const exists = scene.image.topicsByName.has(name)
@@ -311,7 +311,7 @@ const security: readonly Call[] = [
     }),
     denials: scene => {
       const { principal, ceiling } = scene.oracle.visitor
-      // These get no token whatever the ACLs say, and are told so by another error.
+      // These principals cannot create tokens regardless of ACLs, and get a different error.
       if (principal === anonymous || ceiling !== undefined) return []
       return need(scene, 'createTokens', 'user', 'User:idle')
     },

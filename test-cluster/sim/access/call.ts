@@ -1,4 +1,7 @@
-/** The words of the tables `data-calls.ts` and `admin-calls.ts`, which say what each api needs in Kafka. */
+/**
+ * Types and helpers for `data-calls.ts` and `admin-calls.ts`, which list the permissions that each
+ * API requires in Kafka.
+ */
 import type { Image } from '@trimaran/metadata'
 import { aclOperations, errorCodes } from '@trimaran/protocol'
 import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
@@ -9,7 +12,7 @@ export interface Topic {
   readonly id: string
 }
 
-/** What a request is about. A request for one group or transactional id takes the first. */
+/** The resources of a request. APIs that take a single group or transactional ID use the first. */
 export interface Asked {
   readonly version: number
   readonly topics: readonly Topic[]
@@ -20,26 +23,29 @@ export interface Asked {
   readonly session?: { readonly sessionId: number; readonly sessionEpoch: number } | undefined
 }
 
-/** A request as the node met it. */
+/** A request, with the node's state when it was dispatched. */
 export interface Scene extends Asked {
   readonly oracle: SlowOracle
   readonly image: Pick<Image, 'topicsById' | 'topicsByName'>
   readonly isAtController: boolean
 }
 
-/** The code that refuses the whole request, or its denied items as `path code`. NONE and the empty list deny nothing. */
+/**
+ * The error code for the whole request, or its denied items as `path code`. NONE and an empty list
+ * mean that nothing is denied.
+ */
 export type Denials = number | readonly string[]
 
 export interface Call<A extends Api = Api> {
   readonly api: A
-  /** Tells apart the calls of one api. */
+  /** Distinguishes calls to the same API. */
   readonly variant?: string
   readonly since?: number
   request(asked: Asked): OutgoingRequestOf<A>
   denials(scene: Scene): Denials
-  /** True if a right on the cluster lets the response name anything. */
+  /** True if a cluster permission allows the response to name any resource. */
   seesAll?(scene: Scene): boolean
-  /** Returns something that the response tells, and what it should be. */
+  /** An additional check: returns a value from the response and its expected value. */
   also?(scene: Scene, response: IncomingResponseOf<A>): readonly [unknown, unknown]
 }
 
@@ -88,7 +94,7 @@ export const namesOf = ({ topics }: Asked): string[] => topics.map(({ name }) =>
 /** Every request names these partitions of each topic. */
 export const partitions = [0, 1]
 
-/** An id that the node does not know needs no right. */
+/** Unknown topic IDs require no permission. */
 export const eachPartition = (scene: Scene, operation: Operation, isById = false): string[] =>
   scene.topics
     .filter(({ id }) => !isById || scene.image.topicsById.has(id))

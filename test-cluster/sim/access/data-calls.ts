@@ -1,4 +1,4 @@
-/** What producers, consumers and their coordinators' requests need. */
+/** The permissions that producer, consumer and coordinator APIs require. */
 import { emptyBytes, zeroUuid } from '@trimaran/common'
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import {
@@ -110,7 +110,7 @@ const findCoordinator = (type: 'group' | 'transactionalId'): Call => {
   })
 }
 
-/** The first of these fetches begins a session, and the later ones name no topic. */
+/** The first fetch creates a session. Later ones are incremental and list no topics. */
 export const fetchInSession: Call = call(apis.fetch, {
   variant: 'in a session',
   since: 7,
@@ -143,7 +143,7 @@ const records: readonly Call[] = [
       replicaId: 2,
       replicaState: { replicaId: 2, replicaEpoch: -1 },
     }),
-    // Followers have links of their own, so this is refused even with CLUSTER_ACTION.
+    // Replication uses the inter-node links, so this is denied even with CLUSTER_ACTION.
     denials: () => denialCodes.topic,
   }),
   call(apis.shareFetch, {

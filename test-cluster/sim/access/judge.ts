@@ -1,10 +1,10 @@
-/** Compares a response with what the tables and the oracle expect of it: the invariants A1 to A3. */
+/** Checks a response against the permission tables and the reference authorizer (A1 to A3). */
 import { zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { violated } from '../../checkers/violation.ts'
 import { denialCodes, nameOf, type Call, type Denials, type Scene } from './call.ts'
 
-/** The groups and transactional ids that there may be. Topics are those of the image. */
+/** The groups and transactional IDs that may exist. Topics come from the metadata image. */
 export interface KnownNames {
   readonly groups: readonly string[]
   readonly transactionalIds: readonly string[]
@@ -26,7 +26,10 @@ const nameFields = [
 const partitionFields = ['partitionIndex', 'partition', 'index']
 
 interface ErrorAt {
-  /** The names and the partition of the item, like `group/topic/0`. It is empty for the whole response. */
+  /**
+   * The names and the partition of the item, like `group/topic/0`. It is empty for the whole
+   * response.
+   */
   readonly path: string
   readonly errorCode: number
 }
@@ -60,7 +63,7 @@ function fits(expected: Denials, errors: readonly ErrorAt[]): boolean {
       errorCode === expected || (path === '' && errorCode === errorCodes.NONE)
     return denied.length > 0 && errors.every(isRefused)
   }
-  // An error of the whole response or of a group, like NOT_COORDINATOR, stands for all that is below it.
+  // A top-level or group-level error, such as NOT_COORDINATOR, covers all nested items.
   const failed = errors.filter(
     ({ errorCode }) => errorCode !== errorCodes.NONE && !denials.has(errorCode),
   )
@@ -82,7 +85,7 @@ function hiddenNames({ oracle, image }: Scene, known: KnownNames): string[] {
   ]
 }
 
-/** `request` and `response` are as their receivers have decoded them. Returns whether anything was denied. */
+/** Checks a decoded request and response. Returns whether anything was denied. */
 export function judge(
   call: Call,
   scene: Scene,
@@ -98,7 +101,7 @@ export function judge(
   if (!fits(expected, errorsIn(response))) fail('A1', `should deny ${JSON.stringify(expected)}`)
   const isRefused = typeof expected === 'number' && expected !== errorCodes.NONE
   if (isRefused || call.seesAll?.(scene) !== true) {
-    // A fetch in a session is about the topics that its first request has named.
+    // An incremental fetch covers the topics listed in the session's first request.
     const inSession =
       scene.session && scene.topics.map(({ name, id }) => (scene.version >= 13 ? id : name))
     const [asked, told] = [textsIn([request, inSession]), textsIn(response)]
@@ -108,7 +111,7 @@ export function judge(
   const [told, wanted] = (call.also?.(scene, response as never) ?? []).map(each =>
     JSON.stringify(each),
   )
-  if (told !== wanted) fail('A3', `tells ${told} in the place of ${wanted}`)
+  if (told !== wanted) fail('A3', `returns ${told} instead of ${wanted}`)
   return typeof expected === 'number' ? isRefused : expected.length > 0
 }
 

@@ -1,4 +1,4 @@
-/** A6: every api, in every version and on both listeners, called by a user to whom nothing is allowed. */
+/** A6: a user without permissions calls every version of every API on both listeners. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { aclOperations, apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { focused } from '../focus.ts'
@@ -24,7 +24,9 @@ const lone = [
   'transaction.state.log.replication.factor',
   'transaction.state.log.min.isr',
 ].map(key => [key, '1'])
-/** One node leads and coordinates everything, so whatever the gate lets through has its effect. */
+/**
+ * One node is every leader and coordinator, so any request that passes authorization takes effect.
+ */
 const cluster = new AccessCluster({
   streams,
   swarm: { ...swarm, properties: new Map([...swarm.properties, ...lone]) },
@@ -50,7 +52,7 @@ async function asAdmin(name: string, version: number, changes = {}) {
   return response
 }
 
-/** The cluster has records, offsets, a member, an open transaction, an ACL and a token, all of others. */
+/** Creates records, offsets, a member, an open transaction, an ACL and a token as another user. */
 beforeAll(() =>
   run(async () => {
     await cluster.start()
@@ -91,7 +93,7 @@ function state() {
   })
 }
 
-test('the cluster has something to lose', () => {
+test('the cluster has state to protect', () => {
   const { logs, groups, transaction, sessions } = state()
   expect(logs).toContainEqual(['secret-topic-0', 0, 2])
   expect(groups.groups).toMatchObject([{ groupId: 'secret-group' }])
@@ -152,7 +154,7 @@ test('a denied produce with acks 0 closes the connection', async () => {
   expect(state()).toEqual(before)
 })
 
-test('the listener of a controller that starts serves only super users until it knows the ACLs', async () => {
+test('a starting controller serves only super users until it has loaded the ACLs', async () => {
   const request = { endpointType: 2, includeClusterAuthorizedOperations: false }
   const ask = visitor =>
     cluster.ask(cluster.connect(server, visitor, true), apis.describeCluster, 1, request)

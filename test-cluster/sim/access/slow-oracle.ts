@@ -1,4 +1,7 @@
-/** Kafka's rules for ACLs, read literally: every question walks through all ACLs. It shares no code with the product. */
+/**
+ * A naive reference implementation of Kafka's ACL rules that scans all ACLs for each check. It
+ * shares no code with the broker's authorizer.
+ */
 import { aclOperations, aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import type { Acl, AuthorizerSettings } from '@trimaran/protocol'
 
@@ -43,7 +46,7 @@ export class SlowOracle {
     return ofResource.length === 0 && this.#settings.allowsIfNoAclFound
   }
 
-  /** Tries a name that no ACL has, and for each ALLOW the name that it allows. */
+  /** Tries one name that no ACL matches, and one matching name for each ALLOW. */
   mayWriteAnyTopic(): boolean {
     const allowed = this.#acls
       .filter(acl => acl.permissionType === aclPermissions.allow)

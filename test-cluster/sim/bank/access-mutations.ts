@@ -18,13 +18,13 @@ export const accessMutations = {
   },
   removedAclCounts: {
     row: null,
-    rule: 'the index of the ACLs is not renewed after a removal',
+    rule: 'the ACL index is not rebuilt after an ACL is removed',
     edits: [gate('this.#current.acls !== acls', 'this.#current.acls.size < acls.size')],
     focus: 'access',
   },
   cachedRightsStay: {
     row: null,
-    rule: 'a connection keeps the topics that it was allowed when the ACLs change',
+    rule: 'a connection keeps its cached topic permissions when the ACLs change',
     edits: [
       gate(
         'topics: { read: new Set(), write: new Set() }',
@@ -35,7 +35,7 @@ export const accessMutations = {
   },
   deniedPartitionForgotten: {
     row: null,
-    rule: 'the response to a request that is denied in part lacks one denied partition',
+    rule: 'the response to a partially denied request omits one denied partition',
     edits: [
       rules(
         '?? []), ...denied]',

@@ -9,17 +9,21 @@ const main = fileURLToPath(new URL('../main.ts', import.meta.url))
 
 function bank(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   const options = { encoding: 'utf8', env: { ...process.env, ...env } } as const
-  return spawnSync(process.execPath, [main, '--bank', ...args], options)
+  return spawnSync(process.execPath, [main, '--mutations', ...args], options)
 }
 
-test('the bank puts a bug into a scripted test, and scores it', { timeout: 120_000 }, () => {
-  const { status, stdout } = bank(['--bug', 'B22'])
-  expect(stdout).toMatch(/^1\/1 ✓ B22 +test log: partition-log\.test\.ts$/m)
-  expect(stdout).toContain('\n    1 by a scripted test alone\n    0 by nothing\n')
-  expect(status).toBe(0)
-})
+test(
+  '--mutations applies a mutation to a scripted test and scores it',
+  { timeout: 120_000 },
+  () => {
+    const { status, stdout } = bank(['--bug', 'B22'])
+    expect(stdout).toMatch(/^1\/1 ✓ B22 +test log: partition-log\.test\.ts$/m)
+    expect(stdout).toContain('\n    1 by a scripted test alone\n    0 by nothing\n')
+    expect(status).toBe(0)
+  },
+)
 
-test('a simulator that dies at once has noticed nothing, and the bank fails', () => {
+test('a simulator that crashes on startup detects nothing, and the run fails', () => {
   const dying = '--import=data:text/javascript,process.env.SIM_BUG&&process.exit(3)'
   const { status, stdout } = bank(['--bug', 'B06'], { NODE_OPTIONS: dying })
   expect(stdout).toContain('\n    1 by nothing\n        B06\n✗ B06: 4 seeds in a row crash')
@@ -44,12 +48,19 @@ test.for([
   )
 })
 
-test('--seeds replaces the budgets, a bug brings its focus, and --missing names its successor', () => {
-  expect(parseOptions(['--bank'])).toMatchObject({ bankSeeds: null, focus: undefined })
-  expect(parseOptions(['--bank', '--seeds', '7'])).toMatchObject({ bankSeeds: 7 })
+test('--seeds overrides the budgets, a mutation sets its focus, and --missing names its replacement', () => {
+  expect(parseOptions(['--mutations'])).toMatchObject({ bankSeeds: null, focus: undefined })
+  expect(parseOptions(['--mutations', '--seeds', '7'])).toMatchObject({ bankSeeds: 7 })
   expect(parseOptions(['--bug', 'B04'])).toMatchObject({ focus: 'blackouts' })
   expect(parseOptions(['--focus', 'all'])).toMatch(
-    /^there is no focus all; there are badDisks, blackouts/,
+    /^unknown focus all; choose from badDisks, blackouts/,
   )
-  expect(parseOptions(['--bank', '--missing'])).toContain('--bank --bug NAME --seeds N')
+  expect(parseOptions(['--mutations', '--missing'])).toContain('--mutations --bug NAME --seeds N')
+})
+
+test('--bank and --marks are aliases of --mutations and --coverage-points', () => {
+  expect(parseOptions(['--mutations'])).toMatchObject({ bank: true, seconds: 6 })
+  expect(parseOptions(['--bank'])).toEqual(parseOptions(['--mutations']))
+  expect(parseOptions(['--coverage-points'])).toMatchObject({ marks: true })
+  expect(parseOptions(['--marks'])).toEqual(parseOptions(['--coverage-points']))
 })

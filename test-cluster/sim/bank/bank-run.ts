@@ -1,4 +1,4 @@
-/** `--bank` puts one bug after the other into the product, in processes of their own, and prints the score. */
+/** Implements `--mutations`: runs each mutation in its own process and prints the score. */
 import type { RunOptions } from '../options.ts'
 import type { SeedSettings } from '../report.ts'
 import type { Failure } from '../simulation.ts'
@@ -18,10 +18,10 @@ import { runRaftSeeds } from './raft-seeds.ts'
 import { clipped, detailsText, type Finding, findingText, scoreOf, scoreText } from './score.ts'
 import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
 
-/** After this long without a line, a line says what the run waits for. */
+/** Print a progress line after this long without output. */
 const silenceMaxMs = 10_000
 
-/** Returns the exit code: 1 if any bug fared otherwise than the bank expects. */
+/** Returns the exit code: 1 if any mutation had an unexpected result. */
 export async function runBank(options: RunOptions): Promise<number> {
   const bugs = options.bug === null ? bugNames : [options.bug]
   const startedMs = performance.now()
@@ -49,7 +49,7 @@ export async function runBank(options: RunOptions): Promise<number> {
   return findings.some(({ complaints }) => complaints.length > 0) ? 1 : 0
 }
 
-/** Gives `judge` its processes. Runs without a bug are the same for many bugs, so each is made once. */
+/** Runs the processes for `judge`. Unmutated runs are cached because many mutations share them. */
 class Searches {
   readonly #options: RunOptions
   readonly #bugs: readonly BugName[]
@@ -89,17 +89,17 @@ class Searches {
     using simulator = new SimulatorProcess(bug)
     const trials: Trials = {
       seed: async (seed, hasBug) => {
-        this.#doing.set(bug, `seed ${seed} ${hasBug ? `of ${seeds.last}` : 'without it'}`)
+        this.#doing.set(bug, `seed ${seed} ${hasBug ? `of ${seeds.last}` : 'unmutated'}`)
         if (!hasBug) return this.#soundSeed(seed, settings)
         return (await simulator.run({ seed, ...settings })).failure
       },
       test: async (test, hasBug) => {
-        this.#doing.set(bug, hasBug ? 'its test' : 'tests without it')
+        this.#doing.set(bug, hasBug ? 'its test' : 'unmutated tests')
         return failureIn(await (hasBug ? runTests([test], bug) : this.#allSoundTests()), test)
       },
       raftSeeds: isRaftBug(bug)
         ? (range, hasBug) => {
-            this.#doing.set(bug, 'seeds of raft')
+            this.#doing.set(bug, 'raft simulator')
             return runRaftSeeds(range, hasBug ? bug : null)
           }
         : null,
@@ -109,7 +109,7 @@ class Searches {
     return { bug, settings, ...verdict }
   }
 
-  /** One warm process runs these seeds, one after the other. */
+  /** Runs unmutated seeds sequentially in one warm process. */
   #soundSeed(seed: number, settings: SeedSettings): Promise<Failure | null> {
     const key = JSON.stringify([seed, settings])
     const known = this.#soundSeeds.get(key)

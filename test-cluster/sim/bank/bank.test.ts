@@ -9,7 +9,7 @@ const assertion: TestFailure = { kind: 'assertion', message: 'AssertionError: ex
 const bug: Mutation = { row: null, rule: 'a rule is broken', edits: [] }
 const testedBug: Mutation = { ...bug, test: { file: 'log/test/a.test.ts', title: 'it holds' } }
 
-/** Judges in the seeds 1 to 10. Whatever `trials` leaves out passes. */
+/** Evaluates a mutation with seeds 1 to 10. Trials that are not given pass. */
 const verdictOf = (mutation: Mutation, trials: Partial<Trials>) =>
   judge(
     mutation,
@@ -34,7 +34,7 @@ test('the search ends at the first seed that fails with the bug and passes witho
   expect(runs).toEqual(['1', '2', '3', '3 without'])
 })
 
-test('a crash is no notice, and the search goes on behind it', async () => {
+test('a crash is not a detection, and the search continues', async () => {
   const { notice } = await verdictOf(bug, {
     seed: async (seed, hasBug) => (!hasBug || seed === 4 ? null : seed === 8 ? lost : crash),
   })
@@ -42,37 +42,47 @@ test('a crash is no notice, and the search goes on behind it', async () => {
 })
 
 test.for<[string, Mutation, Partial<Trials>, string]>([
-  ['every seed passes', bug, {}, 'none of the seeds 1 to 10 notices it'],
+  ['every seed passes', bug, {}, 'not detected by seeds 1 to 10'],
   ['every seed crashes', bug, { seed: withBug(crash) }, '4 seeds in a row crash: x is not defined'],
-  ['its seed fails anyway', bug, { seed: async () => lost }, 'seed 1 fails without the bug, too'],
-  ['its test passes', testedBug, {}, 'passes with the bug'],
-  ['its test fails anyway', testedBug, { test: async () => assertion }, 'without the bug, too'],
+  [
+    'its seed fails anyway',
+    bug,
+    { seed: async () => lost },
+    'seed 1 also fails without the mutation',
+  ],
+  ['its test passes', testedBug, {}, 'passes with the mutation'],
+  [
+    'its test fails anyway',
+    testedBug,
+    { test: async () => assertion },
+    'also fails without the mutation',
+  ],
   [
     'its test does not load',
     testedBug,
     { test: withBug({ kind: 'broken', message: 'SyntaxError' }) },
-    'by no assertion',
+    'not on an assertion',
   ],
   [
-    'the simulator of raft crashes',
+    'the raft simulator crashes',
     bug,
     { raftSeeds: withBug({ seed: 1, failure: crash }) },
-    'raft crashes',
+    'raft simulator crashes',
   ],
   [
-    'its seed of raft fails anyway',
+    'its raft simulator seed fails anyway',
     bug,
     { raftSeeds: async () => ({ seed: 7, failure: lost }) },
-    'fails in seed 7 without the bug, too',
+    'also fails seed 7 without the mutation',
   ],
-])('a bug is not noticed if %s', async ([, mutation, trials, complaint]) => {
+])('a mutation is not detected if %s', async ([, mutation, trials, complaint]) => {
   expect(await verdictOf(mutation, trials)).toEqual({
     notice: null,
     complaints: [expect.stringContaining(complaint)],
   })
 })
 
-test('a scripted test gets the credit only where no seed notices the bug', async () => {
+test('a scripted test gets the credit only if no seed detects the mutation', async () => {
   const failing = { test: withBug(assertion) }
   expect(await verdictOf(testedBug, failing)).toMatchObject({
     notice: { by: 'test' },
@@ -84,18 +94,18 @@ test('a scripted test gets the credit only where no seed notices the bug', async
   })
 })
 
-test('a seed that notices a bug excuses neither its test nor the simulator of raft', async () => {
+test('the scripted test and the raft simulator must detect a mutation even if a seed does', async () => {
   const verdict = await verdictOf(testedBug, { seed: withBug(lost), raftSeeds: async () => null })
   expect(verdict).toMatchObject({
     notice: { by: 'simulator' },
     complaints: [
-      expect.stringContaining('raft does not notice it'),
-      expect.stringContaining('passes with the bug'),
+      expect.stringContaining('raft simulator does not detect it'),
+      expect.stringContaining('passes with the mutation'),
     ],
   })
 })
 
-test('a bug that only the seeds can notice gets the most of them', () => {
+test('a mutation without a scripted test gets the largest seed budget', () => {
   expect(budgetOf(bug)).toBeGreaterThan(10 * budgetOf(testedBug))
   expect(budgetOf(testedBug)).toBeGreaterThan(0)
   expect(budgetOf({ ...testedBug, isBeyondSeeds: true })).toBe(0)

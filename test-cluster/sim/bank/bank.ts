@@ -1,11 +1,11 @@
-/** Decides what notices a bug. Whatever runs a seed or a test is passed in, so this file holds only the rules. */
+/** The rules for deciding whether a mutation is detected. Seed and test runners are injected. */
 import type { Failure } from '../simulation.ts'
 import type { Mutation, ScriptedTest } from './mutation.ts'
 
-/** Runs something with the bug or without it, and returns how it failed, or null. */
+/** Runs a seed or test with or without the mutation. Returns the failure, or null. */
 export type Trial<What, Result> = (what: What, hasBug: boolean) => Promise<Result | null>
 
-/** `broken` means that the test did not run, or ended in another way than by an assertion. */
+/** `broken` means that the test did not run, or failed other than on an assertion. */
 export interface TestFailure {
   readonly kind: 'assertion' | 'broken'
   readonly message: string
@@ -21,11 +21,11 @@ export interface SeedFailure {
   readonly failure: Failure
 }
 
-/** The ways to try one bug. */
+/** The runners for one mutation. */
 export interface Trials {
   readonly seed: Trial<number, Failure>
   readonly test: Trial<ScriptedTest, TestFailure>
-  /** Returns the first seed of the range that fails. This is null unless the bug is one of Raft. */
+  /** Returns the first failing seed in the range. Null unless this is a Raft mutation. */
   readonly raftSeeds: Trial<SeedRange, SeedFailure> | null
 }
 
@@ -34,25 +34,31 @@ export type Notice =
   | { readonly by: 'test'; readonly test: ScriptedTest; readonly message: string }
 
 export interface Verdict {
-  /** The widest check that has noticed the bug: a whole cluster, then a quorum, then a test. */
+  /**
+   * The broadest check that detected the mutation: cluster simulator, Raft simulator, then test.
+   */
   readonly notice: Notice | null
-  /** Everything that went otherwise than the bank expects. The bank fails if there is any. */
+  /** Unexpected results. Any of them fails the run. */
   readonly complaints: readonly string[]
 }
 
 /**
- * Every change of the product deals the seeds anew. A bug that one seed in 60 notices gets past this many once in twenty
- * million times. That leaves room for a poor estimate of how rare a bug is.
+ * Any code change alters what each seed does. A mutation that one seed in 60 detects survives this
+ * many seeds once in twenty million runs, which leaves a margin for poor estimates of its rarity.
  */
 const seedsWithoutTest = 1_000
-/** If a test stands behind the search, a miss only changes the score, and the time is better spent on other bugs. */
+/**
+ * If a mutation has a scripted test, a miss only changes the score, so few seeds are spent on it.
+ */
 const seedsBeforeTest = 20
-/** A seed of Raft's simulator takes milliseconds, and the rarest bug there needs some hundred. */
+/** A Raft simulator seed takes milliseconds, and the rarest mutation needs a few hundred. */
 const raftSeeds: SeedRange = { first: 1, last: 5_000 }
-/** A bug may crash a seed now and then. If it crashes this many in a row, its sources do not load. */
+/**
+ * A mutation may crash an occasional seed. This many in a row means that its source does not load.
+ */
 const crashesInRowMax = 4
 
-/** Returns the number of seeds in which the simulator may look for the bug. */
+/** Returns the number of seeds to run for the mutation. */
 export function budgetOf({ test, isBeyondSeeds }: Mutation): number {
   if (isBeyondSeeds === true) return 0
   return test === undefined ? seedsWithoutTest : seedsBeforeTest
@@ -67,11 +73,11 @@ export async function judge(
   const complaints: string[] = []
   const inQuorum = trials.raftSeeds && (await searchQuorums(trials.raftSeeds, complaints))
   const inCluster = await searchClusters(trials.seed, seeds, complaints)
-  // The test runs even after a seed has noticed the bug, because it must not have rotted when the seeds change.
+  // Run the test even if a seed detected the mutation, so that it still works when seeds change.
   const inTest = mutation.test && (await runTest(trials.test, mutation.test, complaints))
   const notice = inCluster ?? inQuorum ?? inTest ?? null
   if (notice === null && complaints.length === 0) {
-    complaints.push(`none of the seeds ${seeds.first} to ${seeds.last} notices it`)
+    complaints.push(`not detected by seeds ${seeds.first} to ${seeds.last}`)
   }
   return { notice, complaints }
 }
@@ -93,7 +99,7 @@ async function searchClusters(
     if (failure.kind === 'crash') continue
     const without = await run(seed, false)
     if (without === null) return { by: 'simulator', seed, failure }
-    complaints.push(`seed ${seed} fails without the bug, too: ${without.message}`)
+    complaints.push(`seed ${seed} also fails without the mutation: ${without.message}`)
     return null
   }
   return null
@@ -104,16 +110,16 @@ async function searchQuorums(
   complaints: string[],
 ): Promise<Notice | null> {
   const complain = (what: string): null => {
-    complaints.push(`the simulator of raft ${what}`)
+    complaints.push(`the raft simulator ${what}`)
     return null
   }
   const found = await run(raftSeeds, true)
-  if (found === null) return complain(`does not notice it in ${raftSeeds.last} seeds`)
+  if (found === null) return complain(`does not detect it in ${raftSeeds.last} seeds`)
   const { seed, failure } = found
   if (failure.kind === 'crash') return complain(`crashes: ${failure.message}`)
   const without = await run({ first: seed, last: seed }, false)
   if (without === null) return { by: 'raft simulator', seed, failure }
-  return complain(`fails in seed ${seed} without the bug, too: ${without.failure.message}`)
+  return complain(`also fails seed ${seed} without the mutation: ${without.failure.message}`)
 }
 
 async function runTest(
@@ -126,9 +132,10 @@ async function runTest(
     return null
   }
   const failure = await run(test, true)
-  if (failure === null) return complain('passes with the bug')
-  if (failure.kind === 'broken') return complain(`fails, but by no assertion: ${failure.message}`)
+  if (failure === null) return complain('passes with the mutation')
+  if (failure.kind === 'broken')
+    return complain(`fails, but not on an assertion: ${failure.message}`)
   const without = await run(test, false)
   if (without === null) return { by: 'test', test, message: failure.message }
-  return complain(`fails without the bug, too: ${without.message}`)
+  return complain(`also fails without the mutation: ${without.message}`)
 }

@@ -9,7 +9,7 @@ const filter = at('log/src/compaction/compaction-filter.ts')
 export const compactionMutations = {
   opensByPolicy: {
     row: null,
-    rule: 'gaps of compaction are taken for damage when a log is opened under another cleanup policy',
+    rule: 'compaction gaps are treated as corruption when a log is opened with a different cleanup policy',
     edits: [
       recovery(
         'if (epoch >= 0 && epoch < epochs.latestEpoch) {',
@@ -24,7 +24,7 @@ export const compactionMutations = {
   },
   B39: {
     row: 'B39',
-    rule: 'a producer’s last batch goes with its records, and its sequence numbers with it (KAFKA-5413)',
+    rule: 'compaction removes a producer’s last batch and loses its sequence numbers (KAFKA-5413)',
     edits: [
       filter(
         'function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {',
@@ -34,7 +34,7 @@ export const compactionMutations = {
   },
   remainsNotSynced: {
     row: null,
-    rule: 'a compacted segment takes the place of others before it is durable',
+    rule: 'a compacted segment replaces the originals before it is durable',
     edits: [compaction('      cleaned.file.queueSync()\n', '')],
   },
   swapForgotten: {
@@ -46,17 +46,17 @@ export const compactionMutations = {
   },
   tombstonesAtOnce: {
     row: null,
-    rule: 'tombstones go with the first compaction, whatever delete.retention.ms is',
+    rule: 'the first compaction removes tombstones regardless of delete.retention.ms',
     edits: [filter('if (isPastHorizon) continue', 'if (isPastHorizon || isScanned) continue')],
   },
   segmentsEndEarly: {
     row: null,
-    rule: 'a compacted segment whose last batch is gone ends before the next one begins',
+    rule: 'a compacted segment whose last batch was removed ends before the next segment starts',
     edits: [compaction('if (nextOffset < endOffset) {', 'if (nextOffset < 0) {')],
   },
   compactsAnyPolicy: {
     row: null,
-    rule: 'topics that are only deleted by age are compacted, too',
+    rule: 'topics with cleanup.policy=delete are also compacted',
     edits: [
       log(
         'if (!config.cleanupCompact || this.#context.failed !== null) return null',

@@ -15,11 +15,11 @@ const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
 const silenceTest = testIn('raft/test/silence.test.ts')
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 
-/** These mutations break the rules of the controller and of the metadata log below it. */
+/** These mutations break the controller and the metadata log. */
 export const controlMutations = {
   B08: {
     row: 'B08',
-    rule: 'fenced brokers get into an ISR (KIP-841)',
+    rule: 'fenced brokers can join an ISR (KIP-841)',
     edits: [
       alterPartition('if (!isBrokerActive(broker)) return false', ''),
       alterPartition(
@@ -33,7 +33,7 @@ export const controlMutations = {
   },
   reassignsUnsynced: {
     row: null,
-    rule: 'the target replicas of a reassignment count as in sync at once',
+    rule: 'the target replicas of a reassignment immediately count as in sync',
     edits: [
       reassignments(
         'assignment: towards(partition, replicas)',
@@ -43,14 +43,14 @@ export const controlMutations = {
   },
   suspectsAfterOwnPause: {
     row: null,
-    rule: 'the time in which a node stood still counts as the silence of its peers',
+    rule: 'a node’s own pause counts toward the unresponsiveness of its peers',
     edits: [silence('this.#pausedMs += lateMs', '')],
     test: silenceTest('a process that pauses %i ms into a gap suspects nobody because of it'),
     isBeyondSeeds: true,
   },
   suspectsWhenCutOff: {
     row: null,
-    rule: 'a controller that is cut off fences all the others',
+    rule: 'an isolated controller fences all other brokers',
     edits: [silence('if (this.#isMajorityUnresponsive())', 'if (false)')],
     test: silenceTest(
       'a node that has lost most of its peers suspects none, even while they return one by one',
@@ -69,7 +69,7 @@ export const controlMutations = {
   },
   B15: {
     row: 'B15',
-    rule: 'the metadata log is cut past the end of the snapshot (KAFKA-14238)',
+    rule: 'the metadata log prefix is deleted beyond the end of the snapshot (KAFKA-14238)',
     edits: [
       quorum(
         'this.log.dropPrefix(this.snapshot.id)',
@@ -79,7 +79,7 @@ export const controlMutations = {
   },
   B30: {
     row: 'B30',
-    rule: 'the metadata log is cut one entry further than the snapshot reaches',
+    rule: 'the metadata log prefix is deleted one entry beyond the snapshot',
     edits: [
       view(
         `this.#entries.splice(0, snapshot.endOffset - this.#startOffset)
@@ -91,7 +91,7 @@ export const controlMutations = {
   },
   B51: {
     row: 'B51',
-    rule: 'a controller that loses its leadership keeps what it had decided (KAFKA-13114)',
+    rule: 'a controller that loses leadership keeps its uncommitted state (KAFKA-13114)',
     edits: [
       controller(
         '  #term: Term | null = null\n',
@@ -106,7 +106,7 @@ export const controlMutations = {
   },
   B53: {
     row: 'B53',
-    rule: 'a broker counts as caught up only when it is ahead of everything, so that it stays fenced (KAFKA-13959)',
+    rule: 'a broker counts as caught up only beyond the log end, so it stays fenced (KAFKA-13959)',
     edits: [
       brokers(
         'const isCaughtUp = request.metadataOffset > broker.epoch',
@@ -116,14 +116,14 @@ export const controlMutations = {
   },
   B54: {
     row: 'B54',
-    rule: 'a new incarnation of a broker is given the epoch of the former one (KAFKA-16952)',
+    rule: 'a new broker incarnation reuses the previous broker epoch (KAFKA-16952)',
     edits: [
       brokers('if (existing?.incarnationId === incarnationId) {', 'if (existing !== undefined) {'),
     ],
   },
   B64: {
     row: 'B64',
-    rule: 'a new leader of the quorum leads before an entry of its own epoch is committed',
+    rule: 'a new quorum leader becomes active before committing an entry in its own epoch',
     edits: [
       transitions(
         "q.append({ epoch: q.epoch, kind: 'leaderChange'",
@@ -139,7 +139,7 @@ export const controlMutations = {
   },
   B66: {
     row: 'B66',
-    rule: 'a fetch of the quorum whose answer is lost is never repeated',
+    rule: 'a quorum fetch whose response is lost is never retried',
     edits: [
       following(
         'role.fetchesAtMs = q.nowMs + fetchRetryMs(q)',
@@ -153,7 +153,7 @@ export const controlMutations = {
   },
   B74: {
     row: 'B74',
-    rule: 'a broker that stops in order leaves its partitions without a leader (KAFKA-14296)',
+    rule: 'controlled shutdown leaves partitions without a leader (KAFKA-14296)',
     edits: [
       brokers(
         '{ records: [...changes, change(broker, { fenced: null, inControlledShutdown: true })] }',

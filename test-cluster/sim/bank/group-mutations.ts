@@ -16,21 +16,21 @@ const offsetsTest = testIn('coordinator/test/offsets.test.ts')
 export const groupMutations = {
   B27: {
     row: 'B27',
-    rule: 'a coordinator that is elected begins with nothing',
+    rule: 'a newly elected coordinator does not load its state',
     edits: [
       loader('if (next >= end) return this.#loaded()', 'if (end >= 0) return this.#loaded()'),
     ],
   },
   B35: {
     row: 'B35',
-    rule: 'a write of the coordinator that is refused leaves its group waiting for ever (KAFKA-7519)',
+    rule: 'a rejected coordinator write blocks its group forever (KAFKA-7519)',
     edits: [appends('append.settled(outcome.errorCode)', 'void outcome.errorCode')],
     isBeyondSeeds: true,
     test: joinTest('no member sees a generation that the log rejected'),
   },
   B41: {
     row: 'B41',
-    rule: 'generations are forgotten when the coordinator moves, so that one has two owners (KAFKA-16147)',
+    rule: 'the generation resets on coordinator failover, so generations are reused (KAFKA-16147)',
     edits: [
       restore(
         '  for (const record of metadata.members) {',
@@ -64,7 +64,7 @@ export const groupMutations = {
   },
   B44: {
     row: 'B44',
-    rule: 'a broker that has lost the leadership goes on as coordinator (KAFKA-9235)',
+    rule: 'a broker remains coordinator after losing leadership (KAFKA-9235)',
     edits: [
       coordinatorLog(
         'if (topicName === this.#topic) coordinator.resigned(partition)',
@@ -78,14 +78,14 @@ export const groupMutations = {
   },
   B45: {
     row: 'B45',
-    rule: 'the assignment of any member is taken for that of the group (Tansu)',
+    rule: 'the group accepts an assignment from any member, not only the leader (Tansu)',
     edits: [
       membership('if (group.leaderId === member.memberId) storeAssignments', 'storeAssignments'),
     ],
   },
   loadsToHighWatermark: {
     row: null,
-    rule: 'a coordinator is loaded when it has read to the high watermark it began with',
+    rule: 'a coordinator stops loading at its initial high watermark instead of the log end',
     edits: [loader('end = bounds.logEndOffset', 'end = bounds.highWatermark')],
     isBeyondSeeds: true,
     test: failoverTest(
@@ -94,7 +94,7 @@ export const groupMutations = {
   },
   generationStays: {
     row: null,
-    rule: 'a rebalance leads to the same generation again',
+    rule: 'a rebalance does not increment the generation',
     edits: [
       rebalance(
         'const generation = group.generation + 1\n',

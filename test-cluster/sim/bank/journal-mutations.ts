@@ -6,7 +6,9 @@ const derive = at('journal/src/derive.ts')
 const verdict = at('diagnostics/src/verdict.ts')
 const telling = at('controller/src/stamps/telling.ts')
 
-/** These mutations make the journal tell too little, too much, or of a cause that never was. */
+/**
+ * These mutations cause missing events, duplicate events, invalid causes and wrong health status.
+ */
 export const journalMutations = {
   healthyDuringOutage: {
     row: null,
@@ -41,7 +43,7 @@ export const journalMutations = {
   },
   electionToldTwice: {
     row: null,
-    rule: 'a new controller tells its election with each of its first entries',
+    rule: 'a new controller reports its election in each of its first entries',
     edits: [
       causes(
         "if (kind === 'data') break",
@@ -56,7 +58,7 @@ export const journalMutations = {
   },
   eventsByOwnCount: {
     row: null,
-    rule: 'the time of an event depends on how many entries its node has read since its start',
+    rule: 'an event’s timestamp depends on how many entries its node has read since startup',
     edits: [
       derive('  #begin(stamp: Stamp): void {', '  count = 0\n  #begin(stamp: Stamp): void {'),
       derive('this.#begin(record.stamp)', 'this.#begin({ ...record.stamp, time: this.count++ })'),

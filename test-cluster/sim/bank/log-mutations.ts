@@ -18,7 +18,7 @@ const interruptedTest = testIn('log/test/interrupted-truncation.test.ts')
 export const logMutations = {
   B16: {
     row: 'B16',
-    rule: 'a truncation leaves the leader epochs of what it cut (KAFKA-12153)',
+    rule: 'truncation keeps the leader epochs of the removed records (KAFKA-12153)',
     edits: [
       truncation('state.epochs.truncateFromEnd(endOffset)', ''),
       log('      this.#state.epochs.truncateFromEnd(offset)\n', ''),
@@ -30,7 +30,7 @@ export const logMutations = {
   },
   B22: {
     row: 'B22',
-    rule: 'an fsync that began before a truncation counts for what was appended after it',
+    rule: 'an fsync that started before a truncation covers records appended after it',
     edits: [
       flusher('for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)', ''),
     ],
@@ -39,14 +39,14 @@ export const logMutations = {
   },
   B25: {
     row: 'B25',
-    rule: 'a repeated batch is answered as one out of order',
+    rule: 'a duplicate batch is rejected as out of order',
     edits: [
       producers("if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }", ''),
     ],
   },
   B26: {
     row: 'B26',
-    rule: 'repetitions are found by sequence number alone, whatever the producer epoch',
+    rule: 'duplicate detection ignores the producer epoch',
     edits: [
       producers(
         'entry.producerEpoch !== header.producerEpoch || header.baseSequence < 0',
@@ -63,7 +63,7 @@ export const logMutations = {
   },
   B36: {
     row: 'B36',
-    rule: 'producers are forgotten when a log is opened, long before their time (KAFKA-9144)',
+    rule: 'producer state expires prematurely when a log is opened (KAFKA-9144)',
     edits: [
       recovery(
         'producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)',
@@ -77,13 +77,13 @@ export const logMutations = {
   },
   B37: {
     row: 'B37',
-    rule: 'producers’ state stays as it was when their batches are truncated (KAFKA-6003)',
+    rule: 'truncation does not roll back producer state (KAFKA-6003)',
     edits: [truncation('state.producers = cut.producers ?? state.producers', '')],
     test: producersTest('truncation takes the producer state back to what it was'),
   },
   B61: {
     row: 'B61',
-    rule: 'an fsync counts for what was appended while it was under way',
+    rule: 'an fsync covers records appended while it was in progress',
     edits: [
       flusher(
         'Math.max(this.#recoveryPoint, flush.end)',
@@ -93,7 +93,7 @@ export const logMutations = {
   },
   B62: {
     row: 'B62',
-    rule: 'a failed fsync is taken for a good one, and the node goes on',
+    rule: 'fsync errors are ignored',
     edits: [
       flusher('await segment.file.sync()', 'await segment.file.sync().catch(() => undefined)'),
       {
@@ -152,12 +152,12 @@ export const logMutations = {
   },
   retainsUncommitted: {
     row: null,
-    rule: 'retention deletes what is not committed yet',
+    rule: 'retention deletes uncommitted records',
     edits: [retention('    if (endOffset > highWatermark) break\n', '')],
   },
   retainsTooBriefly: {
     row: null,
-    rule: 'retention takes a segment for expired at half its age',
+    rule: 'segments expire after half of retention.ms',
     edits: [retention('> config.retentionMs', '> config.retentionMs / 2')],
   },
 } as const satisfies Record<string, Mutation>

@@ -1,4 +1,4 @@
-/** The simulator preloads this module (`--import`) to break the rule that SIM_BUG names before the product loads. */
+/** Preloaded with `--import` to apply the mutation named by SIM_BUG as source modules load. */
 import { registerHooks } from 'node:module'
 import { mutated, packagesUrl } from './mutation.ts'
 import { isBugName, mutations } from './mutations.ts'

@@ -9,35 +9,37 @@ export interface Edit {
   readonly replace: string
 }
 
-/** A test of a package that fails with a bug. */
+/** A package test that fails with the mutation. */
 export interface ScriptedTest {
   /** The path below `packages/`. */
   readonly file: string
-  /** The title as the source has it. If it has `%s`, any case of the table may fail. */
+  /** The title exactly as in the source. If it contains `%s`, any of its cases may fail. */
   readonly title: string
 }
 
-/** Breaks a rule of the product by changing its source as it is loaded. The product itself knows nothing of it. */
+/**
+ * A bug that is injected by editing source text at load time, so production code needs no hooks.
+ */
 export interface Mutation {
-  /** The number of a real bug of another system, or null if the rule is this product's own. */
+  /** The ID of a real bug in another system, or null if the mutation is specific to Trimaran. */
   readonly row: string | null
   /** A description of what the mutated code does wrong. */
   readonly rule: string
   readonly edits: readonly Edit[]
-  /** The focus in which the simulator looks for the bug. */
+  /** The focus that the simulator uses to search for the mutation. */
   readonly focus?: FocusName
-  /** A test that fails with the bug. Each bug needs one that fewer than one seed in 25 notices. */
+  /** A test that fails with the mutation. Required if fewer than one seed in 25 detects it. */
   readonly test?: ScriptedTest
-  /** True if no seed is known to notice the bug, so that the bank spends none on it unless `--seeds` says so. */
+  /** True if no seed is known to detect the mutation. No seeds run unless `--seeds` is given. */
   readonly isBeyondSeeds?: true
 }
 
-/** Returns a function that makes edits of this file. */
+/** Returns a factory for edits to this file. */
 export const at =
   (file: string) =>
   (find: string, replace: string): Edit => ({ file, find, replace })
 
-/** Returns a function that names tests of this file. */
+/** Returns a factory for references to tests in this file. */
 export const testIn =
   (file: string) =>
   (title: string): ScriptedTest => ({ file, title })
@@ -52,7 +54,7 @@ export function mutated(source: string, { file, find, replace }: Edit): string {
   return source.slice(0, start) + replace + source.slice(start + find.length)
 }
 
-/** Returns the text of each file that the mutation changes. Throws if an edit does not fit. */
+/** Returns the mutated text of each affected file. Throws if an edit does not apply. */
 export function mutatedSources({ edits }: Mutation): string[] {
   const sources = new Map<string, string>()
   for (const edit of edits) {
@@ -63,5 +65,8 @@ export function mutatedSources({ edits }: Mutation): string[] {
   return [...sources.values()]
 }
 
-/** A mutation needs this edit if it reads on the event loop by the way, which is not the bug that has to be noticed. */
+/**
+ * Allows reads on the event loop, for mutations that would otherwise be detected only because they
+ * cause such reads as a side effect.
+ */
 export const mayReadOnLoop = at('log/src/testing/sim-disk.ts')("  'open',\n  'read',\n", '')

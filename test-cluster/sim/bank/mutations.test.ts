@@ -4,10 +4,10 @@ import { expect, test } from 'vitest'
 import { mutated, mutatedSources, packagesUrl } from './mutation.ts'
 import { bugNames, isRaftBug, mutations } from './mutations.ts'
 
-/** The bank has at least this many real bugs of other systems. */
+/** The minimum number of real bugs from other systems that the mutations must cover. */
 const rowsMin = 40
 
-test.for(bugNames)('%s fits the sources, and leaves them well-formed', bug => {
+test.for(bugNames)('%s applies to the sources and produces valid syntax', bug => {
   for (const source of mutatedSources(mutations[bug]))
     expect(() => stripTypeScriptTypes(source)).not.toThrow()
 })
@@ -21,14 +21,14 @@ test('the tests that mutations name exist', () => {
   expect(missing).toEqual([])
 })
 
-test('something else looks for each bug that is beyond the seeds', () => {
+test('each mutation that no seed detects has another check', () => {
   const unwatched = bugNames.filter(
     bug => mutations[bug].isBeyondSeeds && !mutations[bug].test && !isRaftBug(bug),
   )
   expect(unwatched).toEqual([])
 })
 
-test('the bank has enough rows of the list of real bugs', () => {
+test('the mutations cover enough real bugs', () => {
   expect(new Set(bugNames.flatMap(bug => mutations[bug].row ?? [])).size).toBeGreaterThan(rowsMin)
 })
 

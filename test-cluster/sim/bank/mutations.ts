@@ -32,20 +32,23 @@ const all = {
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof all
-/** The bugs that `--bug NAME` puts into the product. */
+/** The mutations that `--bug NAME` can apply. */
 export const mutations: Readonly<Record<BugName, Mutation>> = all
 export const bugNames = Object.keys(mutations) as readonly BugName[]
 export const isBugName = (name: string): name is BugName => Object.hasOwn(mutations, name)
 export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations, bug)
 
-/** A bug of transactions runs with them in every seed, and any other bug in none. Without a bug the seed decides. */
+/**
+ * Enables transactions in all seeds for transaction mutations, and in none for other mutations.
+ * Without a mutation, the seed decides.
+ */
 export const transactionsOf = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : Object.hasOwn(transactionMutations, bug)
 
-/** Likewise, only the bugs in the focus `groups` run with consumer groups and share groups. */
+/** Enables consumer groups and share groups only for mutations with the `groups` focus. */
 export const groupsOf = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : mutations[bug].focus === 'groups'
 
-/** The bugs that only operators bring out have their focus. Any other bug runs without operators. */
+/** Enables operator actions only for mutations with the `operators` focus. */
 export const operatorsOf = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : mutations[bug].focus === 'operators'

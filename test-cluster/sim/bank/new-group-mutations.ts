@@ -24,11 +24,11 @@ const bug = (rule: string, ...edits: Edit[]): Mutation => ({
 
 export const newGroupMutations = {
   revokingIsFree: bug(
-    'a partition that is being revoked has no owner, and goes to the next member',
+    'a partition is assigned to the next member while it is still being revoked',
     group('    forEachHeld(progress.revoking, index)\n', ''),
   ),
   epochBeforeRevocation: bug(
-    'a member gets the epoch of its target while it still revokes (KAFKA-19974)',
+    'a member gets the target epoch before it finishes revoking (KAFKA-19974)',
     reconcile("{ ...now, state: 'unrevoked',", "{ ...now, epoch: targetEpoch, state: 'unrevoked',"),
   ),
   revokesUnasked: bug(
@@ -39,11 +39,11 @@ export const newGroupMutations = {
     ),
   ),
   oldEpochCommitsAll: bug(
-    'an older epoch of a member commits partitions that have moved since',
+    'a member can commit with an old epoch to partitions that have since been reassigned',
     commitRules('return since !== undefined && since <= epoch', 'return true'),
   ),
   oldEpochCommitsNothing: bug(
-    'a commit that crosses a heartbeat fails also for the partitions that stay (node-rdkafka#1146)',
+    'a commit that races with a heartbeat also fails for retained partitions (node-rdkafka#1146)',
     commitRules('return since !== undefined && since <= epoch', 'return false'),
   ),
   lostAnswerFences: bug(
@@ -64,19 +64,19 @@ export const newGroupMutations = {
     targets('  noticeTopics(draft)\n', ''),
   ),
   targetWithoutEpoch: bug(
-    'the targets of the members are written without their epoch',
+    'target assignments are written without their epoch',
     targets(
       "  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: host.wallMs() })\n",
       '',
     ),
   ),
   awayIsGone: bug(
-    'a static member that leaves for a moment is removed',
+    'a static member that leaves temporarily is removed',
     heartbeat('if (memberEpoch === leaveEpoch) {', 'if (memberEpoch <= leaveEpoch) {'),
   ),
   lockOutlivesWrite: {
     ...bug(
-      'a lock that runs out during a write is kept for ever (KAFKA-19476)',
+      'a lock that expires during a write is never released (KAFKA-19476)',
       sharePartition(
         '.expire(clock.monotonicMs())',
         '.expire(clock.monotonicMs(), !term.active.writer.isIdle)',

@@ -10,11 +10,11 @@ const missingRecords = at('broker/src/replication/damage/missing-records.ts')
 const comparedCopies = at('controller/src/compared-copies.ts')
 const cuts = at('broker/src/replication/follower/log-cuts.ts')
 
-/** These mutations bring back bugs that this product had, and that only what operators do brings out. */
+/** These mutations reproduce former Trimaran bugs that only operator actions trigger. */
 export const operatorMutations = {
   claimsLostFiles: {
     row: null,
-    rule: 'a node that has lost folders or the ends of logs while it was down claims to be whole',
+    rule: 'a node that lost directories or log tails while down reports its replicas as intact',
     edits: [
       directory('if (endOffset >= formerEndOffset) return', 'return'),
       comparedCopies("return 'behind'", 'continue'),
@@ -47,7 +47,7 @@ export const operatorMutations = {
   },
   onlyCopyStaysOffline: {
     row: null,
-    rule: 'the only copy of a partition stays offline for good once a page of it is zeroed',
+    rule: 'a partition’s only replica stays offline permanently after a page is zeroed',
     edits: [
       missingRecords(
         'return isAlone && (image.recovering || !remains.gaps.needsUncleanElection)',
@@ -58,7 +58,7 @@ export const operatorMutations = {
   },
   caseCollides: {
     row: null,
-    rule: 'topics whose names differ only in case share a folder on a disk that ignores case',
+    rule: 'topics whose names differ only in case share a directory on a case-insensitive disk',
     edits: [
       directoryNames(
         'return this.#spellings.get(name.toLowerCase())?.includes(name) === false',
@@ -69,13 +69,13 @@ export const operatorMutations = {
   },
   historiesMerge: {
     row: null,
-    rule: 'all histories have one name, so the new quorum of a founder with a new disk merges with the old one',
+    rule: 'all histories share a name, so a quorum bootstrapped on a new disk merges with the original',
     edits: [raftConfig('newHistory: newHistoryName(ports),', "newHistory: 'one',")],
     focus: 'operators',
   },
   emptyVotersFound: {
     row: null,
-    rule: 'two empty voters elect each other, although the third has a quorum and is in reach',
+    rule: 'two empty voters elect each other although the third is reachable and has a quorum',
     edits: [
       history(
         'return isBootstrapping(q) && q.nowMs < q.bootstrapDeadlineMs && !q.peers.every(hasResponded)',
@@ -90,13 +90,13 @@ export const operatorMutations = {
   },
   lostStoreVotes: {
     row: null,
-    rule: 'a voter that has lost only its store of the quorum votes as if it had everything',
+    rule: 'a voter that lost only its quorum store votes as if it were intact',
     edits: [history('if (isBehind) q.renewDirectoryId()', 'if (isBehind);')],
     focus: 'operators',
   },
   twoQuorumsRun: {
     row: null,
-    rule: 'new voters of a longer list found a second quorum, which runs on beside the first',
+    rule: 'new voters with a longer voter list bootstrap a second quorum that keeps running',
     edits: [
       history('if (hasLeader && mustYield(q, from, own, theirs, message)) {', 'if (false) {'),
     ],
@@ -104,13 +104,13 @@ export const operatorMutations = {
   },
   deniesAtStart: {
     row: null,
-    rule: 'a broker answers before it knows the metadata, and says that topics do not exist',
+    rule: 'a broker serves requests before loading metadata and reports existing topics as unknown',
     edits: [node('if (!isAtController && !this.#gate.isOpen) {', 'if (false) {')],
     focus: 'operators',
   },
   cutDestroys: {
     row: null,
-    rule: 'a follower destroys the committed records that its leader tells it to cut',
+    rule: 'a follower discards committed records on truncation instead of quarantining them',
     edits: [cuts('const kept = partition.log.keepTail(terms)', 'const kept = null')],
     focus: 'operators',
   },

@@ -3,7 +3,7 @@ import { at, type Mutation, testIn } from './mutation.ts'
 export const quotaMutations = {
   throttledTwice: {
     row: null,
-    rule: 'a throttle is applied twice: the mute begins when the throttle time of the response is over',
+    rule: 'a throttle is applied twice: the connection is muted after the throttle time has elapsed',
     edits: [
       at('broker/src/quotas/client-quotas.ts')(
         '    const { request } = this.#client\n',

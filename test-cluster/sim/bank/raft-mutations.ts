@@ -8,14 +8,14 @@ const raft = at('raft/src/raft.ts')
 const replication = at('raft/src/replication.ts')
 const voters = at('raft/src/voters.ts')
 
-/** Signs a message as the quorum does, and sends it without waiting for the write. */
+/** Builds a message as the quorum does, but sends it without waiting for the write. */
 const sendAtOnce =
   "void ((to, body) => q.out.send(to, { ...body, history: q.history ?? '', knowsReceiver: q.knows(to) }))"
 
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 const membershipTest = testIn('raft/test/membership.test.ts')
 
-/** These mutations break Raft. The simulator of the `raft` package must notice each, whatever else does. */
+/** These mutations break Raft. The `raft` package's simulator must detect every one of them. */
 export const raftMutations = {
   doubleVote: {
     row: 'B55',
@@ -75,7 +75,7 @@ export const raftMutations = {
   },
   noDivergenceCheck: {
     row: 'B58',
-    rule: 'the leader believes a fetch offset without comparing epochs',
+    rule: 'the leader accepts a fetch offset without comparing epochs',
     edits: [replication('if (divergence !== null)', 'if (false)')],
   },
   truncateAll: {
@@ -100,7 +100,7 @@ export const raftMutations = {
   },
   acceptOldResponses: {
     row: 'B56',
-    rule: 'a follower takes the response to an old fetch for the awaited one',
+    rule: 'a follower accepts a stale fetch response as the current one',
     edits: [following('!== role.fetchId', "!== role.fetchId && response.outcome === 'notLeader'")],
     test: scenariosTest(
       'a stale, duplicate divergence response truncates nothing that was fetched since',
@@ -127,7 +127,7 @@ export const raftMutations = {
   },
   removedReturns: {
     row: null,
-    rule: 'a voter that was removed comes back by itself',
+    rule: 'a removed voter is added back automatically',
     edits: [membership('port } of lost)', 'port } of q.config.bootstrapVoters)')],
   },
 } as const satisfies Record<string, Mutation>

@@ -7,10 +7,10 @@ import { packagesUrl } from './mutation.ts'
 import type { BugName } from './mutations.ts'
 
 const script = fileURLToPath(new URL('raft/test/simulation/find-violation.ts', packagesUrl))
-/** A whole range takes a minute or two. A run that takes this long has an endless loop in it. */
+/** A full range takes a minute or two, so a run this long is in an infinite loop. */
 const hangAfterMs = 600_000
 
-/** Runs seeds through the small simulator of the `raft` package, and returns the first that fails. */
+/** Runs seeds in the `raft` package's simulator and returns the first that fails. */
 export async function runRaftSeeds(
   { first, last }: SeedRange,
   bug: BugName | null,
@@ -26,7 +26,7 @@ export async function runRaftSeeds(
     return { seed: Number(seed), failure: { kind, message, stack: '' } }
   } catch (error) {
     const { stderr = '' } = error as { stderr?: string }
-    const message = /^\w*Error.*/m.exec(stderr)?.[0] ?? 'the process died or did not end'
+    const message = /^\w*Error.*/m.exec(stderr)?.[0] ?? 'the process crashed or timed out'
     return { seed: first, failure: { kind: 'crash', message, stack: stderr } }
   }
 }

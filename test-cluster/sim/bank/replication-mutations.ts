@@ -41,7 +41,7 @@ export const replicationMutations = {
   },
   repeatsAfterTornWrite: {
     row: null,
-    rule: 'an append that found no room is repeated behind the part of it that was written',
+    rule: 'an append that hit a full disk is retried without truncating its partial write',
     edits: [
       at('server/src/node/patient-disk.ts')(
         'await this.truncateAsync(sizeBytes)\n      await repeat(',
@@ -65,7 +65,7 @@ export const replicationMutations = {
   },
   B05: {
     row: 'B05',
-    rule: 'the high watermark that comes with a divergence is taken (KAFKA-14704)',
+    rule: 'a follower adopts the high watermark from a diverging fetch response (KAFKA-14704)',
     edits: [
       followerSide(
         'return this.#perform(',
@@ -80,7 +80,7 @@ export const replicationMutations = {
   },
   B06: {
     row: 'B06',
-    rule: 'the high watermark moves below min.insync.replicas (KAFKA-15583)',
+    rule: 'the high watermark advances while the ISR is below min.insync.replicas (KAFKA-15583)',
     edits: [leader('if (!this.hasEnoughReplicas) return', '')],
   },
   committedIsr: {
@@ -97,7 +97,7 @@ export const replicationMutations = {
   },
   ackBeforeWritten: {
     row: null,
-    rule: 'a leader acknowledges, and counts for itself, what its disk does not have yet',
+    rule: 'a leader acknowledges records, and counts itself as having them, before they are written',
     edits: [
       partition(
         'writtenEndOffset) : writtenEndOffset',
@@ -107,7 +107,7 @@ export const replicationMutations = {
   },
   claimBeforeWritten: {
     row: null,
-    rule: 'a follower fetches on from records that its disk does not have yet',
+    rule: 'a follower advances its fetch offset past records that are not yet written',
     edits: [
       partition(
         'return this.fsyncsBeforeAck || this.log.unwritten !== null',
@@ -124,7 +124,7 @@ export const replicationMutations = {
   },
   B02: {
     row: 'B02',
-    rule: 'a follower that has truncated once asks no second time where the logs part (KIP-279)',
+    rule: 'a follower checks for divergence only once (KIP-279)',
     edits: [
       follower('  lag = 0\n', '  lag = 0\n  hasTruncated = false\n'),
       follower(
@@ -162,7 +162,7 @@ export const replicationMutations = {
   },
   B09: {
     row: 'B09',
-    rule: 'what an earlier incarnation of a follower has fetched counts for the present one (KIP-903)',
+    rule: 'fetches by a follower’s previous incarnation count for the current one (KIP-903)',
     edits: [
       leader('fetch.brokerEpoch < replica.brokerEpoch', 'fetch.brokerEpoch < -1'),
       leader('broker?.epoch === brokerEpoch &&', 'broker !== undefined && brokerEpoch >= 0 &&'),
@@ -179,14 +179,14 @@ export const replicationMutations = {
   },
   B10: {
     row: 'B10',
-    rule: 'an ISR change whose answer is lost is never asked for again (KAFKA-14144)',
+    rule: 'an ISR change whose response is lost is never retried (KAFKA-14144)',
     edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
     focus: 'failovers',
     test: managerTest('an ISR change is retried until a controller responds (B10)'),
   },
   B11: {
     row: 'B11',
-    rule: 'older metadata takes back an ISR that the controller has answered with (KAFKA-12686)',
+    rule: 'stale metadata overwrites an ISR that the controller has confirmed (KAFKA-12686)',
     edits: [
       leader('    if (image.partitionEpoch < this.#partitionEpoch) return\n', ''),
       leader(
@@ -211,13 +211,13 @@ export const replicationMutations = {
   },
   B17: {
     row: 'B17',
-    rule: 'an answer to an earlier position ends the fetching of its partition (KAFKA-7786)',
+    rule: 'a stale fetch response stops replication of its partition (KAFKA-7786)',
     edits: [
       followerSide(
         "case 'discard':\n        return 'again'",
         "case 'discard':\n        return 'idle'",
       ),
-      // The fetcher sorts out such answers by their session epoch, before the follower sees them.
+      // The fetcher filters such responses by session epoch before the follower sees them.
       fetcher('this.#options.applyLate(partition, follower, result)', 'this.#detach(partition)'),
     ],
     focus: 'failovers',
@@ -227,17 +227,17 @@ export const replicationMutations = {
   },
   B18: {
     row: 'B18',
-    rule: 'an error of one partition ends the fetcher of all (KAFKA-4384)',
+    rule: 'an error in one partition stops the whole fetcher (KAFKA-4384)',
     edits: [fetcher('this.#backOffFrom(followed, result.errorCode)', 'this.stop()')],
   },
   B23: {
     row: 'B23',
-    rule: 'a leader that resigns acknowledges what waits for its followers',
+    rule: 'a resigning leader acknowledges produce requests that are not yet replicated',
     edits: [leaderSide('failProduces(errorCode)', 'failProduces(0)')],
   },
   B29: {
     row: 'B29',
-    rule: 'a new leader tells an end that is behind what the former one has told (KIP-207)',
+    rule: 'a new leader returns a lower end offset than the previous leader (KIP-207)',
     edits: [
       lookups('partition.highWatermark >= leading.epochStartOffset', 'leading.leaderEpoch >= 0'),
     ],
@@ -253,7 +253,7 @@ export const replicationMutations = {
   },
   B60: {
     row: 'B60',
-    rule: 'logs that the metadata read so far do not name are taken for orphans',
+    rule: 'logs are treated as orphans before the metadata is fully loaded',
     edits: [
       manager('if (registered === undefined) return', 'if (image.endOffset === 0) return'),
       manager('if (registered !== brokerEpoch()) {', 'if (registered === -2) {'),
@@ -268,7 +268,7 @@ export const replicationMutations = {
   },
   B75: {
     row: 'B75',
-    rule: 'a broker that does not lead answers with an error that producers treat as fatal (KAFKA-14034)',
+    rule: 'a non-leader responds with an error that producers treat as fatal (KAFKA-14034)',
     edits: [
       produce(
         'if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)',
@@ -288,19 +288,19 @@ export const replicationMutations = {
   },
   deletionNotAwaited: {
     row: null,
-    rule: 'deleted records are acknowledged as soon as the leader has deleted them',
+    rule: 'DeleteRecords is acknowledged without waiting for followers',
     edits: [deleteRecords('if (isAlive) lowWatermark', 'if (brokerId < 0) lowWatermark')],
   },
   elrReturns: {
     row: null,
-    rule: 'a replica that has left the ELR comes back into the ISR with a fetch from before that',
+    rule: 'a replica that left the ELR rejoins the ISR based on an earlier fetch',
     edits: [leader('if (!isInIsrOrElr(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
     isBeyondSeeds: true,
     test: leaderTest('a replica that has left the ELR joins only with a later fetch'),
   },
   transferTimedOut: {
     row: null,
-    rule: 'a fetch is timed out while its response moves, so a batch that is large for its link is never replicated',
+    rule: 'a fetch times out during transfer, so a large batch on a slow link is never replicated',
     edits: [
       at('transport/src/rpc/peer-rpc.ts')(
         'isOvertaken ? nowMs : this.transferDeadlineMs(to, call)',

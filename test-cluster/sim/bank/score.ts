@@ -1,4 +1,7 @@
-/** The text of `--bank`. Its table and its score fit 80 columns; commands and complaints stay whole. */
+/**
+ * Formats the output of `--mutations`. The table and score fit in 80 columns; commands and errors
+ * are not truncated.
+ */
 import { againText, noticedBy, type SeedSettings } from '../report.ts'
 import type { Notice, Verdict } from './bank.ts'
 import { type BugName, bugNames, mutations } from './mutations.ts'
@@ -30,15 +33,15 @@ export function findingText(finding: Finding, done: number, total: number): stri
   return clipped(`${count} ${mark} ${finding.bug.padEnd(nameColumns)} ${noticeText(finding)}`)
 }
 
-/** Says what the bug does, how it showed, and how to see that again. */
+/** Describes the mutation, how it was detected, and how to reproduce that. */
 export function detailsText({ bug, notice, settings }: Finding): string {
-  const lines = [`bug:     ${mutations[bug].rule}`]
-  if (notice?.by === 'test') lines.push(`test:    ${notice.test.title}`)
+  const lines = [`mutation:  ${mutations[bug].rule}`]
+  if (notice?.by === 'test') lines.push(`test:      ${notice.test.title}`)
   if (notice !== null) {
     const { message } = notice.by === 'test' ? notice : notice.failure
-    lines.push(`failure: ${firstLine(message)}`)
+    lines.push(`failure:   ${firstLine(message)}`)
   }
-  if (notice?.by === 'simulator') lines.push(`again:   ${againText(notice.seed, settings, bug)}`)
+  if (notice?.by === 'simulator') lines.push(`reproduce: ${againText(notice.seed, settings, bug)}`)
   return lines.join('\n')
 }
 
@@ -57,11 +60,11 @@ export function scoreText(findings: readonly Finding[], wallMs: number): string 
   const { simulator, raftSimulator, test, nothing } = scoreOf(findings)
   const row = (bugs: readonly BugName[], what: string): string =>
     `${String(bugs.length).padStart(5)} ${what}`
-  const count = findings.length === 1 ? '1 bug' : `${findings.length} bugs`
+  const count = findings.length === 1 ? '1 mutation' : `${findings.length} mutations`
   return [
-    `${count} in ${Math.round(wallMs / 1000)} s, noticed`,
+    `${count} in ${Math.round(wallMs / 1000)} s, detected`,
     row(simulator, 'by the simulator'),
-    row(raftSimulator, 'by the simulator of raft alone'),
+    row(raftSimulator, 'by the raft simulator alone'),
     row(test, 'by a scripted test alone'),
     row(nothing, 'by nothing'),
     ...nothing.map(bug => `        ${bug}`),

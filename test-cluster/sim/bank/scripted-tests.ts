@@ -1,4 +1,4 @@
-/** Runs single tests of the packages, with a bug or without, and reads what vitest reports of them. */
+/** Runs individual package tests, with or without a mutation, and parses the vitest report. */
 import { execFile } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { createRequire } from 'node:module'
@@ -11,7 +11,7 @@ import type { TestFailure } from './bank.ts'
 import { packagesUrl, type ScriptedTest } from './mutation.ts'
 import type { BugName } from './mutations.ts'
 
-/** The part of vitest's JSON report that the bank reads. */
+/** The fields of vitest's JSON report that are used here. */
 export interface TestReport {
   readonly testResults: readonly {
     readonly name: string
@@ -28,14 +28,14 @@ export interface TestReport {
 const vitestManifest = createRequire(import.meta.url).resolve('vitest/package.json')
 const vitestPath = join(dirname(vitestManifest), 'vitest.mjs')
 const configPath = fileURLToPath(new URL('vitest.config.ts', import.meta.url))
-/** The tests take seconds. A run that takes this long has an endless loop in it. */
+/** The tests take seconds, so a run this long is in an infinite loop. */
 const hangAfterMs = 300_000
 
 const pathOf = ({ file }: ScriptedTest): string => fileURLToPath(new URL(file, packagesUrl))
 const patternOf = ({ title }: ScriptedTest): string =>
   title.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll(/%[sij]/g, '.*')
 
-/** Runs the tests in one process. If that leaves no report, the report that is returned has no tests. */
+/** Runs the tests in one process. Returns an empty report if vitest wrote none. */
 export async function runTests(
   tests: readonly ScriptedTest[],
   bug: BugName | null,
@@ -53,7 +53,7 @@ export async function runTests(
   ]
   const options = { env: processOf(bug).env, timeout: hangAfterMs, killSignal: 'SIGKILL' as const }
   try {
-    // The exit code does not tell a failed test from a failed run. The report does.
+    // The exit code does not distinguish a failed test from a failed run, so read the report.
     await promisify(execFile)(process.execPath, args, options).catch(() => {})
     const text = await readFile(reportPath, 'utf8').catch(() => '{ "testResults": [] }')
     return JSON.parse(text) as TestReport
@@ -62,7 +62,9 @@ export async function runTests(
   }
 }
 
-/** Returns null if the test has passed. A TypeError or a time-out may come from a badly written mutation. */
+/**
+ * Returns null if the test passed. A TypeError or timeout may be caused by a malformed mutation.
+ */
 export function failureIn(report: TestReport, test: ScriptedTest): TestFailure | null {
   const file = report.testResults.find(({ name }) => name === pathOf(test))
   const pattern = new RegExp(`^${patternOf(test)}$`)

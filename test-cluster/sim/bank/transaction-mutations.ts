@@ -23,7 +23,7 @@ const apiTest = testIn('broker/test/transactions/coordinator-api.test.ts')
 export const transactionMutations = {
   B31: {
     row: 'B31',
-    rule: 'a late EndTxn of the epoch before ends the next transaction (KAFKA-17754)',
+    rule: 'a late EndTxn from the previous epoch ends the next transaction (KAFKA-17754)',
     edits: [
       decisions(
         '  const raisesEpoch =',
@@ -47,13 +47,13 @@ export const transactionMutations = {
   },
   leaderlessIsDeleted: {
     row: 'KAFKA-20734',
-    rule: 'a partition without a leader is taken for deleted, and gets no marker',
+    rule: 'a leaderless partition is treated as deleted and gets no marker',
     edits: [sender('state === undefined) {', 'state === undefined || state.leader < 0) {')],
     test: senderTest('a partition without a leader is not treated as deleted (KAFKA-20734)'),
   },
   loadsNothing: {
     row: 'KAFKA-18137',
-    rule: 'a transaction coordinator whose load has to wait goes on with what it has',
+    rule: 'a transaction coordinator stops loading early instead of waiting',
     edits: [
       loader(
         'await this.#pause(pauseMs)',
@@ -63,7 +63,7 @@ export const transactionMutations = {
   },
   deposedRefuses: {
     row: 'KAFKA-21181',
-    rule: 'a coordinator refuses from its memory, although it may be deposed',
+    rule: 'a coordinator rejects requests based on in-memory state although it may be deposed',
     edits: [
       decisions("({ kind: 'write', next: current, response })", "({ kind: 'respond', response })"),
     ],
@@ -71,12 +71,12 @@ export const transactionMutations = {
   },
   lateCommitIsFatal: {
     row: 'KAFKA-20785',
-    rule: 'a commit that comes just after the time-out gets INVALID_TXN_STATE',
+    rule: 'a commit that arrives just after the timeout gets INVALID_TXN_STATE',
     edits: [decisions("current.state === 'CompleteAbort' && request.isCommit", 'false')],
   },
   repeatedMarkerRefused: {
     row: 'KAFKA-19999',
-    rule: 'a marker of version 2 that comes again is refused for its epoch',
+    rule: 'a duplicate version 2 marker is rejected because of its epoch',
     edits: [
       producers(
         'if (marker !== null) return checkMarker(',
@@ -86,7 +86,7 @@ export const transactionMutations = {
   },
   B33: {
     row: 'B33',
-    rule: 'the markers of a completion are lost in a re-election, so it never ends (KAFKA-16352)',
+    rule: 'pending markers are lost on re-election, so the transaction never completes (KAFKA-16352)',
     edits: [
       activeId(
         'resume(found: Transaction): void {',
@@ -96,7 +96,7 @@ export const transactionMutations = {
   },
   B34: {
     row: 'B34',
-    rule: 'the abort after a time-out leaves the epoch as it is, so the producer goes on (KAFKA-6119)',
+    rule: 'a timeout abort does not bump the epoch, so the producer is not fenced (KAFKA-6119)',
     edits: [
       decisions(
         "kind: 'write', next, response: undefined,",
@@ -106,12 +106,12 @@ export const transactionMutations = {
   },
   epochsRunOut: {
     row: 'KAFKA-20090',
-    rule: 'an end at epoch 32766 takes no new producer id',
+    rule: 'ending a transaction at epoch 32766 does not rotate the producer id',
     edits: [decisions('decided.producerEpoch < clientEpochMax ? -1 : spareProducerId', '-1')],
   },
   lastEpochNotStored: {
     row: 'KAFKA-20357',
-    rule: 'the former identity is lost in a fail-over, so a producer that only repeats a request is fenced',
+    rule: 'the last producer epoch is lost on failover, so a retrying producer is fenced',
     edits: [records('lastProducerEpoch: value.lastProducerEpoch', 'lastProducerEpoch: -1')],
     test: failoverTest(
       'a retried InitProducerId that rotated the producer id is recognized after a failover (KAFKA-20357)',
@@ -119,14 +119,14 @@ export const transactionMutations = {
   },
   emptyEndRefused: {
     row: 'KAFKA-18464',
-    rule: 'the end of a transaction without data is taken for a repeat of the last end',
+    rule: 'ending an empty transaction is treated as a retry of the previous EndTxn',
     edits: [
       decisions("!raisesEpoch && current.state !== 'Ongoing'", "current.state !== 'Ongoing'"),
     ],
   },
   refusalBurnsEpoch: {
     row: 'B35',
-    rule: 'an InitProducerId whose write is refused uses up an epoch (KAFKA-9666)',
+    rule: 'an InitProducerId whose write is rejected consumes an epoch (KAFKA-9666)',
     edits: [
       activeId(
         'rejectAll(coordinatorError(errorCode))',
@@ -140,7 +140,7 @@ export const transactionMutations = {
   },
   blockedAfterRefusal: {
     row: 'KAFKA-5351',
-    rule: 'a transactional id stays blocked after the log has refused one of its writes',
+    rule: 'a transactional id stays blocked after the log rejects one of its writes',
     edits: [
       activeId(
         'rejectAll(coordinatorError(errorCode))',
@@ -153,7 +153,7 @@ export const transactionMutations = {
   },
   B32: {
     row: 'B32',
-    rule: 'a verification still counts behind the marker of its transaction (KAFKA-14884)',
+    rule: 'a verification remains valid after its transaction’s marker (KAFKA-14884)',
     edits: [
       verification(
         'if (needsCoordinator)',
@@ -163,14 +163,14 @@ export const transactionMutations = {
   },
   secondBatchFirst: {
     row: 'KAFKA-15591',
-    rule: 'a partition that has refused the first batch of a producer takes its second',
+    rule: 'a partition that rejected a producer’s first batch accepts its second',
     edits: [producers('header.baseSequence <= guard.firstSequenceMax', 'true')],
     focus: 'coordinators',
     test: produceTest('under version 2 a producer begins at 0 (KAFKA-15591)'),
   },
   lateBatchIsFatal: {
     row: 'KAFKA-19690',
-    rule: 'a batch behind the marker of a time-out gets INVALID_TXN_STATE, and is not fenced',
+    rule: 'a batch after a timeout abort marker gets INVALID_TXN_STATE instead of being fenced',
     edits: [
       producers(
         'checkEpoch(entry, header) ??',
@@ -180,12 +180,12 @@ export const transactionMutations = {
   },
   coordinatorEpochForgotten: {
     row: 'B36',
-    rule: 'a partition forgets the coordinator epoch of a marker, and lets an old coordinator in (KAFKA-9144)',
+    rule: 'a partition does not record a marker’s coordinator epoch and accepts an old coordinator (KAFKA-9144)',
     edits: [producers('entry.coordinatorEpoch = marker.coordinatorEpoch', '')],
   },
   clockGoesBack: {
     row: 'KAFKA-8803',
-    rule: 'a transactional id hangs once the wall clock was behind its last record',
+    rule: 'a transactional id hangs if the wall clock jumps to before its last record',
     edits: [
       activeId(
         'const wallMs = this.#shard.wallMs()',
@@ -203,7 +203,7 @@ export const transactionMutations = {
   },
   waitsForDeletedTopic: {
     row: 'KAFKA-5202',
-    rule: 'a transaction waits for the marker of a deleted topic for ever',
+    rule: 'a transaction waits forever for the marker of a deleted topic',
     edits: [sender('this.#settle(delivery, { errorCode: errorCodes.NONE })', '{}')],
   },
   B28: {
@@ -228,7 +228,7 @@ export const transactionMutations = {
   },
   addsDeletedTopic: {
     row: 'KAFKA-20077',
-    rule: 'a client is told to add the partition of a deleted topic again and again',
+    rule: 'adding a partition of a deleted topic returns a retriable error forever',
     edits: [
       at('broker/src/api/24-add-partitions-to-txn.ts')(
         'problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED',
@@ -249,7 +249,7 @@ export const transactionMutations = {
   },
   repeatedEndRefused: {
     row: 'Redpanda 21340',
-    rule: 'an EndTxn that comes again is refused, because nothing is open',
+    rule: 'a retried EndTxn is rejected because no transaction is open',
     edits: [
       decisions("current.state === (isCommit ? 'CompleteCommit' : 'CompleteAbort')", 'false'),
     ],
@@ -303,12 +303,12 @@ export const transactionMutations = {
   },
   timeoutForgotten: {
     row: null,
-    rule: 'a transaction whose producer has gone is never aborted',
+    rule: 'an abandoned transaction is never aborted',
     edits: [activeId('this.#isTimedOut = true', 'return')],
   },
   timeoutNotLoaded: {
     row: null,
-    rule: 'a coordinator loads an id with another time-out than its record has',
+    rule: 'a coordinator ignores the stored transaction timeout when loading an id',
     edits: [records('timeoutMs: value.transactionTimeoutMs', 'timeoutMs: 60_000')],
   },
   zombieCopies: {
@@ -328,7 +328,7 @@ export const transactionMutations = {
   },
   markerKeepsEpoch: {
     row: null,
-    rule: 'a partition takes a marker of an older producer epoch',
+    rule: 'a partition accepts a marker with an older producer epoch',
     edits: [producers('const stale = checkEpoch(entry, header)', 'const stale = null')],
   },
   completesAtFirstMarker: {

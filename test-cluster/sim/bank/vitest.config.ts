@@ -1,16 +1,17 @@
-/** The bank runs scripted tests with this configuration: see scripted-tests.ts. */
+/** The configuration that scripted-tests.ts uses for mutation runs. */
 import { defineConfig } from 'vitest/config'
 
 export default defineConfig({
   test: {
     root: `${import.meta.dirname}/../../..`,
     include: ['packages/*/test/**/*.test.ts'],
-    // Node loads the sources itself, so a mutation gets into a test by the same hook as into the simulator.
+    // Node loads the sources natively, so tests get mutations through the same hook as the
+    // simulator.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: process.env['SIM_BUG']
       ? ['--import', new URL('mutate.ts', import.meta.url).href]
       : [],
-    // A bug may cause an endless loop. A thread ends when vitest is killed, while a forked process would spin on.
+    // A mutation may cause an infinite loop. Threads exit with vitest; a forked process would not.
     pool: 'threads',
     maxWorkers: 1,
     testTimeout: 60_000,

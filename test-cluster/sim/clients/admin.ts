@@ -8,12 +8,12 @@ export interface TopicSpec {
   readonly configs: readonly { readonly name: string; readonly value: string }[]
 }
 
-/** The administrator deletes this topic and creates it anew all the time. */
+/** The admin client repeatedly deletes and recreates this topic. */
 export const churnTopic = 'churn'
 
 const partitionsMax = 8
 
-/** Creates and deletes topics, adds partitions, elects leaders, moves partitions and changes voters. */
+/** Creates and deletes topics, adds and reassigns partitions, elects leaders and changes voters. */
 export class Admin {
   readonly counts = {
     created: 0,
@@ -32,7 +32,7 @@ export class Admin {
     this.#client = client
   }
 
-  /** Repeats the request until the topic exists. */
+  /** Retries until the topic exists. */
   async create({ name, partitionCount, replicationFactor, configs }: TopicSpec): Promise<void> {
     for (;;) {
       try {
@@ -59,7 +59,10 @@ export class Admin {
     }
   }
 
-  /** Marks the topic's records as deleted first, because they may be gone as soon as the request is sent. */
+  /**
+   * Marks the topic's records as deleted first, because they may be gone as soon as the request is
+   * sent.
+   */
   async delete(name: string): Promise<void> {
     await this.#client.refresh([name])
     const topic = this.#client.topics.get(name)
@@ -125,7 +128,7 @@ export class Admin {
     if (response?.responses[0]?.errorCode === errorCodes.NONE) this.counts.configs++
   }
 
-  /** Cancels the reassignment that is under way if `replicas` is null. */
+  /** Cancels the ongoing reassignment if `replicas` is null. */
   async reassign(
     client: KafkaClient,
     { topic: name, partition }: { readonly topic: string; readonly partition: number },
@@ -150,7 +153,7 @@ export class Admin {
     else if (observerId !== undefined) await this.#addVoter(client, nodeId, observerId)
   }
 
-  /** Repeats the request until the node is a voter. */
+  /** Retries until the node is a voter. */
   async makeVoter(nodeId: number): Promise<void> {
     const client = this.#client
     for (;;) {
@@ -193,11 +196,11 @@ export class Admin {
   }
 }
 
-/** False if the request may still be on its way to the controller. */
+/** False if the request may still be in flight to the controller. */
 const isClear = (response: { readonly errorCode: number } | null): boolean =>
   response !== null && response.errorCode !== errorCodes.REQUEST_TIMED_OUT
 
-/** Returns the id of the node's directory as the quorum lists it: among its voters, or among its observers. */
+/** Returns the node's directory ID from DescribeQuorum, as a voter or as an observer. */
 async function directoryIdsOf(client: KafkaClient, nodeId: number) {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
   const told = await answerTo(

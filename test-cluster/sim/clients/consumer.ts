@@ -1,7 +1,7 @@
 import type { KafkaClient } from './kafka-client.ts'
 import { endOffset, Reader, type ReaderOptions } from './reader.ts'
 
-/** A consumer without a group. It reads all partitions of a topic from the beginning, and starts over now and then. */
+/** A consumer without a group. It reads all partitions of a topic and occasionally rewinds. */
 export class Consumer {
   readonly reader: Reader
   readonly #client: KafkaClient

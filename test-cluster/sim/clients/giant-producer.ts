@@ -5,9 +5,9 @@ import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-cli
 import type { Values } from './values.ts'
 
 /**
- * Sends batches of exactly the largest size that a topic accepts, of one byte less and of one byte more, each once. A
- * batch that is too large must be refused and never written; no other may be refused for its size. Some fetches ask for
- * fewer bytes than such a batch has, and it must be replicated and read all the same.
+ * Sends batches at the topic's size limit, one byte below and one byte above, without retries.
+ * Exactly the oversized batches must be rejected and never written. The others must be replicated
+ * and consumed even when a fetch's size limit is smaller.
  */
 export class GiantProducer {
   readonly #client: KafkaClient
@@ -30,7 +30,7 @@ export class GiantProducer {
       const address = random.pick(this.#client.topics.get(this.#topic)?.partitions ?? [null])
       if (address === null || address.leader < 0) await this.#client.refresh([this.#topic])
       else await this.#send(address)
-      // A link with a bandwidth must also have time for the records of others.
+      // Leave bandwidth for other producers on rate-limited links.
       if (this.#maxMessageBytes > 100_000) await this.#client.sleep(this.#maxMessageBytes / 200)
     }
   }
@@ -62,7 +62,7 @@ export class GiantProducer {
     if (isRefused ? excessBytes <= 0 : errorCode === errorCodes.NONE && excessBytes > 0) {
       violated(
         'K36',
-        `a batch of ${records.length} bytes of at most ${this.#maxMessageBytes} is answered with ${errorCode}`,
+        `a batch of ${records.length} bytes (limit ${this.#maxMessageBytes}) got error code ${errorCode}`,
       )
     }
     if (isRefused) send.status = 'failed'
@@ -96,7 +96,9 @@ export class GiantProducer {
     }
   }
 
-  /** Encodes a batch of exactly this size. The lengths before the filler grow with it, so it takes a few attempts. */
+  /**
+   * Encodes a batch of exactly this size. Varint lengths grow with the filler, so this iterates.
+   */
   #batchOf(value: number, sizeBytes: number): Uint8Array {
     const encoded = (fillerBytes: number): Uint8Array =>
       encodeBatch({
@@ -112,7 +114,8 @@ export class GiantProducer {
       fillerBytes += sizeBytes - batch.length
       batch = encoded(fillerBytes)
     }
-    if (batch.length !== sizeBytes) throw new Error(`no batch has ${sizeBytes} bytes`)
+    if (batch.length !== sizeBytes)
+      throw new Error(`cannot encode a batch of exactly ${sizeBytes} bytes`)
     return batch
   }
 }

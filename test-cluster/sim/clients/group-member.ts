@@ -17,17 +17,20 @@ export interface MemberProfile {
   readonly group: string
   readonly topic: string
   readonly sessionTimeoutMs: number
-  /** Without it, the member has as long for a rebalance as for its session. */
+  /** Defaults to the session timeout. */
   readonly rebalanceTimeoutMs?: number
   readonly heartbeatIntervalMs: number
-  /** After this time the member leaves or falls silent, and a new one replaces it. With 0 it stays to the end. */
+  /** After this time the member leaves or stops responding, and is replaced. 0 means never. */
   readonly lifeMs: number
   readonly instanceId?: string | null
-  /** True if the group may change its type. Generations begin anew then, so its log is checked and not a history. */
+  /**
+   * True if the group may change type. Generations then restart, so its log is checked instead of
+   * the client history.
+   */
   readonly isConvertible?: boolean
 }
 
-/** Takes the records that a member reads, and keeps the member's offsets in its place. */
+/** Processes the records that a member reads and manages its offsets. */
 export interface Processor extends Pick<ReaderOptions, 'shown'> {
   /** Returns null if the offsets are not known yet. */
   positions(
@@ -35,14 +38,14 @@ export interface Processor extends Pick<ReaderOptions, 'shown'> {
     topicId: string,
     partitions: readonly number[],
   ): Promise<Position[] | null>
-  /** Returns false if the member has to join again and go back to the committed offsets. */
+  /** Returns false if the member must rejoin and rewind to the committed offsets. */
   commit(offsets: Offsets): Promise<boolean>
 }
 
 /** This is longer than the shortest rebalance timeout, and shorter than any session. */
 const lateSyncMs = 700
 
-/** One member of a classic consumer group: joins, reads what it is assigned, commits what it has read. */
+/** A classic consumer group member: joins, reads its assigned partitions and commits offsets. */
 export class GroupMember {
   readonly #client: KafkaClient
   readonly #profile: MemberProfile
@@ -106,7 +109,7 @@ export class GroupMember {
     }
   }
 
-  /** Leaves the group, or just falls silent. */
+  /** Leaves the group, or just stops sending heartbeats. */
   async die(): Promise<void> {
     const leaves = this.#client.random.chance(1, 2)
     const memberId = this.#memberId
@@ -355,7 +358,7 @@ export class GroupMember {
     }
   }
 
-  /** Returns true if the response was an error, and draws the consequences for the membership. */
+  /** Updates the membership state for an error code. Returns true if it is an error. */
   #failed(errorCode: number): boolean {
     this.#client.shared.marks.told('group', errorCode)
     switch (errorCode) {
@@ -394,7 +397,7 @@ export class GroupMember {
     }
   }
 
-  /** Returns null if there was no response. The next request then looks for the coordinator again. */
+  /** Returns null if there was no response. The next request then rediscovers the coordinator. */
   async #ask<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,

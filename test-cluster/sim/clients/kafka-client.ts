@@ -38,18 +38,18 @@ export interface ClientWorld {
   readonly nodes: ReadonlyMap<NodeId, SimNode>
   readonly history: History
   readonly oracle: ClientOracle
-  /** Clients call this before they ask to add the node as a voter, since from then on it may be one. */
+  /** Called before a request to add the node as a voter, since it may be one from then on. */
   askedToAddVoter(nodeId: NodeId): void
   readonly voterChanges: VoterChanges
   readonly marks: Marks
-  /** True once clients may not begin anything new. */
+  /** True once clients must stop starting new operations. */
   isDraining: boolean
-  /** Producers make their pauses this many times as long. */
+  /** A multiplier for producers' pauses. */
   pauseFactor: number
   fail(error: unknown): void
 }
 
-/** Checks every response at the moment a client gets it. */
+/** Checks each response when a client receives it. */
 export interface ClientOracle {
   acked(told: {
     readonly topicId: string
@@ -58,14 +58,14 @@ export interface ClientOracle {
     readonly values: readonly number[]
     readonly acks: number
   }): void
-  /** Returns a function for each topic that the node's response calls unknown. */
+  /** Returns a function to call for each topic that the response reports as unknown. */
   asksForMetadata(nodeId: NodeId): (topicName: string) => void
   readonly leases: { mayServeStale(nodeId: NodeId): boolean }
   isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
   logStart(topicId: string, partition: number, offset: number): void
   deleting(topicId: string, partition: number, offset: number, to: NodeId): AskedDeletion | null
-  /** I6: a producer id is given once. */
+  /** I6: producer IDs are unique. */
   producerId(producerId: number): void
   read(told: {
     readonly topicId: string
@@ -79,7 +79,7 @@ export interface ClientOracle {
     readonly offset: number
     readonly isShown: boolean
   }): void
-  /** A reader that reads on got no records from offset `from` up to `to`. */
+  /** Checks that a consumer was allowed to skip the offsets from `from` up to `to`. */
   skipped(told: {
     readonly topicId: string
     readonly partition: number
@@ -118,7 +118,10 @@ interface Connection {
   readonly pending: Map<number, Pending>
 }
 
-/** The base of all simulated clients. It uses the real codecs, and keeps connections, time-outs and metadata. */
+/**
+ * The base of all simulated clients. Uses the real codecs and manages connections, timeouts and
+ * metadata.
+ */
 export class KafkaClient {
   readonly name: string
   readonly random: Prng
@@ -139,7 +142,7 @@ export class KafkaClient {
     return this.shared.world.nowUs
   }
 
-  /** The time that a client gives its records. */
+  /** The timestamp for new records. */
   get wallMs(): number {
     return 1_700_000_000_000 + Math.floor(this.shared.world.nowMs)
   }
@@ -151,7 +154,7 @@ export class KafkaClient {
     })
   }
 
-  /** Each client speaks one version of each api: the newest mostly, an old one now and then. */
+  /** Each client uses one version per API: usually the latest, sometimes an older one. */
   version(definition: Api, min = 0): number {
     const known = this.#versions.get(definition.key)
     if (known !== undefined) return known
@@ -174,7 +177,7 @@ export class KafkaClient {
       const correlationId = ++this.#correlation
       const { world } = this.shared
       const cancelTimeout = world.after(Math.round(timeoutMs * 1000), world.outside, () => {
-        this.#drop(nodeId, connection, 'no answer in time')
+        this.#drop(nodeId, connection, 'request timed out')
       })
       connection?.pending.set(correlationId, {
         decode: frame => {
@@ -185,7 +188,9 @@ export class KafkaClient {
       })
       if (connection === null) {
         cancelTimeout()
-        world.after(1_000, world.outside, () => reject(new NoResponse(`node ${nodeId} refuses`)))
+        world.after(1_000, world.outside, () =>
+          reject(new NoResponse(`node ${nodeId}: connection refused`)),
+        )
         return
       }
       const header = { correlationId, clientId: this.name }
@@ -209,7 +214,10 @@ export class KafkaClient {
     return this.random.pick([...this.shared.nodes.keys()])
   }
 
-  /** Asks any broker for metadata. Returns false if it did not answer or does not know all topics. */
+  /**
+   * Requests metadata from a random broker. Returns false without a response or if a topic is
+   * missing.
+   */
   async refresh(names: readonly string[]): Promise<boolean> {
     const version = this.random.between(12, 13)
     const nodeId = this.anyNode()
@@ -243,7 +251,7 @@ export class KafkaClient {
             replicas: partition.replicaNodes,
           }))
           .toSorted((a, b) => a.partition - b.partition)
-        // A broker that is behind in the metadata does not replace what the client knows (KIP-320).
+        // Ignore metadata with an older leader epoch (KIP-320).
         const merged = fresh.map(partition => {
           const before = known?.topicId === topicId ? known.partitions[partition.partition] : null
           return before && before.leaderEpoch > partition.leaderEpoch ? before : partition
@@ -259,11 +267,14 @@ export class KafkaClient {
 
   close(): void {
     for (const [nodeId, connection] of this.#connections) {
-      this.#drop(nodeId, connection, 'client closes')
+      this.#drop(nodeId, connection, 'client closed')
     }
   }
 
-  /** Returns null if the node refuses the connection. A silent node is noticed by the request's time-out. */
+  /**
+   * Returns null if the connection is refused. An unresponsive node causes a request timeout
+   * instead.
+   */
   #connection(nodeId: NodeId): Connection | null {
     const known = this.#connections.get(nodeId)
     if (known) return known

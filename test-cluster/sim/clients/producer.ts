@@ -15,9 +15,9 @@ export interface ProducerProfile {
   readonly recordsMax: number
   readonly fillerBytesMax: number
   readonly compression: Compression
-  /** True if the topic may be deleted and created again. Only its id tells to which of the two a record went. */
+  /** True if the topic may be recreated, so that only its ID identifies where a record went. */
   readonly isByTopicId: boolean
-  /** After this time a batch is given up, and its outcome is unknown. */
+  /** After this time a batch is abandoned and its outcome is unknown. */
   readonly deliveryTimeoutMs: number
 }
 
@@ -29,7 +29,7 @@ const refusals: ReadonlySet<number> = new Set([
   errorCodes.INVALID_RECORD,
 ])
 
-/** Producers that send each batch once leave the keys out of one batch in so many. */
+/** Non-idempotent producers omit the keys from one in this many batches. */
 const keylessOneIn = 8
 
 interface Batch {
@@ -58,7 +58,10 @@ class Line {
   }
 }
 
-/** One producer of one topic. Idempotent ones retry in order until a batch is acknowledged or given up. */
+/**
+ * A producer for one topic. If idempotent, it retries in order until a batch is acknowledged or
+ * times out.
+ */
 export class Producer {
   readonly acked = { batches: 0, records: 0 }
   unknown = 0
@@ -69,7 +72,7 @@ export class Producer {
   #producerId = -1
   #producerEpoch = -1
   #open = 0
-  /** The era grows with each new producer id or epoch. Deliveries that began in an earlier one stop. */
+  /** Incremented with each new producer ID or epoch, which cancels deliveries in progress. */
   #era = 0
 
   constructor(client: KafkaClient, profile: ProducerProfile, values: Values) {
@@ -98,7 +101,7 @@ export class Producer {
         continue
       }
       if (this.#profile.isIdempotent && this.#producerId < 0) {
-        // As a real client, it waits before it asks for a producer id again.
+        // Back off before retrying InitProducerId, like a real client.
         if (!(await this.#init())) await this.#client.sleep(random.between(20, 120))
         continue
       }
@@ -171,7 +174,9 @@ export class Producer {
     })
   }
 
-  /** Pipelines the queued batches in rounds. Unacknowledged ones are sent again in the same order. */
+  /**
+   * Pipelines the queued batches in rounds. Unacknowledged ones are sent again in the same order.
+   */
   async #deliver(line: Line): Promise<void> {
     line.isBusy = true
     const era = this.#era
@@ -182,7 +187,8 @@ export class Producer {
       }
       const address = this.#address(line)
       if (address === 'gone') {
-        // The topic has a new id. A lagging broker may still name the old one, but its sequence numbers are used up.
+        // The topic was recreated. A lagging broker may still return the old ID, but its sequence
+        // numbers cannot be reused.
         this.#reset()
         break
       }
@@ -202,13 +208,15 @@ export class Producer {
     line.isBusy = false
   }
 
-  /** Returns as many batches as brokers remember of a producer, from the oldest unacknowledged one on. */
+  /**
+   * Returns the batches within the broker's deduplication window, from the oldest unacknowledged.
+   */
   #round(line: Line): Batch[] {
     const first = line.queue[0]?.ordinal ?? 0
     return line.queue.filter(({ ordinal }) => ordinal < first + this.#profile.inFlightMax)
   }
 
-  /** Returns true when nothing is left to be done for the batch. */
+  /** Handles a batch's response. Returns true if the batch is complete. */
   #judge(
     line: Line,
     batch: Batch,
@@ -227,14 +235,14 @@ export class Producer {
         return true
       case errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER:
       case errorCodes.UNKNOWN_PRODUCER_ID:
-        // This error is to be expected if a batch before this one has failed.
+        // Expected if an earlier batch failed.
         if (line.queue[0] !== batch) return false
-        // A leader that is cut off may not know that it was replaced. It lacks what its successor has acknowledged.
+        // An isolated, deposed leader does not have the batches that its successor acknowledged.
         if (leaderEpoch < line.ackedEpoch) return false
-        // As in Kafka, a leader that does not know the producer accepts any first sequence number. If it refused the
-        // first batch and accepted the second one, the first one comes too late. So does a batch that was stored and
-        // deleted before its response arrived, once a leader has rebuilt its state from the remaining records. The
-        // producer begins anew.
+        // As in Kafka, a leader accepts any first sequence number from an unknown producer. If it
+        // rejected the first batch and accepted the second, the retry of the first is out of order.
+        // So is a batch that was stored and deleted before its response arrived, once a leader has
+        // rebuilt producer state from the remaining records. The producer then resets.
         if (batch.sequence === 0 || this.#mayBeDeleted(line)) {
           this.#reset()
           return false
@@ -242,11 +250,14 @@ export class Producer {
         violated(
           'I3',
           `${this.#client.name}: error ${errorCode} for sequence ${batch.sequence} of ${batch.send.partition}, ` +
-            'although all before it is acknowledged',
+            'although all earlier batches are acknowledged',
         )
         return false
       case errorCodes.INVALID_PRODUCER_EPOCH:
-        return violated('I5', `${this.#client.name} is fenced, although nobody has its id`)
+        return violated(
+          'I5',
+          `${this.#client.name} was fenced although no other producer has its id`,
+        )
       default:
         return false
     }
@@ -263,8 +274,8 @@ export class Producer {
   }
 
   /**
-   * The producer cannot continue with sequence numbers that may be used up or not. It begins at 0 again, with a new
-   * producer id or with a new epoch of the same id (KIP-360).
+   * Restarts sequence numbers at 0 with a new producer ID or epoch (KIP-360), because it is unknown
+   * whether the outstanding ones were used.
    */
   #reset(): void {
     this.#era++
@@ -312,7 +323,8 @@ export class Producer {
 
   #request(address: PartitionAddress, batch: Batch) {
     const { compression, acks, topic } = this.#profile
-    // A compacted topic refuses records without a key for good, and an idempotent producer would never get past them.
+    // Compacted topics always reject records without a key, which would block an idempotent
+    // producer.
     const isKeyless = !this.#profile.isIdempotent && (batch.values[0] ?? 0) % keylessOneIn === 0
     const records = encodeBatch({
       records: batch.values.map(value =>
@@ -336,7 +348,7 @@ export class Producer {
 
   #end(batch: Batch, status: 'acked' | 'failed' | 'unknown', baseOffset: number): void {
     const { send, values } = batch
-    // The batch may have been given up with others of its round and be answered all the same. It counts as open once.
+    // An abandoned batch may still get a response. Decrement the open count only once.
     if (send.status === 'open') this.#open--
     send.endedAt = this.#client.nowUs
     send.status = status

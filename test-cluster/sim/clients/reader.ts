@@ -13,26 +13,34 @@ export interface Position {
   /** The value is -1 until it is known. */
   offset: number
   lastEpoch: number
-  /** True if the next record was deleted, so that the leader has to say where the partition begins. */
+  /** True if the next record was deleted, so the position must be reset to the log start offset. */
   isReset?: boolean
 }
 
 export interface ReaderOptions {
   readonly maxWaitMs: number
   readonly maxBytes: number
-  /** True if the reader fetches from any replica now and then (KIP-392). */
+  /** True if the reader sometimes fetches from followers (KIP-392). */
   readonly fromFollowers: boolean
-  /** Gets each record that read_committed shows. Without it the reader draws the isolation level of each fetch. */
+  /**
+   * Receives each record visible to read_committed. If unset, each fetch uses a random isolation
+   * level.
+   */
   readonly shown?: ((record: Original) => void) | undefined
 }
 
-/** A leader that is cut off learns within its session that it leads no more: after three seconds at most here. */
+/**
+ * An isolated leader discovers that it was deposed within its session, at most three seconds here.
+ */
 const staleLeaderMaxUs = 4_000_000
 
-/** Reads partitions on from given positions and records what it read. All consumers are built on it. */
+/** Fetches partitions from given positions and records the results. All consumers use it. */
 export class Reader {
   readonly positions = new Map<string, Position>()
-  /** The time since which each partition reports an offset out of range, for positions without a leader epoch. */
+  /**
+   * The time since which each partition reports an offset out of range, for positions without a
+   * leader epoch.
+   */
   readonly #outOfRangeSince = new Map<string, number>()
   readonly #client: KafkaClient
   readonly #options: ReaderOptions
@@ -51,7 +59,7 @@ export class Reader {
     return this.#stream
   }
 
-  /** Replaces all positions. What is read from now on is another stream. */
+  /** Replaces all positions and starts a new stream in the history. */
   seek(positions: readonly Position[]): void {
     this.#stream = `${this.#client.name}#${++this.#seeks}`
     this.positions.clear()
@@ -92,7 +100,7 @@ export class Reader {
     if (topic === undefined) return null
     if (topic.topicId !== position.topicId) return 'gone'
     const address = topic.partitions[position.partition]
-    // A reader that has read records of an epoch does not ask the leader of an earlier one (KIP-320).
+    // Never fetch from a leader whose epoch is older than the last record read (KIP-320).
     return address === undefined || address.leaderEpoch < position.lastEpoch ? null : address
   }
 
@@ -102,8 +110,8 @@ export class Reader {
       await this.#client.refresh([position.topic])
       return
     }
-    // Another leader may begin at a lower offset, because it has not heard of the deletion or has forgotten it. The
-    // reader does not go back there.
+    // Another leader may have a lower log start offset if it missed or lost the deletion. Do not
+    // rewind to it.
     if (told.offset > position.offset) {
       position.offset = told.offset
       position.lastEpoch = -1
@@ -160,7 +168,7 @@ export class Reader {
           } else if (told.logStartOffset > position.offset) {
             violated(
               'P14',
-              `${client.name} reads ${name(position)} at ${position.offset}, and it begins at ${told.logStartOffset}`,
+              `${client.name} read ${name(position)} at ${position.offset}, below the log start offset ${told.logStartOffset}`,
             )
           } else if (told.records !== null && told.records.length > 0) {
             this.#askLast(position)
@@ -181,8 +189,8 @@ export class Reader {
   }
 
   /**
-   * As a real client, it names this partition last in the next fetch. A response has limited room, and a partition that
-   * always comes first would leave nothing to the others.
+   * Moves the partition to the end of the next fetch, like a real client. Responses are
+   * size-limited, so a partition that is always first would starve the others.
    */
   #askLast(position: Position): void {
     const key = `${position.topicId}/${position.partition}`
@@ -204,7 +212,8 @@ export class Reader {
     const isLeader = address !== null && address !== 'gone' && address.leader === node
     if (errorCode !== errorCodes.OFFSET_OUT_OF_RANGE || !isLeader) return
     const { oracle, marks } = this.#client.shared
-    // The next record is deleted, so the reader goes to the log start, as with auto.offset.reset=earliest.
+    // The next record is deleted, so the reader goes to the log start, as with
+    // auto.offset.reset=earliest.
     if (position.offset < oracle.mayBeginAt(position.topicId, position.partition)) {
       marks.hit('reader: reset to the log start')
       position.isReset = true
@@ -220,10 +229,9 @@ export class Reader {
   }
 
   /**
-   * A broker without a lease may still lead in an epoch that is over. A reader believes it if it does not know the
-   * epoch of the records before its position, which OffsetFetch before version 5 does not return, or if it has had them
-   * from a later leader by a Fetch before version 9, which names no epoch. Only an offset that stays out of range is a
-   * lost one.
+   * A broker without a lease may still act as leader in a stale epoch. A reader cannot detect this
+   * if it does not know the epoch of its position (OffsetFetch before version 5) or cannot send it
+   * (Fetch before version 9). So an offset counts as lost only if it stays out of range.
    */
   #isOutOfRangeForLong(position: Position): boolean {
     const { nowUs } = this.#client
@@ -267,7 +275,8 @@ export class Reader {
         if (isShown !== undefined)
           shared.oracle.readCommitted({ topicId, partition, offset, isShown })
         if (isShown === true) this.#options.shown?.({ topicId, partition, offset })
-        // Transactions are judged against the stored logs, which know more than a history.
+        // Transactions are checked against the stored logs, which have more detail than the
+        // history.
         if (!header.isTransactional) records.push({ offset, value })
         shared.oracle.skipped({ topicId, partition, from: position.offset, to: offset })
         position.offset = offset + 1
@@ -293,7 +302,10 @@ export class Reader {
 
 const name = ({ topic, partition }: Position): string => `${topic}-${partition}`
 
-/** `timestamp` is -1 for the end and -2 for the beginning. Returns null without a response or after an error. */
+/**
+ * `timestamp` is -1 for the end and -2 for the beginning. Returns null without a response or after
+ * an error.
+ */
 export async function endOffset(
   client: KafkaClient,
   topic: string,

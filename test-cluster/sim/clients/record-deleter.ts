@@ -29,7 +29,10 @@ export class RecordDeleter {
     }
   }
 
-  /** Chooses to delete all committed records, some, none, or too many. Returns null if no leader tells the end. */
+  /**
+   * Chooses to delete all committed records, some, none, or too many. Returns null if the end
+   * offset is unavailable.
+   */
   async #offset(topic: string, address: PartitionAddress): Promise<number | null> {
     const { random } = this.#client
     if (random.chance(1, 4)) return -1

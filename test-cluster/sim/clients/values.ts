@@ -1,13 +1,16 @@
 import type { DecodedRecord, RecordToEncode } from '@trimaran/protocol'
 
-/** Every record carries a number that is unique in a simulation, then filler. A tombstone has it in a header. */
+/**
+ * Every record carries a number that is unique in a simulation, then filler. A tombstone has it in
+ * a header.
+ */
 const numberBytes = 4
 const numberHeader = 'number'
 
 export interface KeyProfile {
   /** There are few keys, so that most records are superseded. */
   readonly keyCount: number
-  /** One record in so many deletes its key. */
+  /** One in this many records is a tombstone. */
   readonly tombstoneOneIn: number
 }
 
@@ -29,7 +32,7 @@ export function numberOf({ value, headers }: Pick<DecodedRecord, 'value' | 'head
   return bytes === null ? 0 : decodeValue(bytes)
 }
 
-/** Gives out the numbers of a simulation. Each record follows from its number, without a random draw. */
+/** Allocates unique record values. A record is derived from its value, without using the PRNG. */
 export class Values {
   #last = 0
   readonly #keys: KeyProfile | null
@@ -52,7 +55,7 @@ export class Values {
     return { key: keyOf(value, keys), value: null, headers, timestampMs }
   }
 
-  /** Compacted topics refuse a record without a key. Others accept it, and drop it if they are compacted later. */
+  /** Compacted topics reject records without a key. Other topics drop them if compacted later. */
   keylessRecord(value: number, fillerBytes: number, timestampMs: number): RecordToEncode {
     return { value: encodeValue(value, fillerBytes), timestampMs }
   }

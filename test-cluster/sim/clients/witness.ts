@@ -6,10 +6,12 @@ import { numberOf, Values } from './values.ts'
 export const witnessTopic = 'witness'
 
 const retryMs = 100
-/** A reader that has got nothing so many times in a row gives up. */
+/** Give up after this many consecutive empty fetches. */
 const readTriesMax = 30
 
-/** Writes and reads one partition before and after a disaster, when the checks of other clients would not hold. */
+/**
+ * Writes and reads one partition around a disaster, when the other clients' checks do not apply.
+ */
 export class Witness {
   readonly #client: KafkaClient
   readonly #values = new Values(null)
@@ -36,7 +38,9 @@ export class Witness {
     }
   }
 
-  /** Writes batches until so many are acknowledged with acks=all. Returns the offset and the number of the last record. */
+  /**
+   * Writes until `count` batches are acknowledged with acks=all. Returns the last offset and value.
+   */
   async write(count: number, beforeRetry = async () => {}): Promise<readonly [Offset, number]> {
     for (let left = count; ;) {
       const [value = 0] = this.#values.take(1)
@@ -50,7 +54,7 @@ export class Witness {
     }
   }
 
-  /** Returns the numbers of the records, by offset, as far as they are served. */
+  /** Returns the values of the readable records, by offset. */
   async read(
     from: Offset,
     to: Offset,
@@ -74,14 +78,14 @@ export class Witness {
     return values
   }
 
-  /** Asks for an unclean election in every partition without a leader. */
+  /** Requests an unclean election for every leaderless partition. */
   async electUncleanly(): Promise<void> {
     const request = { electionType: 1, topicPartitions: null, timeoutMs: 1_000 }
     const node = this.#client.anyNode()
     await answerTo(this.#client.call(node, apis.electLeaders, request, { version: 2 }))
   }
 
-  /** Asks some node for the topic, which it must not deny (M6). */
+  /** Requests the topic's metadata from a random node, which must not report it as unknown (M6). */
   async ask(): Promise<void> {
     await this.#client.refresh([witnessTopic])
   }

@@ -1,9 +1,9 @@
 /**
- * Faults beyond the budget. The cluster may then stand still, but must not destroy the last copy of a record (P17), and
- * must serve again when the operator has taken the way back (P18).
+ * Faults that exceed the fault budget. The cluster may become unavailable, but must not destroy the
+ * last copy of a record (P17), and must resume service after manual recovery (P18).
  *
- * Most invariants do not hold after such a fault. So it strikes when all other checks of the seed are over, and only
- * P17, P18, R18, R19, M6, H2 and those of processes go on.
+ * Most invariants do not hold after such a fault, so it is injected after all other checks. Only
+ * P17, P18, R18, R19, M6, H2 and the process-level checks remain active.
  */
 import { must, type Prng } from '@trimaran/common'
 import type { CommittedLog } from '../../checkers/committed-log.ts'
@@ -28,7 +28,7 @@ import type { DisasterKind } from './profile.ts'
 import type { Stage } from './stage.ts'
 
 const stepMaxMs = 60_000
-/** Empty voters wait this long for the other voters of their settings. */
+/** How long empty voters wait for the other configured voters before bootstrapping. */
 const foundingPatienceMs = 5_000
 const askEveryMs = 400
 const folderName = `${witnessTopic}-0`
@@ -37,7 +37,7 @@ const path = `logs/${folderName}`
 const recordsEnds = (file: string): boolean =>
   file.endsWith('-checkpoint') || file === '.trimaran_logs'
 
-/** Returns a function that tells whether all these nodes have a batch in the partition's own folder. */
+/** Returns a predicate for whether all these nodes have a batch in the live partition directory. */
 function isHeldBy(nodes: readonly SimNode[], log: CommittedLog): (batch: StoredBatch) => boolean {
   const held = nodes.map(({ disks }) => new Copies([disks.logs], name => name === folderName))
   return batch => held.every(copy => copy.has(log, batch))
@@ -59,7 +59,7 @@ export class Disaster {
   readonly #random: Prng
   /** The replicas of the witness's partition, the preferred leader first. */
   #replicas: readonly SimNode[]
-  /** These batches were whole on every copy that the fault has left, and must be served in the end. */
+  /** Batches that were intact on every surviving replica, and must be served after recovery. */
   #whole: readonly StoredBatch[] = []
   #committed: CommittedLog | null = null
   /** The last copy has lost only what its inventory had not recorded yet, so no disk shows it. */
@@ -86,8 +86,8 @@ export class Disaster {
   }
 
   /**
-   * Two of three voters lose their disks or their stores, or come back whole from backups. The third may have missed
-   * their last work. It runs on, is restarted, or is down until they have given up on it.
+   * Two of three voters lose their disks or quorum stores, or are restored from backups. The third
+   * may lag, and keeps running, restarts, or stays down until the others stop waiting for it.
    */
   #loseMajority(voters: readonly SimNode[]): void {
     const [stage, random] = [this.#stage, this.#random]
@@ -98,9 +98,9 @@ export class Disaster {
     this.#begin(2)
     this.#settle()
     for (const victim of victims) victim.backUp()
-    // A restart adds entries to the metadata log. That of the leader would also begin an epoch.
+    // A restart appends to the metadata log. Restarting the leader would also start a new epoch.
     const follower = victims.find(({ node }) => node?.raft.status.role !== 'leader')
-    if (loss === 'backups') this.#restart(must(follower, 'one of two does not lead'))
+    if (loss === 'backups') this.#restart(must(follower, 'one of the two victims is a follower'))
     else if (random.chance(1, 2)) this.#takeDown(survivor)
     this.#write()
     stage.trace(`${victims.map(({ id }) => id).join(' and ')}: ${loss}`)
@@ -126,20 +126,20 @@ export class Disaster {
     stage.mark(`disaster: a majority loses its ${loss === 'backups' ? 'latest entries' : loss}`)
     if (loss === 'backups' && survivor.asideBecause === null) return
     stage.stop(survivor)
-    stage.trace(`the quorum is founded anew from ${survivor.id}`)
+    stage.trace(`recover the quorum from ${survivor.id}`)
     survivor.recoverQuorum()
     survivor.start()
     this.#standStill(2_000)
   }
 
-  /** The only replica, or the only one that is in sync, is harmed or loses its power. */
+  /** The only replica, or only in-sync replica, is corrupted or loses power. */
   #harmLastCopy(): void {
     const random = this.#random
     if (random.chance(1, 2)) this.#replicas = this.#replicas.slice(0, 1)
     this.#begin(1)
     const [victim, ...others] = this.#leaderFirst()
     victim.backUp()
-    // Two nodes that are down may be the majority, so the others only fall out of the ISR where they are not.
+    // Stop the other replicas to shrink the ISR, but only as long as the quorum keeps its majority.
     const stopped = others.filter(node => this.#stopIfQuorumStays(node))
     this.#write()
     for (const node of others) if (!stopped.includes(node)) this.#takeDown(node)
@@ -167,14 +167,15 @@ export class Disaster {
     this.#isLossUndetectable = isHidden(kind, { folder, after, recorded })
     this.#stage.trace(`harm-files ${victim.id}: ${path}: ${kind}`)
     this.#strike(() => victim.harm(() => writeFolder(disk, path, after)), this.#replicas)
-    // The only copy goes on with all that is whole, also behind the damage.
+    // A sole replica must keep serving every intact batch, including those after the corruption.
     if (this.#replicas.length === 1)
       this.#whole = this.#log.batches.filter(isHeldBy(this.#replicas, this.#log))
   }
 
   /**
-   * The leader is killed last, and its folder, inventory and checkpoints are put back as they were a moment before.
-   * It cannot know, leads again, and tells the others to cut committed records.
+   * The leader is killed last, and its directory, inventory and checkpoints are rolled back. It
+   * cannot detect this, so it becomes leader again and makes the followers truncate committed
+   * records.
    */
   #hideLoss(): void {
     this.#begin(2)
@@ -199,8 +200,8 @@ export class Disaster {
   }
 
   /**
-   * All replicas stop, and most lose some of their oldest segments. Without an unclean election,
-   * every record that any of them has left is served, and no log grows or shrinks at its start.
+   * All replicas stop, and most lose some of their oldest segments. Every remaining record must be
+   * served without an unclean election, and no log start offset may change.
    */
   #deletePrefixes(): void {
     const random = this.#random
@@ -281,7 +282,7 @@ export class Disaster {
     this.#stage.runFor(this.#random.pick([0, 300]))
   }
 
-  /** `copies` are the nodes that still have the partition afterwards. */
+  /** `copies` are the nodes that still have the partition after the fault. */
   #strike(fault: () => void, copies: readonly SimNode[]): void {
     const { oracle } = this.#stage
     const log = this.#log
@@ -302,29 +303,33 @@ export class Disaster {
     this.#stage.oracle.lastCopies.check([this.#log])
   }
 
-  /** P18: after unclean elections the cluster is well, takes records, and serves those that were whole. */
+  /**
+   * P18: after unclean elections the cluster is healthy, accepts writes and serves the intact
+   * records.
+   */
   #serveAgain(): void {
     const [stage, witness, log] = [this.#stage, this.#witness, this.#log]
     const elect = (): Promise<void> => witness.electUncleanly()
     const [offset, value] = stage.finish('P18: a write', stepMaxMs, witness.write(1, elect))
     const offsets = this.#whole.map(({ baseOffset }) => baseOffset)
-    // A read may be the first to meet the damage, and then the election is needed only now.
+    // A read may be the first to detect the corruption, and only then require an election.
     const reading = witness.read(offsets[0] ?? 0, (offsets.at(-1) ?? -1) + 1, elect)
     const old = stage.finish('P18: reading', stepMaxMs, reading)
     for (const at of offsets) {
       if (old.get(at) === log.values[at]) continue
-      violated('P18', `${log.name}@${at} was whole on every copy, and is not served any more`)
+      violated('P18', `${log.name}@${at} was intact on every replica but is no longer served`)
     }
     const fresh = stage.finish('P18: reading', stepMaxMs, witness.read(offset, offset + 1, elect))
     if (fresh.get(offset) !== value) {
-      violated('P18', `${log.name}@${offset} is acknowledged after the way back, and not served`)
+      violated('P18', `${log.name}@${offset} was acknowledged after recovery but is not served`)
     }
     this.#settle(elect)
     const [leader] = stage.nodes.filter(
       ({ node }) => node?.broker?.replicas.partition(log.topicId, 0)?.role === 'leader',
     )
     const isHeld = isHeldBy(leader === undefined ? [] : [leader], log)
-    // Corruption that no read has met yet is unknown to the cluster, so only these offsets count.
+    // The cluster cannot know about corruption that no read has reached, so only these offsets
+    // count.
     const wasReadOrReused = (at: number): boolean =>
       at >= offset || (at >= (offsets[0] ?? 0) && at <= (offsets.at(-1) ?? -1))
     const lost = log.batches.find(batch => wasReadOrReused(batch.baseOffset) && !isHeld(batch))

@@ -1,4 +1,4 @@
-/** The nodes of a seed, and how they come to be a cluster. */
+/** Assigns node roles and bootstraps the cluster. */
 import { must, type NodeId } from '@trimaran/common'
 import type { NodeSpec, SimNode } from '../node-host.ts'
 import type { Swarm } from '../swarm.ts'
@@ -7,7 +7,10 @@ import type { Stage } from './stage.ts'
 const foundingMaxMs = 30_000
 const ageMs = 86_400_000
 
-/** Returns the nodes that are meant to vote, the founder first. Nodes that are only controllers come before brokers. */
+/**
+ * Returns the intended voters, starting with the bootstrap voter. Dedicated controllers come before
+ * brokers.
+ */
 export function votersOf({ nodeCount, brokerCount, voterCount }: Swarm): NodeId[] {
   const ids = Array.from({ length: nodeCount }, (_, at) => at + 1)
   return [...ids.slice(brokerCount), ...ids.slice(0, brokerCount)].slice(0, voterCount)
@@ -23,12 +26,14 @@ export function settingsOf(
   return {
     roles: { broker, controller: !broker || swarm.hasVoterChanges || voters.includes(id) },
     voters: isTogether ? voters : voters.slice(0, 1),
-    // This is the delay of real processes.
+    // 500 ms is the production delay.
     foundingDelayMs: swarm.operators === null ? 0 : 500,
   }
 }
 
-/** Wall clocks decide which of two histories is the older. This makes the first one older than any clock is wrong. */
+/**
+ * Histories are ordered by wall clock time, so backdate the original by more than any clock skew.
+ */
 function startAsFounder(node: SimNode): void {
   node.jumpWallClock(-ageMs)
   node.start()
@@ -55,12 +60,15 @@ export function found(stage: Stage): void {
   stage.runUntil('founding', foundingMaxMs, () => (founder.node?.image.endOffset ?? 0) > 0)
   if (founding === 'added') return startInTurn([], others)
   stage.stop(founder)
-  stage.trace(`the settings name the voters ${voters.join(' ')}`)
+  stage.trace(`configured voters: ${voters.join(' ')}`)
   for (const node of nodes) node.voters = voters
   startInTurn(others, [founder])
 }
 
-/** Does what the log of a node that stands aside asks for: the nodes of its quorum are emptied, and join the cluster. */
+/**
+ * Applies the documented fix for a node that withdrew from service: wipes the nodes of its quorum
+ * so that they join the original cluster.
+ */
 export function emptyNodesAside({ nodes, oracle, survivor, trace, mark }: Stage): void {
   for (const node of nodes) {
     const why = node.asideBecause
@@ -68,7 +76,7 @@ export function emptyNodesAside({ nodes, oracle, survivor, trace, mark }: Stage)
     const isOfDisaster = oracle.isBeyondBudget && why !== 'otherHistory'
     if (!isOfDisaster) oracle.histories.standsAside(node.id, why)
     if (node === survivor) continue
-    trace(`${node.id} stands aside and is emptied: ${why}`)
+    trace(`${node.id} withdrew from service and is wiped: ${why}`)
     mark(`stands aside: ${why}`)
     const history = node.node?.raft.history
     const isOfIt = (other: SimNode): boolean =>

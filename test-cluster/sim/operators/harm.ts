@@ -1,21 +1,21 @@
-/** What happens to the files of a partition while its node is down. */
+/** Corruption and loss of partition files on a stopped node. */
 import type { Offset, Prng, TopicId } from '@trimaran/common'
 import { parseInventory, parseSegmentFileName } from '@trimaran/log/formats'
 import type { SimDisk } from '@trimaran/log/testing'
 import { wholeBatches } from '../../checkers/last-copies.ts'
 
-/** The files of a partition's folder, by name. */
+/** The files of a partition directory, by name. */
 export type Folder = ReadonlyMap<string, Uint8Array>
 
 interface Before {
   readonly folder: Folder
-  /** The folder as an older backup has it. */
+  /** The directory's contents in an older backup. */
   readonly backup: Folder
   readonly random: Prng
 }
 
 const pageBytes = 4096
-/** No checksum covers the bytes before this place in a batch. */
+/** A batch's CRC covers only the bytes from this position on. */
 const checkedFrom = 21
 const nothing = new Uint8Array(0)
 
@@ -43,7 +43,10 @@ const ofSegment =
 
 const startsIn = (segment: Uint8Array): number[] => [...wholeBatches(segment)].map(([, at]) => at)
 
-/** Each returns the folder afterwards, or the same one if there is nothing to harm. An empty folder is removed. */
+/**
+ * Each returns the modified directory, or the same object if the fault does not apply. An empty
+ * directory is removed.
+ */
 const harms = {
   'folder removed': () => new Map(),
   'folder from a backup': ({ folder, backup }) => (backup.size === 0 ? folder : backup),
@@ -95,7 +98,7 @@ export function readFolder(disk: SimDisk | null, path: string): Folder {
   return new Map(disk?.list(path).map(name => [name, disk.content(`${path}/${name}`)]))
 }
 
-/** The page cache stays the same one, so a killed node does not learn from it that anything has changed. */
+/** Writes without simulating a reboot, so a killed node gets no hint that its files changed. */
 export function writeFolder(disk: SimDisk, path: string, folder: Folder): void {
   for (const name of disk.list(path)) disk.removeFile(`${path}/${name}`)
   if (folder.size === 0) void disk.removeDirectory(path)
@@ -117,14 +120,14 @@ export function endOf(folder: Folder): { readonly offset: Offset; readonly isTor
   return { offset, isTorn: wholeBytes < content.length }
 }
 
-/** Returns how far the node's inventory says that it had the partition. */
+/** Returns the partition's end offset according to the node's inventory. */
 export function recordedEnd(disk: SimDisk, topicId: TopicId, partition: number): Offset {
   const path = 'logs/.trimaran_logs'
   const logs = disk.exists(path) ? [...parseInventory(disk.content(path)).logs.values()] : []
   return logs.find(log => log.topicId === topicId && log.partition === partition)?.endOffset ?? 0
 }
 
-/** Returns how far the file among the partitions says that the quorum's store had committed entries. */
+/** Returns the committed offset in the quorum checkpoint in the log directory. */
 export function recordedQuorumEnd(disk: SimDisk): Offset {
   const path = 'logs/.trimaran_quorum'
   if (!disk.exists(path)) return 0
@@ -133,8 +136,9 @@ export function recordedQuorumEnd(disk: SimDisk): Offset {
 }
 
 /**
- * True if the log has lost only what its node wrote after the last note in its inventory, and looks as it did at some moment
- * before. No node can notice that, so it is beyond the budget: see `hide-loss` in disasters.ts.
+ * True if the log lost only records written after the last inventory update, and looks like a valid
+ * earlier state. No node can detect that, so it exceeds the fault budget: see `hide-loss` in
+ * disasters.ts.
  */
 export function isHidden(
   kind: HarmKind,

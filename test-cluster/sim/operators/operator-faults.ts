@@ -27,15 +27,15 @@ export interface OperatorOptions extends RotOptions {
   readonly isOver: () => boolean
 }
 
-/** A deed changes the disks of a node that is down. It returns false if the budget does not allow that. */
+/** An operator action that modifies the disks of a stopped node. */
 type Deed = 'harm-files' | 'remove-quorum' | 'restore-quorum' | 'lose-disk'
 const deeds: readonly Deed[] = ['harm-files', 'remove-quorum', 'restore-quorum', 'lose-disk']
 
 const secondBackupMs = 1_500
-/** Some kinds of harm find nothing to harm, or nothing that the budget allows. */
+/** Some kinds of corruption do not apply to a node's files or exceed the budget, so try several. */
 const harmTriesMax = 3
 
-/** Carries out what operators do to the machines of stopped nodes, as far as the `FaultBudget` allows. */
+/** Injects operator actions on stopped nodes, within the `FaultBudget`. */
 export class OperatorFaults {
   readonly #options: OperatorOptions
 
@@ -43,7 +43,9 @@ export class OperatorFaults {
     this.#options = options
   }
 
-  /** Backs all nodes up as the faults begin, and again when their logs have sealed segments. */
+  /**
+   * Backs up all nodes when the fault phase starts, and again once their logs have sealed segments.
+   */
   start(): void {
     const backUp = (): void => {
       for (const node of this.#options.nodes) node.backUp()
@@ -64,10 +66,14 @@ export class OperatorFaults {
     return true
   }
 
-  /** All nodes go down one after the other. The victim is the last, may be harmed, and starts first. */
+  /**
+   * Stops all nodes in sequence. The victim stops last, may have its disks modified, and starts
+   * first.
+   */
   outage(drawn: SimNode, random: Prng): boolean {
     const { nodes, swarm, trace, mark } = this.#options
-    // A founder whose settings name no other voter is the most dangerous node to get a new disk.
+    // The riskiest node to give a new disk is a bootstrap voter that is configured as the only
+    // voter.
     const isGrown = swarm.operators?.founding === 'added'
     const founder = nodes.find(node => isGrown && this.#isLoneFounder(node) && random.chance(1, 2))
     const victim = founder ?? drawn
@@ -98,7 +104,7 @@ export class OperatorFaults {
     return node.voters.length === 1 && node.voters.includes(node.id)
   }
 
-  /** Calls `down` when the node is down, also if another fault ends it first. */
+  /** Calls `down` once the node is down, even if another fault terminates it first. */
   #takeDown(node: SimNode, random: Prng, down: (isClean: boolean) => void): void {
     const { budget, trace, isOver } = this.#options
     if (!node.isUp) return down(false)
@@ -129,7 +135,7 @@ export class OperatorFaults {
     return isDone
   }
 
-  /** A copy is no harm: it needs no budget, and excuses no error. */
+  /** Copying a directory loses nothing, so it needs no budget and excuses no error. */
   #copyFolder({ id, disks, hadSmallVolume }: SimNode, random: Prng): void {
     const names = disks.logs
       .list('logs')
@@ -152,13 +158,14 @@ export class OperatorFaults {
       const voters = agreedVoters(nodes) ?? []
       if (this.#isLoneFounder(victim)) {
         if (voters.includes(victim)) mark('lose-disk: the founder of a grown quorum')
-        // No node would ever call a founder that has left the voters, so its settings must name them.
+        // No node contacts a bootstrap voter that was removed, so it must be configured with the
+        // voters.
         else victim.voters = voters.map(({ id }) => id)
       }
       victim.loseDisk()
       return true
     }
-    // A node can only know of a loss that its checkpoint shows.
+    // A node can detect the loss only if its checkpoint is ahead of what remains.
     const left = deed === 'remove-quorum' ? 0 : victim.storeBackupEnd
     if (left === null || left >= recordedQuorumEnd(victim.disks.logs)) return false
     trace(`${deed} ${victim.id}`)
@@ -178,7 +185,7 @@ export class OperatorFaults {
       .some(kind => this.#harmPartitions(victim, kind, random))
   }
 
-  /** Harms one partition, all of a topic, or all that the node has, each in the same way. */
+  /** Applies the same corruption to one partition, one topic, or all of the node's partitions. */
   #harmPartitions(victim: SimNode, kind: HarmKind, random: Prng): boolean {
     const { budget, image, mark } = this.#options
     const hosted = [...image().topicsById.values()].flatMap(topic =>
@@ -224,7 +231,7 @@ export class OperatorFaults {
   #startAfter(node: SimNode, delayMs: number): void {
     const wasOver = this.#options.isOver()
     this.#after(delayMs, () => {
-      // Healing has started the node in between. If it is down again, a disaster has stopped it.
+      // The healing phase has already started the node. If it is down again, a disaster stopped it.
       if (node.isUp || this.#options.isOver() !== wasOver) return
       this.#options.trace(`start ${node.id}`)
       node.start()

@@ -1,4 +1,6 @@
-/** Draws what operators do to the cluster of a seed: its shape, their faults, and a disaster at its end. */
+/**
+ * Generates a seed's operator actions: the cluster topology, operator faults and a final disaster.
+ */
 import type { Prng } from '@trimaran/common'
 import type { FaultKind, Swarm } from '../swarm.ts'
 
@@ -12,18 +14,21 @@ export type DisasterKind = (typeof disasterKinds)[number]
 
 export interface OperatorProfile {
   /**
-   * - `together`: all voters are configured from the beginning.
-   * - `added`: one voter founds the quorum, and the others are added. Every node's settings name the founder alone.
-   * - `listed`: one voter founds the quorum. Then the settings of all nodes name three, and two of these are empty.
+   * How the quorum is bootstrapped.
+   *
+   * - `together`: all voters are configured from the start.
+   * - `added`: one voter bootstraps and the others are added. Every node lists only that voter.
+   * - `listed`: one voter bootstraps. All nodes are then configured with three voters, two of them
+   *   empty.
    */
   readonly founding: 'together' | 'added' | 'listed'
-  /** The time by which some nodes start later than the others when the cluster is founded. */
+  /** How much later than the others some nodes start during bootstrap. */
   readonly lateMs: number
-  /** File names that differ only in case are the same, and so are the names of two topics. */
+  /** The file system is case-insensitive, and two topic names differ only in case. */
   readonly ignoresCase: boolean
-  /** Harm to files includes zeroed records, which a node may not notice before it reads them. */
+  /** File corruption includes zeroed records, which a node may not detect until it reads them. */
   readonly zeroes: boolean
-  /** This fault beyond the budget strikes when all other checks are over. */
+  /** An over-budget fault to inject after all other checks. */
   readonly disaster: DisasterKind | null
 }
 
@@ -37,7 +42,7 @@ const kinds: readonly FaultKind[] = [
   'outage',
 ]
 
-/** `isFocus` makes the operators' faults come faster. */
+/** `isFocus` increases the rate of operator faults. */
 export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swarm {
   const founding = random.pick(['together', 'together', 'added', 'added', 'listed'] as const)
   const operators: OperatorProfile = {
@@ -55,17 +60,17 @@ export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swa
     gapMinMs: 300,
     gapMaxMs: isFocus ? 1_500 : 3_000,
   } as const
-  // Operators wait for a cluster that is well, which it hardly ever is under other faults at their full pace.
+  // Operator actions require a healthy cluster, which is rare at the full rate of other faults.
   const others = swarm.faults.map(series => ({ ...series, gapMaxMs: 2 * series.gapMaxMs }))
   return {
     ...swarm,
     nodeCount: swarm.nodeCount + controllersOnly,
     voterCount: founding === 'together' ? swarm.voterCount : 3,
     faults: others.length === 0 ? [] : [...others, own],
-    // Segments roll by their age, so that logs have sealed ones.
+    // Roll segments by age, so that logs have sealed segments.
     properties: new Map([...swarm.properties, ['log.roll.ms', String(random.pick([400, 1_000]))]]),
     topics: drawTopics(swarm, operators, random),
-    // Operators take the place of some clients, so that the seed costs about the same.
+    // Operators replace some clients, to keep the seed's CPU time about the same.
     producers: operators.ignoresCase ? 2 : Math.min(swarm.producers, 2),
     plainProducers: Math.min(swarm.plainProducers, 1),
     operators,

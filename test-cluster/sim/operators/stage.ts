@@ -2,17 +2,20 @@ import type { SimNode } from '../node-host.ts'
 import type { Oracle } from '../oracle.ts'
 import type { Swarm } from '../swarm.ts'
 
-/** The simulation, as the scripts of operators see it. Time passes only within the calls that say so. */
+/**
+ * The simulation API for operator scripts. Time advances only in `runFor`, `runUntil`, `finish` and
+ * `stop`.
+ */
 export interface Stage {
   readonly swarm: Swarm
   readonly nodes: readonly SimNode[]
   readonly oracle: Oracle
-  /** The operator keeps the store of this node even if it stands aside, to found the quorum anew from it. */
+  /** The node to recover the quorum from. Its store is kept even if it withdraws from service. */
   survivor: SimNode | null
   readonly trace: (what: string) => void
   readonly mark: (what: string) => void
   runFor(forMs: number): void
-  /** Fails the seed if the time is not enough. `picture` says what is missing then. */
+  /** Fails the seed on timeout, with the unmet condition that `picture` returns. */
   runUntil(
     phase: string,
     withinMs: number,

@@ -3,12 +3,12 @@ import { agreedVoters } from '../fault-budget.ts'
 import type { SimNode } from '../node-host.ts'
 import type { World } from '../world.ts'
 
-/** A request without a clear answer may be carried out for this long: see checkers/quorum.ts. */
+/** A request with an unknown outcome can take effect for this long: see checkers/quorum.ts. */
 const onItsWayUs = 10_000_000
 
 /**
- * Keeps changes of the voters and losses of disks apart in time. An operator who removes a voter while another has lost
- * its disk, or who adds a disk that is gone, takes the majority away.
+ * Prevents voter changes from overlapping with disk losses. Removing a voter while another has lost
+ * its disk, or adding a voter whose disk is gone, would lose the majority.
  */
 export class VoterChanges {
   readonly #world: World
@@ -27,7 +27,7 @@ export class VoterChanges {
     return this.#openCount > 0 || this.#world.nowUs < this.#unclearUntilUs
   }
 
-  /** Returns false if the operator has to leave this change for now. Otherwise `ended` must follow. */
+  /** Returns false if the change is not safe now. Otherwise the caller must call `ended`. */
   begin(nodeId: NodeId, directoryId: string): boolean {
     const isSafe = this.#nodes[nodeId - 1]?.voterId === directoryId
     if (this.#losesDisks && !(isSafe && agreedVoters(this.#nodes) !== null)) return false

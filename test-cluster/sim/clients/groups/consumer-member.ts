@@ -18,11 +18,14 @@ export interface ConsumerSeat {
   readonly instanceId: string | null
   readonly topics: readonly string[]
   readonly hasPatterns: boolean
-  /** Takes the records and keeps the offsets. Without it the member commits them itself. */
+  /** Processes records and manages offsets. By default the member commits offsets itself. */
   readonly processor?: Processor
 }
 
-/** Each of these means the same in RE2 and in JavaScript. The last one matches nothing most of the time. */
+/**
+ * Each of these means the same in RE2 and in JavaScript. The last one matches nothing most of the
+ * time.
+ */
 const patterns = ['topic-[0-9]+', 'topic-1|ch.*', 'churn']
 
 const unchanged = {
@@ -39,8 +42,9 @@ const byTopic = (partitions: readonly PartitionName[]) =>
   }))
 
 /**
- * One process in a consumer group (KIP-848). As in Java's client, heartbeats go on beside the application, which reads,
- * commits and revokes. Now and then it changes its subscription, never revokes, or commits with an epoch of the past.
+ * A consumer group member (KIP-848). As in the Java client, heartbeats run concurrently with the
+ * application, which reads, commits and revokes. It occasionally changes its subscription, fails to
+ * revoke, or commits with a stale epoch.
  */
 export class ConsumerMember implements Life, Heartbeater {
   readonly type = 'consumer'
@@ -57,7 +61,10 @@ export class ConsumerMember implements Life, Heartbeater {
   readonly #assignor: string | null
   #names: readonly string[] = []
   #pattern = ''
-  /** The partitions for which the reader has positions. This is null if it has to go back to the committed offsets. */
+  /**
+   * The partitions that the reader has positions for, or null if it must rewind to the committed
+   * offsets.
+   */
   #read: readonly PartitionName[] | null = null
   readonly #committed = new Map<Position, number>()
   /** The epoch in which the reader got its positions. */
@@ -74,7 +81,7 @@ export class ConsumerMember implements Life, Heartbeater {
     this.#assignor = random.pick([null, null, 'uniform', 'range'])
     const background = new KafkaClient(client.shared, client.name, random.fork(1))
     background.version(apis.consumerGroupHeartbeat, seat.hasPatterns ? 1 : 0)
-    // Older versions name the topic, and would read on in its successor.
+    // Older versions fetch by topic name, and would continue into a recreated topic.
     client.version(apis.fetch, 13)
     this.#heartbeats = new Heartbeats(background, scene, this)
     const identify = () => ({ memberId: this.memberId, memberEpoch: this.#heartbeats.epoch })
@@ -103,7 +110,7 @@ export class ConsumerMember implements Life, Heartbeater {
     if (epoch === 0 || slips(client, 3)) return
     const isAway = this.instanceId !== null && slips(client, 2)
     await this.#heartbeats.sendLast(isAway ? -2 : -1)
-    // This heartbeat of a zombie comes when a successor has the instance id.
+    // A zombie heartbeat that arrives after a replacement has claimed the instance ID.
     if (isAway)
       client
         .sleep(300)
@@ -130,7 +137,10 @@ export class ConsumerMember implements Life, Heartbeater {
     })
   }
 
-  /** A new partition counts as held at once, so that no heartbeat denies one that the application is about to read. */
+  /**
+   * A new partition is held immediately, so that heartbeats never omit one that the application is
+   * about to read.
+   */
   assignmentChanged(): void {
     this.held = [...new Set([...this.held, ...this.#heartbeats.assigned])].toSorted()
   }
@@ -171,7 +181,8 @@ export class ConsumerMember implements Life, Heartbeater {
     const client = this.#client
     const heartbeats = this.#heartbeats
     if (slips(client, 5)) {
-      // The application hangs while heartbeats go on, so only the deadline of the revocation can end this.
+      // The application hangs while heartbeats continue, so only the rebalance timeout can end
+      // this.
       heartbeats.isSteady = true
       while (heartbeats.epoch > 0 && this.#revoked.length > 0) await client.sleep(100)
       heartbeats.isSteady = false
@@ -194,7 +205,7 @@ export class ConsumerMember implements Life, Heartbeater {
     const { held } = this
     const { epoch } = this.#heartbeats
     const positions: Position[] = []
-    // What was read of the partitions that stay is committed first, since all positions are fetched anew.
+    // Commit the retained partitions first, because all positions are fetched again.
     await this.#commit()
     this.#drop([])
     for (const { topicId, partitions } of byTopic(held)) {
@@ -215,7 +226,8 @@ export class ConsumerMember implements Life, Heartbeater {
     const all = [...this.#reader.positions.values()]
     const moved = all.filter(one => one.offset > (this.#committed.get(one) ?? -1))
     for (const positions of Map.groupBy(moved, ({ topicId }) => topicId).values()) {
-      // A commit may have been built before the last response came. It counts for partitions that the member has kept.
+      // A commit may predate the last heartbeat response. It is still valid for retained
+      // partitions.
       const epoch = slips(this.#client, 4) ? this.#readEpoch : this.#heartbeats.epoch
       if (this.#heartbeats.epoch === 0 || !(await this.#commitAs(epoch, positions)))
         return this.#drop([])

@@ -7,7 +7,9 @@ import { shareGroup } from './share-member.ts'
 
 const groupResourceType = 32
 
-/** A member may not have left yet, the group may be gone already, and a broker may not know the topic yet. */
+/**
+ * Expected codes: members may remain, the group may be gone, or a broker may not know the topic.
+ */
 const refusals: ReadonlySet<number> = new Set([
   errorCodes.NONE,
   errorCodes.NON_EMPTY_GROUP,
@@ -28,7 +30,7 @@ export class GroupAdmin {
     this.#queue = new Coordinator(client, 'group', shareGroup)
   }
 
-  /** Repeats the request until the share group has its settings. */
+  /** Retries until the share group's configs are set. */
   async configure(): Promise<void> {
     const client = this.#client
     const isolation = this.#scene.profile.readsCommitted ? 'read_committed' : 'read_uncommitted'
@@ -61,7 +63,10 @@ export class GroupAdmin {
     })
   }
 
-  /** Takes the share group back in one of three ways. Its members have ended, and a leader may still have their sessions. */
+  /**
+   * Resets the share group in one of three ways. Its members have exited, but a leader may still
+   * hold their sessions.
+   */
   async reset(): Promise<void> {
     const { random, shared } = this.#client
     const topicName = random.pick(this.#scene.topics)
@@ -88,7 +93,7 @@ export class GroupAdmin {
     this.#scene.checker.deliveries.states.mayBeReset = true
     const { errorCode } = await this.#queue.ask(request)
     if (!refusals.has(errorCode))
-      violated('G11', `${what}: an administrator is answered with ${errorInfo(errorCode).name}`)
+      violated('G11', `${what}: the admin request failed with ${errorInfo(errorCode).name}`)
     if (errorCode === errorCodes.NONE) shared.marks.hit(`share: ${what}`)
   }
 }

@@ -15,7 +15,7 @@ export interface HeartbeatResponse {
 
 export interface Heartbeat {
   readonly epoch: number
-  /** False if the request may leave out what has not changed. */
+  /** False if the request may omit unchanged fields. */
   readonly isFull: boolean
   /** This is null if they have not changed. */
   readonly owned: readonly PartitionName[] | null
@@ -23,22 +23,24 @@ export interface Heartbeat {
 
 export interface Heartbeater extends Participant {
   send(client: KafkaClient, nodeId: NodeId, heartbeat: Heartbeat): Promise<HeartbeatResponse>
-  /** A response has come, or the member is out of the group. */
+  /** Called after a response, including one that removes the member from the group. */
   assignmentChanged?(): void
 }
 
-/** No group gets this far. */
+/** An epoch increment that no simulated group reaches. */
 const futureEpochs = 1_000
 const tickMs = 20
 
-/** Keeps a member in its group, on a connection of its own as real clients do. Both new protocols work in this way. */
+/**
+ * The heartbeat loop for consumer and share groups. Like real clients, it has its own connection.
+ */
 export class Heartbeats {
   /** This is 0 while the member is not in the group. */
   epoch = 0
   assigned: readonly PartitionName[] = []
-  /** Until then the whole process stands still. */
+  /** The whole client process is paused until this time. */
   pausedUntilUs = 0
-  /** While this is true, the member does nothing that would have it fenced. */
+  /** While true, the member avoids any misbehavior that would get it fenced. */
   isSteady = false
   readonly #client: KafkaClient
   readonly #scene: GroupScene
@@ -57,7 +59,7 @@ export class Heartbeats {
     this.#coordinator = new Coordinator(client, 'group', member.group)
   }
 
-  /** The subscription has changed. */
+  /** Call when the subscription changes. */
   sendAll(): void {
     this.#hasNews = true
   }
@@ -66,7 +68,8 @@ export class Heartbeats {
     const client = this.#client
     while (!isOver()) {
       const { held } = this.#member
-      // A fenced member gives up its partitions before it joins again, and one that has revoked some says so at once.
+      // A fenced member releases its partitions before rejoining. Revocations are reported
+      // immediately.
       const isDue = client.nowUs >= this.#dueUs || held.join() !== this.#reported
       const mayBeat = client.nowUs >= this.pausedUntilUs && (this.epoch > 0 || held.length === 0)
       if (isDue && mayBeat) await this.#beat()
@@ -74,7 +77,7 @@ export class Heartbeats {
     }
   }
 
-  /** Sends one more heartbeat, whose response changes nothing. The member must hold no partition. */
+  /** Sends a final heartbeat and ignores the response. The member must hold no partitions. */
   async sendLast(epoch: number): Promise<void> {
     await this.#ask(epoch)
     this.#client.close()
@@ -90,7 +93,7 @@ export class Heartbeats {
     const told = await this.#ask(
       this.epoch + (this.epoch > 0 && !this.isSteady && slips(client, 150) ? futureEpochs : 0),
     )
-    // The response is lost, so the member repeats its request with the epoch that it had.
+    // Simulate a lost response: the member retries with its previous epoch.
     if (told.isOutdated || (told.errorCode === errorCodes.NONE && slips(client, 10))) return
     const isIn = told.errorCode === errorCodes.NONE
     this.#isFull = !isIn

@@ -10,10 +10,13 @@ import { Coordinator, firstError } from '../transactions/coordinators.ts'
 import type { Offsets } from '../transactions/requests.ts'
 import type { GroupScene } from './scene.ts'
 
-/** Returns the member id and the epoch for OffsetFetch, or null for a classic member, which sends none. */
+/**
+ * Returns the member id and the epoch for OffsetFetch, or null for a classic member, which sends
+ * none.
+ */
 export type Identify = () => { readonly memberId: string; readonly memberEpoch: number } | null
 
-/** Fetches and commits the offsets of a member outside of transactions, and has each response checked. */
+/** Fetches and commits a member's offsets without transactions, and checks each response. */
 export class OffsetKeeper implements Processor {
   readonly #client: KafkaClient
   readonly #scene: GroupScene
@@ -27,7 +30,7 @@ export class OffsetKeeper implements Processor {
     this.#identify = identify
   }
 
-  /** Only the topic id of version 10 tells a topic from its successor of the same name. */
+  /** Only version 10 has topic IDs, which distinguish a recreated topic from the deleted one. */
   #version(topic: string): number {
     return topic === churnTopic ? 10 : this.#client.random.between(9, 10)
   }
@@ -53,14 +56,14 @@ export class OffsetKeeper implements Processor {
       const found = partitions.map((partition, at): Position => {
         const { committedOffset: offset, metadata } =
           told.find(one => one.partitionIndex === partition) ??
-          violated('G4', `an OffsetFetch for ${topic}-${partition} is answered without it`)
+          violated('G4', `the OffsetFetch response omits ${topic}-${partition}`)
         if (offset >= 0 && readSignature(metadata)?.topicId !== topicId)
           violated('G4', `${topic}-${partition} inherits the offset ${offset} of a deleted topic`)
         // The log may still have an offset of the deleted topic under this name.
         if (topic !== churnTopic || offset >= 0) asked[at]?.told(offset)
         return { topic, topicId, partition, offset, lastEpoch: -1 }
       })
-      // As in Kafka, a deposed coordinator tells old offsets until it learns of its successor.
+      // As in Kafka, a deposed coordinator returns stale offsets until it discovers its successor.
       return { errorCode, positions: asked.every(one => one.isCurrent) ? found : null }
     })
     return positions
@@ -91,7 +94,7 @@ export class OffsetKeeper implements Processor {
     for (const { partition, offset } of positions) {
       const key = offsetKey(groupId, topic, partition)
       if (this.#scene.checker.offsets.committed(key) < offset)
-        violated('G4', `${key} is confirmed at ${offset}, and not committed`)
+        violated('G4', `${key} was acknowledged at ${offset} but is not committed`)
     }
     return true
   }

@@ -3,7 +3,7 @@ import type { GroupChecker, Subscriber } from '../../../checkers/groups/group-ch
 import type { GroupProfile } from '../../group-profile.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 
-/** What all members of consumer groups and share groups share. */
+/** State shared by all consumer group and share group members. */
 export interface GroupScene {
   readonly checker: GroupChecker
   readonly profile: GroupProfile
@@ -13,13 +13,15 @@ export interface GroupScene {
 
 /** One process that is a member of a group. */
 export interface Life extends Subscriber {
-  /** Runs until the process ends, with or without a word to the group. */
+  /** Runs until the process exits, with or without leaving the group. */
   run(isOver: () => boolean): Promise<void>
 }
 
 export const newMemberId = ({ random }: KafkaClient): string => uuidFromBytes(random.bytes(16))
 
-/** Decides whether a member misbehaves now. None does once the clients drain, so that the groups settle. */
+/**
+ * Decides whether a member misbehaves now. Always false while draining, so that groups stabilize.
+ */
 export const slips = ({ random, shared }: KafkaClient, oneIn: number): boolean =>
   !shared.isDraining && random.chance(1, oneIn)
 
@@ -29,7 +31,7 @@ export function drawTopics({ random }: KafkaClient, topics: readonly string[]): 
   return topics.filter(topic => topic === first || random.chance(1, 2))
 }
 
-/** Returns the name of a topic that the client is assigned, or null if it cannot learn that yet. */
+/** Resolves the name of an assigned topic, or returns null if the metadata does not have it yet. */
 export async function topicNameOf(
   client: KafkaClient,
   topicId: string,

@@ -13,7 +13,9 @@ import { ShareSession } from './share-session.ts'
 
 export const shareGroup = 'queue'
 
-/** One process in a share group (KIP-932), with a share session at each leader of its partitions. */
+/**
+ * One process in a share group (KIP-932), with a share session at each leader of its partitions.
+ */
 export class ShareMember implements Life, Heartbeater {
   readonly type = 'share'
   readonly group = shareGroup
@@ -21,7 +23,10 @@ export class ShareMember implements Life, Heartbeater {
   readonly instanceId = null
   readonly held = []
   readonly #client: KafkaClient
-  /** Sessions have connections of their own: a lock ends with its connection, and the checker must know when. */
+  /**
+   * Sessions use separate connections, because the checker must know when closing one releases
+   * locks.
+   */
   readonly #fetcher: KafkaClient
   readonly #scene: GroupScene
   readonly #heartbeats: Heartbeats
@@ -45,7 +50,7 @@ export class ShareMember implements Life, Heartbeater {
     await Promise.all([this.#work(isOver), this.#heartbeats.run(isOver)])
     const isClean = !slips(client, 3)
     await Promise.all([...this.#sessions.values()].map(session => session.close(isClean)))
-    // If the process has died with its machine, the leaders keep its sessions until they notice.
+    // After a machine failure, leaders keep the sessions until they detect the dead connection.
     const noticedMs = isClean ? 0 : client.random.pick([0, 1_500])
     void client.sleep(noticedMs).then(() => this.#fetcher.close())
     if (isClean && this.#heartbeats.epoch > 0) await this.#heartbeats.sendLast(-1)

@@ -17,10 +17,13 @@ interface Acquired {
   readonly acquiredRecords: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[]
 }
 
-/** Every member releases the records whose number is a multiple of this, so that they reach the delivery limit. */
+/**
+ * Every member releases the records whose number is a multiple of this, so that they reach the
+ * delivery limit.
+ */
 const poisonEvery = 101
 
-/** A real client handles these errors. Any other reaches its application. */
+/** Errors that a real client handles internally. Any other would reach the application. */
 const expected: ReadonlySet<number> = new Set([
   errorCodes.NONE,
   errorCodes.NOT_LEADER_OR_FOLLOWER,
@@ -31,7 +34,7 @@ const expected: ReadonlySet<number> = new Set([
   errorCodes.COORDINATOR_NOT_AVAILABLE,
   errorCodes.REQUEST_TIMED_OUT,
   errorCodes.INVALID_RECORD_STATE,
-  // As in Kafka, this answers an acknowledgement beyond all that a new leader has delivered.
+  // As in Kafka, returned for an acknowledgement beyond what a new leader has delivered.
   errorCodes.INVALID_REQUEST,
   errorCodes.SHARE_SESSION_NOT_FOUND,
   errorCodes.INVALID_SHARE_SESSION_EPOCH,
@@ -39,8 +42,9 @@ const expected: ReadonlySet<number> = new Set([
 ])
 
 /**
- * The share session of one member at one leader. It accepts most records, and releases, rejects, renews or forgets
- * some. Now and then it acknowledges late, twice or in parts, loses a response, or sends a wrong epoch.
+ * One member's share session with one leader. It accepts most records, and releases, rejects,
+ * renews or ignores some. It occasionally acknowledges late, twice or partially, loses a response,
+ * or sends a wrong epoch.
  */
 export class ShareSession implements Holder {
   readonly name: string
@@ -53,7 +57,7 @@ export class ShareSession implements Holder {
   #epoch = 0
   #partitions = new Set<PartitionName>()
   readonly #pending = new Map<PartitionName, Verdicts>()
-  /** Until then the application is busy, and sends nothing. */
+  /** The application is busy and sends nothing until this time. */
   #busyUntilUs = 0
 
   constructor(client: KafkaClient, scene: GroupScene, member: Participant, nodeId: NodeId) {
@@ -80,7 +84,7 @@ export class ShareSession implements Holder {
     return slips(client, 3) ? this.#acknowledge(this.#take(), this.#next()) : this.#fetch(wanted)
   }
 
-  /** Ends the session. If it is not clean, the leader only learns that from the connection. */
+  /** Closes the session. After an unclean close, the leader only sees the connection drop. */
   async close(isClean: boolean): Promise<boolean> {
     if (!this.isOpen) return true
     const acknowledgements = this.#take()
@@ -92,7 +96,7 @@ export class ShareSession implements Holder {
     return this.#epoch++ + (this.#epoch > 1 && slips(this.#client, 150) ? 1 : 0)
   }
 
-  /** Returns the acknowledgements that go out now. Some wait for the next request, and some will be sent again. */
+  /** Returns the acknowledgements to send now. Some are deferred, and some will be sent again. */
   #take(): Acknowledgements {
     const client = this.#client
     const taken = new Map<PartitionName, Verdicts>()
@@ -186,13 +190,14 @@ export class ShareSession implements Holder {
           isFine = false
         if (told.acquiredRecords.length === 0) continue
         const fetch =
-          fetches.get(name) ?? violated('Q3', `${this.name} gets ${name}, which it has forgotten`)
+          fetches.get(name) ??
+          violated('Q3', `${this.name} received ${name}, which is not in its session`)
         for (const run of told.acquiredRecords)
           fetch.acquired(run.firstOffset, run.lastOffset, run.deliveryCount)
         this.#process(name, told)
       }
     }
-    // The response is lost, and the member begins a new session on the same connection.
+    // Simulate a lost response: the member starts a new session on the same connection.
     if (slips(client, 40)) this.isOpen = false
     return isFine
   }
@@ -210,7 +215,7 @@ export class ShareSession implements Holder {
     }
   }
 
-  /** Q3: acquired offsets lie within the batches that came, which hold what is committed there. */
+  /** Q3: acquired offsets are within the returned batches, which match the committed log. */
   #process(name: PartitionName, { records, acquiredRecords }: Acquired): void {
     const { oracle } = this.#client.shared
     const place = partitionOf(name)
@@ -226,7 +231,10 @@ export class ShareSession implements Holder {
     const isForgotten = slips(this.#client, 30)
     for (const { firstOffset, lastOffset } of acquiredRecords) {
       if (firstOffset < from || lastOffset > to)
-        violated('Q3', `${name}@${firstOffset}–${lastOffset} are acquired, and ${from}–${to} came`)
+        violated(
+          'Q3',
+          `${name}@${firstOffset}–${lastOffset} were acquired, but the response has ${from}–${to}`,
+        )
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
         const value = values.get(offset)
         if (value === undefined) oracle.skipped({ ...place, from: offset, to: offset + 1 })
@@ -253,7 +261,10 @@ export class ShareSession implements Holder {
     const isDamage =
       errorCode === errorCodes.CORRUPT_MESSAGE && this.#client.shared.nodes.get(this.nodeId)?.hasRot
     if (!expected.has(errorCode) && !isDamage)
-      violated('G11', `node ${this.nodeId} answers ${this.name} with ${errorInfo(errorCode).name}`)
+      violated(
+        'G11',
+        `node ${this.nodeId} responded to ${this.name} with ${errorInfo(errorCode).name}`,
+      )
     return errorCode === errorCodes.NONE
   }
 }
@@ -268,7 +279,9 @@ function requestTopics(names: readonly PartitionName[], acknowledgements: Acknow
   }))
 }
 
-/** Makes one batch of each run of offsets. It has one type if they agree, and else one for each offset. */
+/**
+ * Creates one batch per contiguous offset range, with a single type if all its offsets share it.
+ */
 function batchesOf(verdicts: Verdicts) {
   const runs: { firstOffset: Offset; lastOffset: Offset; types: number[] }[] = []
   for (const [offset, type] of [...verdicts].toSorted(([a], [b]) => a - b)) {

@@ -6,7 +6,10 @@ interface Aborted {
   readonly firstOffset: number
 }
 
-/** Hides aborted batches of one fetch as franz-go and kafkajs do, which rely on the order of the broker's list. */
+/**
+ * Filters out aborted batches like franz-go and kafkajs, which rely on the order of the broker's
+ * list.
+ */
 export class AbortedFilter {
   readonly #ahead: Aborted[]
   readonly #aborting = new Set<number>()

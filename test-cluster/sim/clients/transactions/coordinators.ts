@@ -6,7 +6,7 @@ export interface Told {
   readonly errorCode: number
 }
 
-/** Sends one request. It can be called again, also for another client's connection. */
+/** Sends one request. It can be retried, or replayed on another client's connection. */
 export type Request<T extends Told = Told> = (client: KafkaClient, nodeId: NodeId) => Promise<T>
 
 /** Returns null if there was no response. */
@@ -16,14 +16,14 @@ export const answered = <T>(response: Promise<T>): Promise<T | null> =>
     throw error
   })
 
-/** Sums up the codes of a request's partitions by the first one that says what went wrong. */
+/** Returns the first meaningful error among a response's partitions. */
 export const firstError = (codes: readonly number[]): Told => ({
   errorCode:
     codes.find(code => code !== errorCodes.NONE && code !== errorCodes.OPERATION_NOT_ATTEMPTED) ??
     errorCodes.NONE,
 })
 
-/** True if the node has done nothing with the request, and is the right one to ask again. */
+/** True if the request had no effect and should be retried on the same node. */
 export const isBusy = ({ errorCode }: Told): boolean =>
   errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ||
   errorCode === errorCodes.CONCURRENT_TRANSACTIONS
@@ -33,7 +33,7 @@ const isElsewhere = ({ errorCode }: Told): boolean =>
 
 const keyTypes = { group: 0, transaction: 1 }
 
-/** The coordinator of one group or transactional id, wherever it is. */
+/** Locates and calls the coordinator of one group or transactional ID. */
 export class Coordinator {
   readonly key: string
   readonly #client: KafkaClient
@@ -46,11 +46,11 @@ export class Coordinator {
     this.key = key
   }
 
-  /** Repeats the request until its response is final, so a coordinator that stays blocked fails the seed. */
+  /** Retries until the response is final, so a permanently blocked coordinator fails the seed. */
   async ask<T extends Told>(request: Request<T>): Promise<T> {
     const client = this.#client
     for (;;) {
-      // Now and then the client looks the coordinator up again, which may lead it back to a deposed one.
+      // Occasionally rediscover the coordinator, which may lead back to a deposed one.
       if (this.#nodeId === null || client.random.chance(1, 12)) this.#nodeId = await this.#find()
       const told = this.#nodeId === null ? null : await answered(request(client, this.#nodeId))
       if (told === null || isElsewhere(told)) this.#nodeId = null

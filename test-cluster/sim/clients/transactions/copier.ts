@@ -10,8 +10,9 @@ import { drawTarget, type Scene, TransactionalProducer } from './transactional-p
 export const copiesTopic = 'copies'
 
 /**
- * Copies what a member of a group reads, with the offsets in the same transaction. Each copier has a transactional id of
- * its own, so only the group's generation fences one whose partitions have moved (KIP-447).
+ * A consume-transform-produce loop that commits offsets in the same transaction. Each copier has
+ * its own transactional ID, so only the group generation fences one whose partitions were
+ * reassigned (KIP-447).
  */
 export class Copier implements Processor {
   readonly #client: KafkaClient
@@ -63,7 +64,7 @@ export class Copier implements Processor {
       this.#scene.checker.originals.set(value, original)
       return value
     })
-    // This generation stands for a request that was built before the last rebalance.
+    // An older generation simulates a request that was built before the last rebalance.
     const generationId = Math.max(0, offsets.generationId - (random.chance(1, 12) ? 1 : 0))
     const isWhole =
       (await producer.send(values.length > 0 ? [{ ...target, values }] : [])) &&

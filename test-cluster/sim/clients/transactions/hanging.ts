@@ -11,8 +11,8 @@ const transactionalId = 'stray'
 const missing = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
 
 /**
- * Makes a transaction hang, by writing to a partition that it has not added while verification is off. Then it acts as
- * an administrator with `kafka-transactions`: it finds the transaction and aborts it past the coordinator.
+ * Creates a hanging transaction by writing to a partition without adding it, while verification is
+ * disabled. Then finds and aborts it without the coordinator, as `kafka-transactions` does.
  */
 export class HangingTransactions {
   readonly #client: KafkaClient
@@ -39,7 +39,7 @@ export class HangingTransactions {
       const identity = await this.#find(target, producerId, offset)
       await this.#untilDone(target, abort(target, identity, coordinatorEpoch))
       shared.marks.hit('admin: hanging transaction aborted')
-      // The partition has to refuse these markers; V2 and T9 notice one that gets into the log.
+      // The partition must reject these stale markers. V2 and T9 detect one that reaches the log.
       await client.sleep(random.between(0, 800))
       await this.#askLeader(target, abort(target, identity, coordinatorEpoch - 1))
       const former = { producerId, producerEpoch: Math.max(0, identity.producerEpoch - 1) }
@@ -64,7 +64,9 @@ export class HangingTransactions {
     return { producerId, offset: results[0]?.baseOffset ?? -1 }
   }
 
-  /** T6: the partition describes the transaction as open, and its coordinator does not know of it. */
+  /**
+   * T6: the partition describes the transaction as open, and its coordinator does not know of it.
+   */
   async #find(target: Target, producerId: number, offset: number): Promise<Identity> {
     const topics = [{ name: target.topic, partitionIndexes: [target.partition] }]
     const { producerEpoch } = await this.#untilDone(target, async (client, nodeId) => {

@@ -16,12 +16,15 @@ export interface Batch extends Target {
   readonly sequence: number
 }
 
-/** Offsets of one topic. A client that is no member of the group has generation -1 and an empty member id. */
+/**
+ * Offsets of one topic. A client that is no member of the group has generation -1 and an empty
+ * member id.
+ */
 export interface Offsets {
   readonly generationId: number
   readonly memberId: string
   readonly topic: string
-  /** A member names the topic's id, and signs its offsets with it. */
+  /** Set by group members, which include it in the offset metadata (see `Signature`). */
   readonly topicId?: string
   readonly positions: readonly { readonly partition: number; readonly offset: number }[]
 }
@@ -43,7 +46,9 @@ export interface Produced extends Told {
   readonly results: readonly (Told & { readonly baseOffset: number })[]
 }
 
-/** Builds the requests of one transactional id, each in a random one of the versions that its protocol allows. */
+/**
+ * Builds requests for one transactional ID, each with a random version that its protocol allows.
+ */
 export class Requests {
   readonly #transactionalId: string
   readonly #isNew: boolean

@@ -4,8 +4,8 @@ import type { TransactionChecker } from '../../../checkers/transactions/transact
 import type { Coordinator } from './coordinators.ts'
 
 /**
- * Fetches a group's offset with `requireStable`, and has the response checked. Returns null while it is unstable, and if
- * a deposed coordinator has answered: as in Kafka, such a node tells old offsets until it learns of its successor.
+ * Fetches a group's offset with `requireStable` and checks the response. Returns null if the offset
+ * is unstable or came from a deposed coordinator, which returns stale offsets as in Kafka.
  */
 export async function fetchStableOffset(
   group: Coordinator,

@@ -10,11 +10,11 @@ import type { Values } from '../values.ts'
 import { answered, Coordinator, isBusy, type Request, type Told } from './coordinators.ts'
 import { type Batch, type Offsets, Requests, type Target } from './requests.ts'
 
-/** What all transactional clients of a seed share. */
+/** State shared by all transactional clients in a run. */
 export interface Scene {
   readonly checker: TransactionChecker
   readonly values: Values
-  /** Old requests arrive over this client's connections. It is null in a seed without replays. */
+  /** The client that replays old requests, or null in a seed without replays. */
   readonly replayer: KafkaClient | null
   /** The versions of the transaction protocol that clients may speak. */
   readonly versions: readonly (1 | 2)[]
@@ -27,7 +27,10 @@ const sendRoundsMax = 6
 const replayOneIn = 3
 const repeatOneIn = 6
 
-/** After these errors a producer aborts. Any other error that is neither a fence nor retriable ends a real client. */
+/**
+ * Errors that require an abort. Other non-retriable errors, except fencing, are fatal to a real
+ * client.
+ */
 const abortable: ReadonlySet<number> = new Set([
   errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,
   errorCodes.ILLEGAL_GENERATION,
@@ -37,9 +40,10 @@ const abortable: ReadonlySet<number> = new Set([
 /**
  * One instance of a transactional producer, from its first InitProducerId until it is fenced.
  *
- * Version 1 of the protocol cannot tell a late request from one of the next transaction (KAFKA-17754). So a careful
- * producer of that version takes a new epoch after any failure, and only requests of its former epochs are replayed. A
- * careless one has any request replayed, and the checkers hold it to the invariants of the logs alone.
+ * Protocol version 1 cannot distinguish a delayed request from one in the next transaction
+ * (KAFKA-17754). A careful version 1 producer therefore bumps its epoch after any failure, and only
+ * requests from its earlier epochs are replayed. A careless one can have any request replayed, and
+ * only the log invariants are checked for it.
  */
 export class TransactionalProducer {
   isFenced = false
@@ -52,7 +56,7 @@ export class TransactionalProducer {
   readonly #requests: Requests
   readonly #sequences = new Map<string, number>()
   #identity: Identity | null = null
-  /** The identity that the last EndTxn has given for the next transaction. */
+  /** The identity that the last EndTxn returned for the next transaction. */
   #nextIdentity: Identity | null = null
   #intent: Intent | null = null
   #needsEpoch = true
@@ -84,17 +88,21 @@ export class TransactionalProducer {
     return true
   }
 
-  /** Sends all batches at once, at most five to a partition. Returns false if the transaction has to be aborted. */
+  /**
+   * Sends all batches concurrently, at most five per partition. Returns false if the transaction
+   * must abort.
+   */
   async send(writes: readonly Write[]): Promise<boolean> {
     if (writes.length === 0) return true
     const added = this.#addPartitions(writes)
-    // A careless producer may write at once, so that the verification meets the markers of its last transaction.
+    // A careless producer may write immediately, so that verification races with the previous
+    // markers.
     const isHasty = !this.#isCareful && this.#client.random.chance(3, 4)
     const isSent = (isHasty || (await added)) && (await this.#deliver(writes, sendRoundsMax))
     return (await added) && isSent
   }
 
-  /** Aborts while batches are on their way, so that they race with the markers. */
+  /** Aborts while batches are in flight, so that they race with the markers. */
   async abortDuring(writes: readonly Write[]): Promise<void> {
     const isAdded = writes.length > 0 && (await this.#addPartitions(writes))
     const delivered = this.#client
@@ -151,7 +159,7 @@ export class TransactionalProducer {
     return errorCode === errorCodes.NONE
   }
 
-  /** Returns true if the coordinator has confirmed this end. A fenced producer tries it too, as a zombie would. */
+  /** Returns true if EndTxn succeeded. A fenced producer also sends it, as a zombie would. */
   async end(isCommit: boolean): Promise<boolean> {
     if (this.#version === 1 && !this.#hasAdded) return true
     const intent = this.#open
@@ -204,7 +212,7 @@ export class TransactionalProducer {
     this.#needsEpoch = false
   }
 
-  /** In version 2 the leader adds a partition, so there is nothing to ask. */
+  /** In version 2 the partition leader adds the partition, so no request is needed. */
   async #add(api: string, request: Request): Promise<boolean> {
     if (this.#version === 2) return true
     const { errorCode } = await this.#coordinator.ask(this.#watched(api, request))
@@ -212,7 +220,7 @@ export class TransactionalProducer {
     return errorCode === errorCodes.NONE
   }
 
-  /** Takes the batches that are acknowledged out of `left`. */
+  /** Removes acknowledged batches from `left`. */
   async #produce(leader: NodeId, batches: readonly Batch[], left: Set<Batch>): Promise<void> {
     const client = this.#client
     const request = this.#requests.produce(
@@ -226,13 +234,13 @@ export class TransactionalProducer {
       const result = told?.results[at]
       if (result?.errorCode !== errorCodes.NONE) continue
       left.delete(batch)
-      // A request that names its topic may have reached a successor with another id.
+      // A request by topic name may have reached a recreated topic with a different ID.
       if (batch.topic !== churnTopic)
         client.shared.oracle.acked({ ...batch, baseOffset: result.baseOffset, acks: -1 })
     }
   }
 
-  /** Now and then the client acts as if the response had been lost. */
+  /** Sometimes retries a successful request, as if its response had been lost. */
   async #askPerhapsTwice<T extends Told>(
     api: string,
     request: Request<T>,
@@ -254,7 +262,7 @@ export class TransactionalProducer {
     return second
   }
 
-  /** Wraps a request so that each attempt may be replayed later, and each response is judged. */
+  /** Wraps a request so that each attempt may be replayed later and each response is checked. */
   #watched<T extends Told>(api: string, request: Request<T>): Request<T> {
     return async (client, nodeId) => {
       if (client.random.chance(1, api === 'Produce' ? 2 * replayOneIn : replayOneIn))
@@ -284,7 +292,7 @@ export class TransactionalProducer {
       this.#version === 1 &&
       (errorCode === errorCodes.INVALID_TXN_STATE || errorCode === errorCodes.TRANSACTION_ABORTABLE)
     if (!retriable && !isUnverified && !abortable.has(errorCode)) {
-      violated('T13', `${api} of ${this.#coordinator.key} is answered with ${name}`)
+      violated('T13', `${api} for ${this.#coordinator.key} failed with ${name}`)
     }
   }
 
@@ -308,7 +316,7 @@ export class TransactionalProducer {
 
 const nameOf = ({ topic, partition }: Target): string => `${topic}-${partition}`
 
-/** Spreads batches over requests in their order, since a request holds one batch of a partition. */
+/** Splits batches into requests, in order, because a request holds one batch per partition. */
 function inRequests(batches: readonly Batch[]): Batch[][] {
   const requests: Batch[][] = []
   for (const line of Map.groupBy(batches, nameOf).values()) {
@@ -317,7 +325,7 @@ function inRequests(batches: readonly Batch[]): Batch[][] {
   return requests
 }
 
-/** Returns a random partition of the topic, or null if the client cannot learn of one. */
+/** Returns a random partition of the topic, or null if its metadata is unavailable. */
 export async function drawTarget(client: KafkaClient, topic: string): Promise<Target | null> {
   if (!client.topics.has(topic)) await client.refresh([topic])
   const partitions = client.topics.get(topic)?.partitions ?? []

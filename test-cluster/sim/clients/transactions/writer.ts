@@ -19,8 +19,9 @@ export interface WriterProfile {
 }
 
 /**
- * Writes transactions over several partitions, some with offsets and some empty, and commits or aborts them. Now and then
- * it sleeps through its time-out, or dies in the middle and comes back with the same id or a new one.
+ * Writes multi-partition transactions, some with offsets and some empty, and commits or aborts
+ * them. It occasionally exceeds its timeout, or crashes mid-transaction and restarts with the same
+ * or a new ID.
  */
 export class Writer {
   readonly #client: KafkaClient
@@ -49,7 +50,7 @@ export class Writer {
       })
       for (let isAlive = true; isAlive && !shared.isDraining;) {
         isAlive = (await producer.begin()) && (await this.#transact(producer)) && !producer.isFenced
-        // The next transaction may begin at once, while the markers of this one are on their way.
+        // The next transaction may start immediately, while this one's markers are in flight.
         if (random.chance(1, 2)) continue
         await client.sleep(random.between(0, pauseMaxMs))
         if (random.chance(1, 2)) await this.fetchOffset()
@@ -93,7 +94,10 @@ export class Writer {
     return writes
   }
 
-  /** Some offsets are followed by a plain commit before their marker, which has to stand (KAFKA-5247). */
+  /**
+   * Sometimes follows a transactional offset with a plain commit before the marker. The plain
+   * commit must win (KAFKA-5247).
+   */
   async #commitOffset(producer: TransactionalProducer): Promise<boolean> {
     const isSent = await producer.sendOffsets(this.#group, this.#nextOffset())
     if (this.#client.random.chance(2, 3)) return isSent
@@ -114,7 +118,7 @@ export class Writer {
     return isSent
   }
 
-  /** Each offset is unique, so that a response tells from which commit it comes. */
+  /** Each offset is unique, so a fetched offset identifies its commit. */
   #nextOffset(): Offsets {
     const positions = this.#scene.values.take(1).map(offset => ({ partition: 0, offset }))
     return { generationId: -1, memberId: '', topic: this.#offsetsTopic, positions }
