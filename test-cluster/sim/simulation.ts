@@ -7,33 +7,22 @@ import { Violation } from '../checkers/violation.ts'
 import { NodeDisks } from './disk.ts'
 import { ExpectedErrors } from './expected-errors.ts'
 import { Nemesis } from './faults.ts'
-import { drawFocus, focused, type FocusName } from './focus.ts'
-import { withGroups } from './group-profile.ts'
+import type { FocusName } from './focus.ts'
 import { isSettled, watchReaders } from './liveness.ts'
 import { Marks } from './marks.ts'
-import { waitedForRoom, withSmallBudgets } from './small-budgets.ts'
+import { waitedForRoom } from './small-budgets.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Disaster } from './operators/disasters.ts'
 import { emptyNodesAside, found, settingsOf } from './operators/founding.ts'
-import { withOperators } from './operators/profile.ts'
 import type { Stage } from './operators/stage.ts'
 import { VoterChanges } from './operators/voter-changes.ts'
 import { Oracle } from './oracle.ts'
 import { type Decision, drawPlan } from './plan.ts'
-import {
-  calmNetwork,
-  drawSwarm,
-  type FaultKind,
-  type Streams,
-  streamsOf,
-  type Swarm,
-  withNarrowLinks,
-  withoutTimeouts,
-  withThreads,
-} from './swarm.ts'
+import { calmNetwork, type FaultKind, type Streams, streamsOf, type Swarm } from './swarm.ts'
+import { swarmOf } from './swarm-selection.ts'
 import { fieldsText, Trace } from './trace.ts'
-import { trimmed, type TrimName } from './trims.ts'
+import type { TrimName } from './trims.ts'
 import { Workload } from './workload.ts'
 import { Owner, World } from './world.ts'
 import { gaveUpAtStop } from './volumes.ts'
@@ -573,31 +562,6 @@ export class Simulation {
       trace: this.#trace?.last ?? [],
     }
   }
-}
-
-/**
- * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
- * focus overrides that.
- */
-function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
-  const { nodes, transactions, operators, trims = [] } = options
-  const focus = options.focus ?? (operators ? undefined : drawFocus(streams))
-  const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)
-  const hasThreads = focus === undefined && streams.threads.chance(1, 3)
-  const timed = hasThreads ? withThreads(onLoop, streams.threads) : onLoop
-  const plain =
-    focus === undefined && streams.timeouts.chance(1, 4) ? withoutTimeouts(timed) : timed
-  const areGroupsDrawn = streams.groups.chance(1, 4)
-  const hasGroups = options.groups ?? (focus === undefined ? areGroupsDrawn : focus === 'groups')
-  const drawn = hasGroups ? withGroups(plain, streams.groups, focus === 'groups') : plain
-  const isSmall = focus === undefined && streams.budgets.chance(1, 5)
-  const swarm = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
-  const isDrawn = streams.operators.chance(1, 2)
-  const isFocus = focus === 'operators'
-  const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)
-  if (hasOperators) return trimmed(withOperators(swarm, streams.operators, isFocus), trims)
-  const isNarrow = focus === undefined && streams.bandwidth.chance(1, 8)
-  return trimmed(isNarrow ? withNarrowLinks(swarm) : swarm, trims)
 }
 
 function describe(error: unknown): Failure {

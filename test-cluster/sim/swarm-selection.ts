@@ -1,0 +1,48 @@
+/** Selects the optional features of a seed, and applies the run's focus and trims. */
+import { drawFocus, focused, type FocusName } from './focus.ts'
+import { withGroups } from './group-profile.ts'
+import { withOperators } from './operators/profile.ts'
+import { withSmallBudgets } from './small-budgets.ts'
+import {
+  drawSwarm,
+  type Streams,
+  type Swarm,
+  withNarrowLinks,
+  withoutTimeouts,
+  withThreads,
+} from './swarm.ts'
+import { trimmed, type TrimName } from './trims.ts'
+
+interface SwarmOptions {
+  readonly nodes: number
+  readonly transactions?: boolean | undefined
+  readonly operators?: boolean | undefined
+  readonly groups?: boolean | undefined
+  readonly focus?: FocusName | undefined
+  readonly trims?: readonly TrimName[]
+}
+
+/**
+ * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
+ * focus overrides that.
+ */
+export function swarmOf(streams: Streams, options: SwarmOptions): Swarm {
+  const { nodes, transactions, operators, trims = [] } = options
+  const focus = options.focus ?? (operators ? undefined : drawFocus(streams))
+  const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)
+  const hasThreads = focus === undefined && streams.threads.chance(1, 3)
+  const timed = hasThreads ? withThreads(onLoop, streams.threads) : onLoop
+  const plain =
+    focus === undefined && streams.timeouts.chance(1, 4) ? withoutTimeouts(timed) : timed
+  const areGroupsDrawn = streams.groups.chance(1, 4)
+  const hasGroups = options.groups ?? (focus === undefined ? areGroupsDrawn : focus === 'groups')
+  const drawn = hasGroups ? withGroups(plain, streams.groups, focus === 'groups') : plain
+  const isSmall = focus === undefined && streams.budgets.chance(1, 5)
+  const swarm = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
+  const isDrawn = streams.operators.chance(1, 2)
+  const isFocus = focus === 'operators'
+  const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)
+  if (hasOperators) return trimmed(withOperators(swarm, streams.operators, isFocus), trims)
+  const isNarrow = focus === undefined && streams.bandwidth.chance(1, 8)
+  return trimmed(isNarrow ? withNarrowLinks(swarm) : swarm, trims)
+}
