@@ -3,7 +3,7 @@ import { type AssignedPartition as Partition, nameOf } from './partition-name.ts
 export interface Subscriber {
   readonly memberId: string
   readonly topics: readonly string[]
-  /** What the member still reads. Members that give up everything before they join name nothing. */
+  /** The partitions that the member currently owns. Empty for members that rebalance eagerly. */
   readonly owned: readonly Partition[]
 }
 
@@ -15,7 +15,7 @@ const noShares = (members: readonly Subscriber[]): Shares =>
 const takersOf = (members: readonly Subscriber[], topic: string): Subscriber[] =>
   members.filter(({ topics }) => topics.includes(topic))
 
-/** Contiguous shares of each topic; the first members get one more. */
+/** Assigns contiguous ranges of each topic. The first members get the remainder. */
 const range: Assignor = (members, partitions) => {
   const shares = noShares(members)
   for (const [topic, left] of Map.groupBy(partitions, each => each.topic)) {
@@ -36,7 +36,7 @@ const roundrobin: Assignor = (members, partitions) => {
   return shares
 }
 
-/** Members keep what they own, until one has two more than another that could take a partition of it. */
+/** Members keep their partitions, unless one has at least two more than another eligible member. */
 const sticky: Assignor = (members, partitions) => {
   const shares = noShares(members)
   const shareOf = ({ memberId }: Subscriber): Partition[] => shares.get(memberId) ?? []
@@ -54,7 +54,7 @@ const sticky: Assignor = (members, partitions) => {
   for (let hasMoved = true; hasMoved;) {
     hasMoved = false
     for (const share of shares.values()) {
-      // From the end, where the partitions are that the member did not own before.
+      // Search from the end, so that newly assigned partitions move before previously owned ones.
       const at = share.findLastIndex(({ topic }) => poorest(topic).length + 1 < share.length)
       for (const moved of at < 0 ? [] : share.splice(at, 1)) poorest(moved.topic).push(moved)
       hasMoved ||= at >= 0
@@ -63,7 +63,9 @@ const sticky: Assignor = (members, partitions) => {
   return shares
 }
 
-/** A partition that moves goes to nobody first. Its owner gives it up and joins again (KIP-429). */
+/**
+ * A moved partition stays unassigned for one rebalance, until its owner has revoked it (KIP-429).
+ */
 const cooperativeSticky: Assignor = (members, partitions) => {
   const shares = sticky(members, partitions)
   const held = new Set(members.flatMap(({ owned }) => owned.map(nameOf)))
@@ -82,7 +84,9 @@ export type AssignorName = keyof typeof assignors
 
 export const isAssignor = (name: string): name is AssignorName => Object.hasOwn(assignors, name)
 
-/** Returns the partitions by member id. `counts` has the number of partitions of each topic that is subscribed. */
+/**
+ * Returns the assignment by member id. `counts` is the partition count of each subscribed topic.
+ */
 export function assign(
   name: AssignorName,
   members: readonly Subscriber[],

@@ -5,18 +5,21 @@ import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { ConnectionError, isSecurityError } from './errors.ts'
 import { outcomeText } from './outcome.ts'
 
-/** Says how a producer compresses its batches, and how long it tries to deliver them. */
+/** Compression, timeout and retry options of a producer. */
 export interface DeliveryOptions {
   readonly compression?: Compression
-  /** How long a batch is tried until it counts as failed. */
+  /** How long a batch is retried before it fails. */
   readonly deliveryTimeoutMs?: number
-  /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
+  /**
+   * How long a broker may wait for replication. The batch is resent if there is no response after
+   * 4/3 of this time.
+   */
   readonly requestTimeoutMs?: number
-  /** This is called now and then while a batch has been tried for long. */
+  /** Called after a batch has been retried for 2 seconds, and every 10 seconds after that. */
   readonly onDelay?: (delay: Delay) => void
 }
 
-/** Says why a batch is not stored yet. */
+/** Describes why the delivery of a batch is delayed. */
 export interface Delay {
   readonly partition: number
   readonly error: string
@@ -25,7 +28,7 @@ export interface Delay {
   readonly replicas: readonly number[]
 }
 
-/** A record to be produced. Its key decides on the partition, unless `send` is given one. */
+/** A record to produce. Its key determines the partition, unless one is passed to `send`. */
 export interface OutgoingRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
@@ -36,7 +39,7 @@ export interface OutgoingRecord {
 interface SenderOptions extends DeliveryOptions {
   readonly topic: string
   readonly acks: -1 | 0 | 1
-  /** This is set if the batches belong to transactions. */
+  /** Set if the batches are transactional. */
   readonly transactional?: { readonly id: string; readonly produceVersionMax: number }
 }
 
@@ -51,7 +54,7 @@ const retryPauseMs = 20
 const firstDelayToldMs = 2_000
 const delayToldEveryMs = 10_000
 
-/** Takes batches to the leaders of one topic, and sends the same bytes again while leaders move. */
+/** Sends batches to the partition leaders of one topic, and retries them across leader changes. */
 export class BatchSender {
   readonly #client: ClusterClient
   readonly #options: SenderOptions
@@ -62,7 +65,7 @@ export class BatchSender {
     this.#options = options
   }
 
-  /** Looks the topic up, unless it is known. Brokers create it if they may. */
+  /** Fetches the topic's metadata once. This may auto-create the topic. */
   async open(): Promise<void> {
     this.#topic ??= await this.#client.topic(this.#options.topic, true)
   }
@@ -71,7 +74,7 @@ export class BatchSender {
     return this.#topic?.partitions.length ?? 1
   }
 
-  /** Sends the records as one batch. A batch that ends with an error may be stored all the same. */
+  /** Sends the records as one batch. A batch that fails may still have been written. */
   send(
     partition: number,
     records: readonly OutgoingRecord[],
@@ -121,7 +124,7 @@ export class BatchSender {
         this.#notifyDelay(partition, error)
       }
       await sleep(retryPauseMs)
-      // A broker that failed twice and still counts as the leader is asked last for metadata.
+      // After two failures with the same leader, prefer other brokers for metadata.
       const leaderId = this.#leaderOf(partition)
       if (leaderId === failedId) this.#client.doubt(leaderId)
       failedId = leaderId
@@ -146,7 +149,7 @@ export class BatchSender {
       const response = await this.#client.metadata([this.#options.topic])
       if (response.topics[0]?.errorCode === errorCodes.NONE) this.#topic = response.topics[0]
     } catch {
-      // The next attempt asks again; the deadline bounds it.
+      // The next attempt refreshes again, until the delivery timeout.
     }
   }
 
@@ -190,7 +193,7 @@ export class BatchSender {
     )
     const outcome = response.responses[0]?.partitionResponses[0]
     if (outcome === undefined)
-      throw new ConnectionError('the broker answered a produce request without its partition')
+      throw new ConnectionError('the Produce response does not contain the requested partition')
     return outcome
   }
 }

@@ -6,43 +6,60 @@ import { Greeting, type Versions } from './greeting.ts'
 import { openSocket, tlsRefusalOf } from './open-socket.ts'
 import type { ClientSecurity } from './security.ts'
 
-/** Opens a stream of Kafka's frames to the broker that has this address, in the place of TCP and TLS. */
+/** Opens a custom transport for the Kafka protocol to a broker, replacing TCP and TLS. */
 export type Dial = (address: HostPort) => Promise<Duplex>
 
 export interface ChannelOptions extends HostPort {
   readonly dial?: Dial | undefined
   readonly clientId: string
   readonly security?: ClientSecurity | undefined
-  /** The time limit for the connection, and again for each answer before it is open. */
+  /** The timeout for connecting, and for each handshake response. */
   readonly connectTimeoutMs?: number
-  /** Every read goes into this buffer, and no versions are asked for unless a login needs them. */
+  /** If set, all reads reuse this buffer, and ApiVersions is sent only if SASL needs it. */
   readonly readBuffer?: Buffer
 }
 
 export interface ChannelEvents {
-  /** With a `readBuffer`, `bytes[0, end)` are valid only during this call. An exception breaks the channel. */
+  /**
+   * With a `readBuffer`, `bytes[0, end)` are valid only during this call. Throwing closes the
+   * channel.
+   */
   readonly onBytes: (bytes: Buffer, end: number) => void
-  /** This is called when a pause is over for which `mayWrite` has returned false. */
+  /** Called when writing can resume after `mayWrite` returned false. */
   readonly onWritable: () => void
-  /** This is called at most once, not before `open` has resolved, and not after `close`. */
+  /** Called at most once, only between `open` resolving and `close`. */
   readonly onBroken: (error: Error) => void
 }
 
 const connectTimeoutMs = 3000
-/** A broker that is busy with this client's requests may take longer for a login than at the start. */
+/**
+ * Re-authentication gets a longer timeout, because the broker may be busy with this client's
+ * requests.
+ */
 const reloginTimeoutMs = 30_000
-/** A proxy that has nothing behind it closes sooner than this. */
+/**
+ * A proxy without a backend closes a connection faster than this; a starting broker holds it
+ * longer.
+ */
 const heldMinMs = 1000
-/** The rest of a session is for the requests that are under way. */
+/**
+ * Re-authenticate after this fraction of the session lifetime, leaving time for in-flight requests.
+ */
 const sessionShareUsed = 0.8
-/** A broker refuses a login that begins less than a second after the last one (KIP-368). */
+/**
+ * Brokers reject re-authentication less than a second after the previous authentication (KIP-368).
+ */
 const loginGapMs = 1050
-/** Brokers with this version of ApiVersions answer first and expect the client to wait; older ones wait themselves (KIP-219). */
+/**
+ * From this ApiVersions version on, a throttling broker responds immediately and expects the client
+ * to wait. Older brokers delay the response (KIP-219).
+ */
 const clientWaitsVersion = 2
 
 /**
- * A stream of bytes to one broker, encrypted and logged in. It has no buffer, promise or timer per request. Its owner
- * asks `mayWrite` before each request, which is false while the broker throttles it or the login is renewed.
+ * A byte stream to one broker that handles TLS and SASL. It allocates no buffer, promise or timer
+ * per request. The caller checks `mayWrite` before each request, which returns false during
+ * throttling and re-authentication.
  */
 export class Channel {
   readonly #options: ChannelOptions
@@ -50,13 +67,13 @@ export class Channel {
   readonly #name: string
   #socket: Duplex | null = null
   #versions: Versions = new Map()
-  /** While this is there, it gets the bytes that arrive. */
+  /** Set during a handshake, which receives all incoming bytes. */
   #greeting: Greeting | null = null
   #isOpen = false
   #reloginMs = Infinity
   #loggedInMs = 0
   #throttledUntilMs = 0
-  /** A timer that ends a pause. */
+  /** The timer that resumes writing. */
   #pause: NodeJS.Timeout | null = null
 
   private constructor(options: ChannelOptions, events: ChannelEvents) {
@@ -65,7 +82,7 @@ export class Channel {
     this.#name = `${options.host}:${options.port}`
   }
 
-  /** @throws ConnectionError if trying again may help; ClientError if a certificate or the login is refused */
+  /** @throws ConnectionError if retriable; ClientError if TLS or SASL authentication fails */
   static async open(options: ChannelOptions, events: ChannelEvents): Promise<Channel> {
     const channel = new Channel(options, events)
     try {
@@ -81,7 +98,7 @@ export class Channel {
     return this.#versions
   }
 
-  /** The broker handles no request of this channel before this time of `performance.now`. */
+  /** When the broker's throttling of this channel ends, as a `performance.now` time. */
   get throttledUntilMs(): number {
     return this.#throttledUntilMs
   }
@@ -146,8 +163,8 @@ export class Channel {
   }
 
   /**
-   * Returns false if no request may be written now; then `onWritable` follows. The login is renewed only when every
-   * request has its answer, so the owner asks again when `isIdle` has become true.
+   * Returns false if the caller must wait for `onWritable`. Re-authentication starts only when no
+   * request is in flight, so the caller must also call this again when `isIdle` becomes true.
    */
   mayWrite(isIdle: boolean): boolean {
     if (!this.#isOpen || this.#pause !== null || this.#greeting !== null) return false
@@ -171,7 +188,7 @@ export class Channel {
     this.#reloginMs = Infinity
     this.#logIn(this.#greet(reloginTimeoutMs)).then(
       () => {
-        // A session may be shorter than a login takes. The requests that have waited go out all the same.
+        // Let the queued requests through even if the session is shorter than authentication takes.
         this.#reloginMs = Math.max(this.#reloginMs, performance.now() + 10)
         if (this.#isOpen) this.#events.onWritable()
       },
@@ -182,14 +199,17 @@ export class Channel {
     )
   }
 
-  /** Takes the `throttle_time_ms` of an answer. */
+  /** Applies the `throttle_time_ms` of a response. */
   throttle(throttleMs: number): void {
     const versionMax = this.#versions.get(apis.apiVersions.key)?.max ?? clientWaitsVersion
     if (throttleMs > 0 && versionMax >= clientWaitsVersion)
       this.#throttledUntilMs = Math.max(this.#throttledUntilMs, performance.now() + throttleMs)
   }
 
-  /** Writes all parts in one system call. `onTaken` is called when they have left this process, or with the error that kept them. */
+  /**
+   * Writes all parts in one system call. `onTaken` is called when the kernel has accepted them or
+   * the write has failed.
+   */
   write(parts: readonly Uint8Array[], onTaken?: (error?: Error | null) => void): void {
     const socket = this.#socket as Duplex
     const last = parts.length - 1
@@ -217,7 +237,7 @@ export class Channel {
 
   close(): void {
     this.#isOpen = false
-    this.#greeting?.fail(new ConnectionError('the connection was closed here'))
+    this.#greeting?.fail(new ConnectionError('the client closed the connection'))
     if (this.#pause !== null) clearTimeout(this.#pause)
     this.#socket?.destroy()
   }

@@ -29,50 +29,62 @@ import { softwareOf } from './greeting.ts'
 import { outcomeText } from './outcome.ts'
 import type { ClientSecurity } from './security.ts'
 
-/** What a broker knows of the cluster: its brokers, topics, partitions and leaders. */
+/** A Metadata response: brokers, topics, partitions and leaders. */
 export type Metadata = IncomingResponseOf<typeof apis.metadata>
 /** One topic with its partitions, their leaders and replicas. */
 export type TopicMetadata = Metadata['topics'][number]
 
-/** Says how a client finds its cluster, and how long it tries. */
+/** Connection, timeout and retry options of a `ClusterClient`. */
 export interface ClientOptions {
   readonly bootstrapServers: string
   readonly clientId?: string
-  /** TLS and a login, as `clientSecurityOf` makes them. Without it the client speaks PLAINTEXT. */
+  /** TLS and SASL settings from `clientSecurityOf`. The default is PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
-  /** Opens each connection in the place of TCP and TLS. It rejects with a `ConnectionError` if the broker is away. */
+  /**
+   * A custom transport that replaces TCP and TLS. It must reject with a `ConnectionError` if the
+   * broker is unreachable.
+   */
   readonly dial?: Dial | undefined
-  /** Questions about the cluster go to the bootstrap servers as long as they answer, and not to the brokers that they name. */
+  /**
+   * Sends metadata and admin requests to the bootstrap servers while they respond, rather than to
+   * discovered brokers.
+   */
   readonly prefersBootstrap?: boolean
-  /** How long an operation is tried again while leaders move. */
+  /** How long an operation is retried, for example during a leader change. */
   readonly retryTimeoutMs?: number
-  /** How long a broker may take to accept a connection or to answer a question about the cluster. */
+  /** The timeout for connecting, and for metadata and coordinator lookups. */
   readonly queryTimeoutMs?: number
-  /** How long a broker may take for any other request that has no limit of its own, such as a fetch. */
+  /** The default timeout for all other requests, such as Fetch. */
   readonly requestTimeoutMs?: number
-  /** This is called once, with Kafka's name of a request that has had no answer for three seconds. */
+  /**
+   * Called at most once, with the API name of the first request that gets no response within three
+   * seconds.
+   */
   readonly onSilence?: (request: string) => void
 }
 
 const retryPauseMs = 50
 const retryTimeoutMs = 30_000
-/** Metadata are in a broker's memory, so a broker that needs longer hangs. */
+/** Brokers serve metadata from memory, so one that takes longer is considered unresponsive. */
 const queryTimeoutMs = 3000
 const silenceMs = 3000
-/** `quickestBroker` asks a further broker after this time. */
+/** How long `quickestBroker` waits for a broker before also trying the next one. */
 const headStartMs = 100
 const noBrokerServes =
-  'No broker serves clients yet: more than half of the controllers must run. If the cluster has other nodes, start them as well.'
+  'No broker is ready yet: a majority of the controllers must be running. If the cluster has other nodes, start them as well.'
 
-/** Parses `host:port,host:port`. There is no default port. As in Kafka, a listener's name before `://` means nothing. */
+/**
+ * Parses `host:port,host:port`. There is no default port. As in Kafka, a listener name before `://`
+ * is ignored.
+ */
 export function parseBootstrap(text: string): HostPort[] {
-  // Kafka passes over empty items, as after a last comma.
+  // Kafka ignores empty items, such as after a trailing comma.
   const parts = text.split(',').filter(part => part.trim() !== '')
   return (parts.length === 0 ? [text] : parts).map(part => {
     const match = /^\s*(?:[\w.%-]*:\/\/)?(?:\[([^\]]+)\]|([^:\s]+)):(\d+)\s*$/.exec(part)
     if (match === null) {
       throw new ClientError(
-        `"${part}" is not a broker address; it is written host:port, as in localhost:9092.`,
+        `"${part}" is not a broker address; expected host:port, as in localhost:9092.`,
         { kind: 'badOption' },
       )
     }
@@ -81,24 +93,25 @@ export function parseBootstrap(text: string): HostPort[] {
 }
 
 /**
- * A broker answers the requests of a connection in their order, and a produce with acks=all may wait for a replica that
- * hangs. Questions about the leader must not wait behind it, so questions have a connection of their own.
+ * The purpose of a connection. Brokers respond in request order, and a produce request with
+ * acks=all can block on an unresponsive replica. Metadata queries use a separate connection so that
+ * they do not queue behind it.
  */
 type Use = 'questions' | 'data' | 'node'
 
-/** Finds brokers, leaders and coordinators, and finds them again when they have moved. */
+/** Discovers brokers, leaders and coordinators, and rediscovers them after a failover. */
 export class ClusterClient {
   readonly #options: ClientOptions
   readonly #connections = new Map<string, Promise<KafkaConnection>>()
   readonly #addresses = new Map<number, HostPort>()
-  /** `host:port` of brokers that have failed. They are asked last, until they answer a question again. */
+  /** `host:port` of brokers that failed. They are tried last until they respond again. */
   readonly #suspects = new Set<string>()
-  /** `host:port` of the broker that `quickestBroker` has found. It is asked first, until it fails. */
+  /** `host:port` of the broker chosen by `quickestBroker`. It is tried first until it fails. */
   #quickest: string | null = null
   #isClosed = false
   #isLeaving = false
   #hasToldSilence = false
-  /** Until a broker has answered, a closed connection may mean that the client's security protocol is wrong. */
+  /** Until a broker has responded, a closed connection may indicate a wrong security protocol. */
   #isAnswered = false
 
   constructor(options: ClientOptions) {
@@ -118,22 +131,23 @@ export class ClusterClient {
   }
 
   /**
-   * Announces the last requests of this client. They are retried while leaders move, but do not wait for a cluster of
-   * which no broker can be reached.
+   * Starts the shutdown. Remaining requests are still retried across leader changes, but fail
+   * immediately if no broker is reachable.
    */
   leave(): void {
     this.#isLeaving = true
   }
 
   async #open(use: Use, host: string, port: number): Promise<KafkaConnection> {
-    // An operation that outlives `close` must not open a connection, which would keep the process alive.
+    // An operation that outlives `close` must not open a connection, which would keep the process
+    // alive.
     if (this.#isClosed) throw new ConnectionError('the client was closed')
     const key = `${use} ${host}:${port}`
     const known = this.#connections.get(key)
     if (known !== undefined) {
       const connection = await known
       if (connection.isOpen) return connection
-      // Another request may have replaced the connection meanwhile. `close` would not know of a second replacement.
+      // Another request may have reconnected in the meantime. A second connection would leak.
       if (this.#isClosed || this.#connections.get(key) !== known) return this.#open(use, host, port)
     }
     const opening = KafkaConnection.connect(this.#connectOptions({ host, port }))
@@ -156,7 +170,7 @@ export class ClusterClient {
     }
   }
 
-  /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
+  /** Connects to any available broker, trying discovered brokers before the bootstrap servers. */
   async anyBroker(): Promise<KafkaConnection> {
     const failures: Error[] = []
     let turnedAway: readonly [ConnectOptions, TurnedAwayError] | null = null
@@ -186,7 +200,7 @@ export class ClusterClient {
       : new BrokersDownError(message, { kind: 'unreachable' })
   }
 
-  /** Until a broker has accepted the credentials, a failed login would fail at all of them. */
+  /** Until one broker has accepted the credentials, assume that all brokers would reject them. */
   #allowsFailover(error: unknown): error is Error {
     return (
       error instanceof ConnectionError ||
@@ -206,8 +220,8 @@ export class ClusterClient {
   }
 
   /**
-   * Works like `anyBroker`, but does not wait for a broker that hangs: every 100 ms it greets a further one. The first
-   * to answer gets the next requests.
+   * Like `anyBroker`, but does not wait for an unresponsive broker: it tries one more every 100 ms.
+   * The first to respond receives subsequent requests.
    */
   async quickestBroker(): Promise<KafkaConnection> {
     const greet = async ({ host, port }: HostPort): Promise<KafkaConnection> => {
@@ -230,23 +244,31 @@ export class ClusterClient {
     return broker
   }
 
-  /** Connects to one node, also a fenced one, for questions about itself. No fetch or change waits ahead of them. */
+  /**
+   * Opens a dedicated connection to one node, even a fenced one, so that queries about the node do
+   * not queue behind other requests.
+   */
   nodeAt({ host, port }: HostPort): Promise<KafkaConnection> {
     return this.#open('node', host, port)
   }
 
-  /** Remembers brokers that the caller has heard of, so that the client outlives its bootstrap servers. */
+  /**
+   * Adds known broker addresses, so that the client keeps working if its bootstrap servers go down.
+   */
   learn(brokers: readonly (HostPort & { readonly nodeId: number })[]): void {
     for (const { nodeId, host, port } of brokers) this.#addresses.set(nodeId, { host, port })
   }
 
-  /** Asks this broker last from now on. A leader that is cut off believes for long that it leads. */
+  /**
+   * Marks a broker to be tried last. A partitioned leader can report itself as the leader for a
+   * long time.
+   */
   doubt(broker: number | HostPort): void {
     const address = typeof broker === 'number' ? this.#addresses.get(broker) : broker
     if (address !== undefined) this.#suspect(`${address.host}:${address.port}`)
   }
 
-  /** The latest suspect is asked last of all. */
+  /** Re-inserts the address, so that the most recent failure is tried last. */
   #suspect(address: string): void {
     if (address === this.#quickest) this.#quickest = null
     this.#suspects.delete(address)
@@ -261,7 +283,7 @@ export class ClusterClient {
     return this.#open('data', address.host, address.port)
   }
 
-  /** Asks any broker, and another one if it dies meanwhile. */
+  /** Sends a request to any broker, and retries on another if the connection fails. */
   async request<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,
@@ -284,8 +306,8 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request that the cluster's controller carries out. Brokers of Kafka with ZooKeeper do not pass it on but
-   * answer NOT_CONTROLLER; then it goes to the broker that `Metadata` names as the controller.
+   * Sends a request that the controller handles. ZooKeeper-mode brokers return NOT_CONTROLLER
+   * instead of forwarding it; it is then resent to the controller named in Metadata.
    */
   async administer<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
@@ -338,7 +360,7 @@ export class ClusterClient {
     return this.#options.queryTimeoutMs ?? queryTimeoutMs
   }
 
-  /** Asks for the metadata of the topics, or of all topics if `topics` is null. */
+  /** Fetches the metadata of the topics, or of all topics if `topics` is null. */
   async metadata(
     topics: readonly string[] | null,
     allowAutoTopicCreation = false,
@@ -355,7 +377,7 @@ export class ClusterClient {
             },
             this.#queryTimeoutMs,
           )
-      // A broker that has just started knows no live broker, not even itself.
+      // A broker that has just started lists no live brokers, not even itself.
       if (told.brokers.length === 0) throw new RetriableError(noBrokerServes, true)
       return told
     })
@@ -365,7 +387,10 @@ export class ClusterClient {
     return response
   }
 
-  /** Kafka's controllers do not serve Metadata. They tell their addresses by DescribeCluster, and nothing of topics. */
+  /**
+   * Kafka controllers do not serve Metadata. DescribeCluster returns their addresses, but no
+   * topics.
+   */
   async #controllers(topics: readonly string[] | null): Promise<Metadata> {
     if (topics?.length !== 0)
       throw new ClientError('Controllers do not describe topics.', { kind: 'notABroker' })
@@ -406,7 +431,9 @@ export class ClusterClient {
     return this.retry(async () => this.broker(await this.findCoordinator('group', groupId)))
   }
 
-  /** Returns the id of the broker that coordinates a group or a transactional id. It is meant for use within `retry`. */
+  /**
+   * Returns the coordinator's broker id for a group or transactional id. Call it within `retry`.
+   */
   async findCoordinator(kind: 'group' | 'transaction', key: string): Promise<number> {
     const response = await this.request(
       apis.findCoordinator,
@@ -427,7 +454,7 @@ export class ClusterClient {
     return found.nodeId
   }
 
-  /** Tries again while brokers are away and leaders move, until the retry time is over. */
+  /** Retries on connection failures and retriable errors until `retryTimeoutMs` expires. */
   async retry<T>(attempt: () => Promise<T>): Promise<T> {
     const deadlineMs = performance.now() + (this.#options.retryTimeoutMs ?? retryTimeoutMs)
     for (;;) {
@@ -445,7 +472,10 @@ export class ClusterClient {
     }
   }
 
-  /** If no broker ever answered, the address is wrong. If one did, the cluster restarts, and it is worth waiting. */
+  /**
+   * If no broker has ever responded, the address is probably wrong. Otherwise the cluster may be
+   * restarting, so keep retrying.
+   */
   #isOutage(error: unknown): boolean {
     return (
       error instanceof ClientError &&

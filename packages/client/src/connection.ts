@@ -11,30 +11,33 @@ import { ConnectionError } from './errors.ts'
 import { commonVersion, decodeAnswer, nextAnswer } from './greeting.ts'
 import type { ClientSecurity } from './security.ts'
 
-/** Says which broker a connection leads to, and how long it waits. */
+/** The address, security settings and timeouts of a `KafkaConnection`. */
 export interface ConnectOptions {
   readonly host: string
   readonly port: number
   readonly clientId: string
-  /** TLS and a login, as `clientSecurityOf` makes them. The login is renewed before its session ends. */
+  /**
+   * TLS and SASL settings from `clientSecurityOf`. The connection re-authenticates before its
+   * session expires.
+   */
   readonly security?: ClientSecurity | undefined
-  /** Opens the connection in the place of TCP and TLS. */
+  /** A custom transport that replaces TCP and TLS. */
   readonly dial?: Dial | undefined
-  /** The time limit for the connection, and again for the broker's first answer on it. */
+  /** The timeout for connecting, and for each handshake response. */
   readonly connectTimeoutMs?: number
-  /** The time limit for an answer, unless the request has its own. The time for which the broker throttles does not count. */
+  /** The default request timeout. Time spent throttled by the broker does not count. */
   readonly requestTimeoutMs?: number
 }
 
 interface Waiting {
-  /** This runs before the requests that are held back go out, since the answer may ask for a pause. */
+  /** Runs before queued requests are sent, because the response may throttle the connection. */
   readonly settle: (frame: Buffer) => void
   readonly fail: (error: Error) => void
   timer: NodeJS.Timeout
 }
 
 interface Outgoing {
-  /** The id is null if no answer comes. */
+  /** Null if the request has no response (acks=0). */
   readonly correlationId: number | null
   readonly parts: readonly Uint8Array[]
   readonly onTaken?: (error?: Error | null) => void
@@ -42,7 +45,9 @@ interface Outgoing {
 
 const requestTimeoutMs = 30_000
 
-/** One connection to one broker: requests in any number, answers matched by correlation id. */
+/**
+ * A connection to one broker. Requests are pipelined and matched to responses by correlation id.
+ */
 export class KafkaConnection {
   readonly host: string
   readonly port: number
@@ -51,11 +56,14 @@ export class KafkaConnection {
   readonly #clientId: string
   readonly #requestTimeoutMs: number
   readonly #waiting = new Map<number, Waiting>()
-  /** The requests that wait until the channel takes them, in their order. */
+  /** Requests that are queued until the channel is writable. */
   readonly #held: Outgoing[] = []
   readonly #frames = new FrameReader()
   #nextCorrelationId = 1
-  /** The last request that went out, until it is answered. A broker answers in order, so with null all have been. */
+  /**
+   * The correlation id of the last in-flight request. Brokers respond in order, so null means that
+   * none is in flight.
+   */
   #unansweredId: number | null = null
   #closed: Error | null = null
 
@@ -81,7 +89,7 @@ export class KafkaConnection {
     return this.#closed === null
   }
 
-  /** Returns the highest version that both sides speak; null if there is none. */
+  /** Returns the highest API version that both sides support, or null if there is none. */
   versionOf(definition: Api): number | null {
     return commonVersion(this.#channel.versions, definition)
   }
@@ -94,7 +102,7 @@ export class KafkaConnection {
     return this.requestUpTo(definition, Infinity, body, timeoutMs)
   }
 
-  /** Works like `request`, for requests whose later versions mean something else. */
+  /** Like `request`, but caps the version, for APIs whose semantics change in later versions. */
   async requestUpTo<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     versionMax: number,
@@ -103,7 +111,7 @@ export class KafkaConnection {
   ): Promise<Decoded<R>> {
     const version = this.versionOf(definition)
     if (version === null)
-      throw new ConnectionError(`${this.#name} does not speak ${definition.name}`)
+      throw new ConnectionError(`${this.#name} does not support ${definition.name}`)
     return this.requestVersion(definition, Math.min(version, versionMax), body, timeoutMs)
   }
 
@@ -143,17 +151,18 @@ export class KafkaConnection {
       return
     }
     const error = new ConnectionError(
-      `${this.#name} did not answer ${definition.name} in ${timeoutMs} ms`,
+      `${this.#name} did not respond to ${definition.name} within ${timeoutMs} ms`,
     )
     this.#waiting.delete(correlationId)
     waiting.fail(error)
-    // The login could not be renewed in all that time, so this connection will take nothing more.
+    // The request was never sent, so re-authentication is stuck and the connection is unusable.
     if (this.#held.some(each => each.correlationId === correlationId)) this.#fail(error)
   }
 
   /**
-   * Sends a produce request with acks=0, which has no answer. Resolves when the kernel has taken all bytes. It sends
-   * them even if the connection is closed then, and a slow broker makes the sender wait.
+   * Sends a produce request with acks=0, which has no response. Resolves when the kernel has
+   * accepted all bytes, so closing the connection afterwards loses nothing and a slow broker
+   * applies backpressure.
    */
   async sendUnanswered<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
@@ -162,7 +171,7 @@ export class KafkaConnection {
     if (this.#closed !== null) throw this.#closed
     const version = this.versionOf(definition)
     if (version === null)
-      throw new ConnectionError(`${this.#name} does not speak ${definition.name}`)
+      throw new ConnectionError(`${this.#name} does not support ${definition.name}`)
     const header = { correlationId: 0, clientId: this.#clientId }
     const parts = encodeRequest(definition, version, header, body)
     const error = await new Promise(onTaken => this.#send({ correlationId: null, parts, onTaken }))
@@ -216,6 +225,6 @@ export class KafkaConnection {
   }
 
   close(): void {
-    this.#fail(new ConnectionError('the connection was closed here'))
+    this.#fail(new ConnectionError('the client closed the connection'))
   }
 }

@@ -12,12 +12,13 @@ import {
 } from './heartbeats.ts'
 import { type AssignedPartition, nameOf } from './partition-name.ts'
 
-/** How long the member may take to give up a partition. This is Kafka's default of `max.poll.interval.ms`. */
+/** How long the member may take to revoke partitions. Kafka's default `max.poll.interval.ms`. */
 const rebalanceTimeoutMs = 300_000
 
 /**
- * A member of a consumer group of KIP-848. The coordinator assigns, and the member gives up only what moves. It is
- * used like `GroupMember`: whenever `needsRejoin` is true, the reader commits and calls `join`.
+ * A consumer group member that uses the KIP-848 protocol: the coordinator assigns partitions, and
+ * rebalances are incremental. As with `GroupMember`, the caller commits and calls `join` whenever
+ * `needsRejoin` is true.
  */
 export class ConsumerMember {
   readonly #client: ClusterClient
@@ -26,7 +27,7 @@ export class ConsumerMember {
   readonly #heartbeats: Heartbeats
   /** Heartbeats report these as owned, so the coordinator gives them to no other member. */
   #owned: readonly PlacedPartition[] = []
-  /** The assignment that `#owned` stands for. */
+  /** The assignment from which `#owned` was resolved. */
   #taken: readonly TopicPartitions[] | null = null
   #takenEpoch = -1
 
@@ -63,17 +64,20 @@ export class ConsumerMember {
     return this.#heartbeats.memberId
   }
 
-  /** The member epoch of the assignment that `join` has last returned. */
+  /** The member epoch of the assignment that `join` last returned. */
   get generationId(): number {
     return this.#takenEpoch
   }
 
-  /** The epoch to commit with. It also grows with rebalances that leave this member's partitions as they are. */
+  /** The epoch to commit with. It also increases in rebalances that do not affect this member. */
   get epoch(): number {
     return this.#heartbeats.epoch
   }
 
-  /** Takes the current assignment, and returns all of it. `onRevoked` is called before the coordinator is told. */
+  /**
+   * Applies and returns the full current assignment. `onRevoked` is called before the revocation is
+   * acknowledged to the coordinator.
+   */
   async join(
     onRevoked: (partitions: readonly AssignedPartition[]) => void,
   ): Promise<AssignedPartition[]> {
@@ -87,7 +91,7 @@ export class ConsumerMember {
     if (heartbeats.isMember) await heartbeats.beat()
     if (!heartbeats.isMember) {
       own([])
-      // Kafka refuses a new member without topics.
+      // Kafka rejects a new member with an empty subscription.
       if (this.#topics.length === 0) return []
       await heartbeats.join()
     }
@@ -100,7 +104,10 @@ export class ConsumerMember {
     return placed.map(byName)
   }
 
-  /** Returns false while the group has more in store for the member, such as a partition that another one still holds. */
+  /**
+   * Returns false until the member owns its target assignment, for example while another member is
+   * still revoking a partition.
+   */
   async isSettled(): Promise<boolean> {
     const coordinator = await this.#client.coordinator(this.#groupId)
     const { groups } = await coordinator.request(apis.consumerGroupDescribe, {
@@ -116,12 +123,14 @@ export class ConsumerMember {
     )
   }
 
-  /** Returns the committed offsets of partitions; those without one are missing. */
+  /** Returns the committed offsets, omitting partitions that have none. */
   committed(partitions: readonly AssignedPartition[]): Promise<Map<string, number>> {
     return fetchCommitted(this.#client, this.#groupId, partitions)
   }
 
-  /** Commits nothing for partitions that the member has lost: their next owner reads those records again. */
+  /**
+   * Skips partitions that the member no longer owns. Their next owner reprocesses those records.
+   */
   async commit(
     offsets: readonly (AssignedPartition & { readonly offset: number })[],
   ): Promise<void> {
@@ -134,7 +143,7 @@ export class ConsumerMember {
         return await commitOffsets(this.#client, this.#groupId, own, member)
       } catch (error) {
         if (!(error instanceof RetriableError) || error.retriable) throw error
-        // A heartbeat tells whether the epoch was stale, or the member is out.
+        // Send a heartbeat to find out whether the epoch was stale or the member was fenced.
         await heartbeats.beat()
         if (heartbeats.epoch === member.generationId) throw error
       }

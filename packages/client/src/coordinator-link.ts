@@ -11,7 +11,10 @@ export interface Identity {
 
 export const noIdentity: Identity = { producerId: -1, producerEpoch: -1 }
 
-/** Sends requests to the coordinator of one transactional id, and looks for it again only after a failure. */
+/**
+ * Sends requests to the coordinator of one transactional id. The coordinator is cached until a
+ * request fails.
+ */
 export class CoordinatorLink {
   readonly #client: ClusterClient
   readonly #transactionalId: string
@@ -23,8 +26,8 @@ export class CoordinatorLink {
   }
 
   /**
-   * Repeats a request until it succeeds or the client's retry time is over.
-   * @throws ClientError if the coordinator refuses it for good
+   * Retries a request until it succeeds or the client's retry timeout expires.
+   * @throws ClientError on a non-retriable error
    */
   ask<Answer extends { readonly errorCode: number }>(
     request: (coordinator: KafkaConnection, nodeId: number) => Promise<Answer>,
@@ -38,7 +41,7 @@ export class CoordinatorLink {
         if (response.errorCode !== errorCodes.NONE) throw this.#refusal(response.errorCode)
         return response
       } catch (error) {
-        // A coordinator that is cut off would go on naming itself.
+        // A partitioned coordinator would keep returning itself from FindCoordinator.
         client.doubt(nodeId)
         this.#nodeId = null
         throw error
@@ -46,7 +49,9 @@ export class CoordinatorLink {
     })
   }
 
-  /** Takes the next epoch of the id. That fences its former producer, and aborts what that one has left open. */
+  /**
+   * Bumps the producer epoch, which fences the previous producer and aborts its open transaction.
+   */
   async nextIdentity(transactionTimeoutMs: number, former = noIdentity): Promise<Identity> {
     const request = { transactionalId: this.#transactionalId, transactionTimeoutMs, ...former }
     const { producerId, producerEpoch } = await this.ask(coordinator =>

@@ -4,7 +4,7 @@ import type { ClusterClient } from './cluster-client.ts'
 
 const requestTimeoutMs = 30_000
 
-/** Resolves with the outcome for each topic: one may be refused while the others are deleted. */
+/** Returns one result per topic, since some deletions may fail while others succeed. */
 export async function deleteTopics(
   client: ClusterClient,
   names: readonly string[],

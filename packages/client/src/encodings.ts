@@ -1,4 +1,4 @@
-/** Bytes of keys, values and headers as they are typed and printed. */
+/** Encodings for keys, values and headers in command input and output. */
 import { CliError } from '@trimaran/common/tool'
 
 export const encodings = ['text', 'hex', 'base64'] as const
@@ -12,11 +12,11 @@ export interface EncodingOptions {
 export const bufferOf = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 
-/** Returns the start of a text for a message. */
+/** Quotes and truncates a text for an error message. */
 export const quoted = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text)
 
-/** `Buffer.from` skips what it cannot decode, and would send other bytes than were meant. */
+/** Validates first, because `Buffer.from` silently skips invalid characters. */
 export function decoded(written: Buffer, encoding: Encoding): Buffer {
   if (encoding === 'text') return written
   const text = written.toString().replaceAll(/\s/g, '')
@@ -26,5 +26,5 @@ export function decoded(written: Buffer, encoding: Encoding): Buffer {
       ? !/[^\da-f]/i.test(digits) && digits.length % 2 === 0
       : !/[^\w+/-]/.test(digits) && digits.length % 4 !== 1
   if (isWhole) return Buffer.from(digits, encoding)
-  throw new CliError(`${quoted(written.toString())} is not ${encoding}.`)
+  throw new CliError(`${quoted(written.toString())} is not valid ${encoding}.`)
 }

@@ -1,6 +1,6 @@
 import { CliError, exitCodes, type ExitCode } from '@trimaran/common/tool'
 
-/** The broker could not be reached, or the connection broke before the answer. */
+/** The broker was unreachable, or the connection failed before the response arrived. */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError'
 }
@@ -8,10 +8,13 @@ export class ConnectionError extends Error {
 /** The host is unknown or unreachable, or the port is not a Kafka listener. */
 export class BadAddressError extends ConnectionError {}
 
-/** A broker that waits for its quorum holds the first request for a while, and then closes the connection. */
+/** A broker that is waiting for the controller quorum holds the first request, then disconnects. */
 export class NotServingError extends ConnectionError {}
 
-/** The other side has taken the connection and closed it at once. A listener does that to a client of another protocol. */
+/**
+ * The peer accepted the connection and closed it immediately, as listeners do on a security
+ * protocol mismatch.
+ */
 export class TurnedAwayError extends ConnectionError {
   readonly isAfterTlsHandshake: boolean
 
@@ -22,9 +25,11 @@ export class TurnedAwayError extends ConnectionError {
 }
 
 /**
- * Says why an operation has failed, so that the caller can add advice of its own. `securityProtocol`: the listener
- * speaks another one than the client. `authentication`: a login or a certificate was refused, by either side.
- * `unsupported`: the cluster lacks a group protocol, or has turned it off.
+ * Classifies a failure, so that the caller can suggest a fix.
+ *
+ * - `securityProtocol`: the client and the listener use different security protocols.
+ * - `authentication`: either side rejected the credentials or a certificate.
+ * - `unsupported`: the cluster does not support a group protocol, or has it disabled.
  */
 export type ClientProblem =
   | { readonly kind: 'refused' | 'badOption' | 'unreachable' | 'notABroker' | 'offsetOutOfRange' }
@@ -36,7 +41,7 @@ const exitCodeByKind: Partial<Record<ClientProblem['kind'], ExitCode>> = {
   unreachable: exitCodes.unreachable,
 }
 
-/** An operation of a client or of a load has failed. */
+/** A client operation or a load test failed. */
 export class ClientError extends CliError {
   readonly problem: ClientProblem
 
@@ -46,7 +51,7 @@ export class ClientError extends CliError {
   }
 }
 
-/** An error code of the cluster; `retriable` says whether asking again may help. */
+/** A Kafka error code returned by a broker. `retriable` is true if a retry may succeed. */
 export class RetriableError extends Error {
   override readonly name = 'RetriableError'
   readonly retriable: boolean
@@ -80,7 +85,7 @@ export const authenticationError = (message: string): ClientError =>
 export const protocolMismatch = (message: string): ClientError =>
   new ClientError(message, { kind: 'securityProtocol' })
 
-/** Returns true for an error that lasts until somebody changes the client's settings. */
+/** Returns true for errors that persist until the client's security settings change. */
 export const isSecurityError = (error: unknown): error is ClientError =>
   error instanceof ClientError &&
   (error.problem.kind === 'authentication' || error.problem.kind === 'securityProtocol')

@@ -9,24 +9,24 @@ import {
 /** A record, with the type of its timestamp. */
 export interface FetchedRecord extends DecodedRecord {
   readonly timestampType: TimestampType
-  /** The epoch of the leader that took the record; −1 if its batch names none. */
+  /** The leader epoch of the record's batch, or −1 if unknown. */
   readonly leaderEpoch: number
 }
 
-/** A producer's transaction that was rolled back, and where its records begin. */
+/** An aborted transaction and the offset of its first record. */
 export interface AbortedTransaction {
   readonly producerId: number
   readonly firstOffset: number
 }
 
-/** The key of a control record is its version and its type, two bytes each; the type begins here. */
+/** A control record's key is a 2-byte version followed by a 2-byte type. */
 const markerTypeAt = 2
 const abortMarker = 0
 
 /**
- * Returns the records of one partition in a Fetch answer from `nextOffset` on, and the offset after them. Brokers send
- * whole batches, so records before that offset are skipped, and so are control batches. Brokers also send aborted
- * records, which are skipped if the list of aborted transactions is given.
+ * Decodes one partition of a Fetch response, and returns the records from `nextOffset` on and the
+ * next fetch offset. Brokers send complete batches, so earlier records are skipped, as are control
+ * batches. Aborted records are skipped if `abortedTransactions` is given.
  */
 export function fetchedRecords(
   records: Uint8Array,
@@ -48,7 +48,10 @@ export function fetchedRecords(
   return { records: taken, nextOffset: next }
 }
 
-/** Counts the offsets of the markers and aborted records that `fetchedRecords` would skip, without decoding data. */
+/**
+ * Counts the offsets of the markers and aborted records that `fetchedRecords` would skip, without
+ * decoding data.
+ */
 export function skippedOffsets(
   records: Uint8Array,
   nextOffset: number,
@@ -64,13 +67,13 @@ export function skippedOffsets(
   return skipped
 }
 
-/** Tells which batches belong to aborted transactions. It is asked for each batch of an answer in turn. */
+/** Identifies the batches of aborted transactions. Call `wrote` for each batch, in offset order. */
 export class AbortedProducers {
   readonly #ahead: AbortedTransaction[]
   readonly #open = new Set<number>()
 
   constructor(transactions: readonly AbortedTransaction[]) {
-    // Brokers may list them in the order of their markers.
+    // Brokers may list them in marker order rather than by first offset.
     this.#ahead = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 

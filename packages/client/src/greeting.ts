@@ -16,16 +16,16 @@ import {
 } from '@trimaran/protocol'
 import { BadAddressError, ConnectionError, protocolMismatch, type ClientError } from './errors.ts'
 
-/** The versions that a broker serves, by api key. */
+/** The versions that a broker supports, by API key. */
 export type Versions = ReadonlyMap<number, { readonly min: number; readonly max: number }>
 
-/** Returns the fields with which a client introduces itself (KIP-511). */
+/** Returns the client software name and version for ApiVersions (KIP-511). */
 export const softwareOf = (name: string) => ({
   clientSoftwareName: name,
   clientSoftwareVersion: productVersion,
 })
 
-/** Returns the highest version that both sides speak; null if there is none. */
+/** Returns the highest API version that both sides support, or null if there is none. */
 export function commonVersion(versions: Versions, definition: Api): number | null {
   const theirs = versions.get(definition.key)
   const ours = versionRange(definition.versions)
@@ -39,7 +39,7 @@ export function decodeAnswer<Q extends Struct, R extends Struct>(
   version: number,
   frame: Buffer,
 ): Decoded<R> {
-  // A broker that does not know the version of ApiVersions answers in version 0 (KIP-511).
+  // A broker that does not support this ApiVersions version responds with version 0 (KIP-511).
   const isVersion0 =
     definition.key === apis.apiVersions.key &&
     frame.readInt16BE(4) === errorCodes.UNSUPPORTED_VERSION
@@ -47,9 +47,12 @@ export function decodeAnswer<Q extends Struct, R extends Struct>(
 }
 
 export const tlsAt = (name: string): ClientError =>
-  protocolMismatch(`${name} speaks TLS. Set security.protocol to SSL or SASL_SSL.`)
+  protocolMismatch(`${name} requires TLS. Set security.protocol to SSL or SASL_SSL.`)
 
-/** Returns the next whole answer, or null. @throws ConnectionError or ClientError if the bytes are no answer of a broker */
+/**
+ * Returns the next complete response frame, or null.
+ * @throws ConnectionError or ClientError if the bytes are not a Kafka response
+ */
 export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
   try {
     const frame = frames.next()
@@ -65,7 +68,7 @@ export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
   }
 }
 
-/** The requests that a channel makes for itself, one at a time: ApiVersions, and those of a login. */
+/** Sends a channel's handshake requests (ApiVersions and SASL), one at a time. */
 export class Greeting {
   /** The broker's `host:port`. */
   readonly name: string
@@ -75,7 +78,7 @@ export class Greeting {
   readonly #frames = new FrameReader()
   #answer: PromiseWithResolvers<Buffer> | null = null
   #failure: Error | null = null
-  /** Kafka's clients keep the highest ids for a login. */
+  /** Kafka clients reserve the highest correlation ids for SASL. */
   #correlationId = 0x7fffff00
 
   constructor(
@@ -106,7 +109,7 @@ export class Greeting {
   ): Promise<Decoded<R>> {
     if (this.#failure !== null) throw this.#failure
     const header = { correlationId: ++this.#correlationId, clientId: this.#clientId }
-    const silence = `${this.name} did not answer ${definition.name} in ${this.#timeoutMs} ms`
+    const silence = `${this.name} did not respond to ${definition.name} within ${this.#timeoutMs} ms`
     this.#answer = Promise.withResolvers()
     this.#write(encodeRequest(definition, version, header, body))
     const timer = setTimeout(() => this.fail(new ConnectionError(silence)), this.#timeoutMs)
@@ -132,7 +135,7 @@ export class Greeting {
     this.#answer?.reject(this.#failure)
   }
 
-  /** @throws the error with which the connection has ended after the last answer */
+  /** @throws the connection's error, if it failed after the last response */
   end(): void {
     if (this.#failure !== null) throw this.#failure
   }

@@ -18,9 +18,9 @@ import { type AssignedPartition, partitionName } from './partition-name.ts'
 
 export { type AssignedPartition, partitionName }
 
-/** Says how a member takes part in its group. */
+/** The assignors and session timeout of a `GroupMember`. */
 export interface MemberTerms {
-  /** The assignors that it offers, the preferred one first. */
+  /** The supported assignors, in order of preference. */
   readonly assignors?: readonly AssignorName[] | undefined
   readonly sessionTimeoutMs?: number | undefined
 }
@@ -42,7 +42,10 @@ const flattened = (
 ): AssignedPartition[] =>
   topics.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
 
-/** As Kafka's consumer. Giving up all partitions before each join is safe in a cooperative group, too. */
+/**
+ * The Java consumer's defaults. Revoking all partitions before each join is also safe in a
+ * cooperative group.
+ */
 const defaultAssignors = ['range', 'cooperative-sticky'] as const
 const defaultSessionTimeoutMs = 10_000
 const rebalanceTimeoutMs = 30_000
@@ -58,7 +61,9 @@ export class GroupMember {
   #generationId = -1
   #needsRejoin = true
   #heartbeat: NodeJS.Timeout | null = null
-  /** Concurrent joins share one, because each would get its own member id and wait for the others. */
+  /**
+   * Concurrent joins share one, because each would get its own member id and wait for the others.
+   */
   #joining: Promise<AssignedPartition[]> | null = null
   #isJoinCancelled = false
   #leaveCount = 0
@@ -89,10 +94,12 @@ export class GroupMember {
     return this.#generationId
   }
 
-  /** Joins, or joins again, and returns what this member now owns. `leave` makes it reject. */
+  /**
+   * Joins or rejoins the group and returns the assignment. Rejects if `leave` is called meanwhile.
+   */
   async join(): Promise<AssignedPartition[]> {
     const leaveCount = this.#leaveCount
-    // The caller of a cancelled join gets its error.
+    // Wait for the cancelled join. Its error goes to its own caller.
     if (this.#isJoinCancelled) await Promise.allSettled([this.#joining])
     if (this.#leaveCount !== leaveCount) throw this.#cancelledError()
     this.#joining ??= this.#join().finally(() => {
@@ -161,7 +168,7 @@ export class GroupMember {
     )
     if (response.errorCode === errorCodes.MEMBER_ID_REQUIRED) {
       this.#memberId = response.memberId
-      throw new RetriableError('the coordinator has given a member id', true)
+      throw new RetriableError('the coordinator assigned a member id and requires a rejoin', true)
     }
     this.#check(response.errorCode)
     this.#memberId = response.memberId
@@ -170,12 +177,13 @@ export class GroupMember {
 
   async #assign({ protocolName, members }: Joined): Promise<MemberAssignment[]> {
     const name = protocolName ?? ''
-    if (!isAssignor(name)) throw new ClientError(`The group has chosen the assignor "${name}".`)
+    if (!isAssignor(name))
+      throw new ClientError(`The group selected the unsupported assignor "${name}".`)
     const subscribers = members.map(({ memberId, metadata }) => {
       const { topics, ownedPartitions } = decodeConsumerSubscription(metadata)
       return { memberId, topics, owned: flattened(ownedPartitions) }
     })
-    // Another member may wait for a topic that is not there. It has no partitions here.
+    // Other members may subscribe to topics that do not exist. Those count as zero partitions.
     const { topics } = await this.#client.metadata([
       ...new Set(subscribers.flatMap(each => each.topics)),
     ])
@@ -211,7 +219,7 @@ export class GroupMember {
     this.#heartbeat = setInterval(
       () => {
         this.#beat().catch(() => {
-          // The next beat looks up a coordinator that cannot be reached now. A lost membership shows in its answer.
+          // The next heartbeat looks up the coordinator again and detects a lost membership.
         })
       },
       Math.min(heartbeatIntervalMs, (this.#terms.sessionTimeoutMs ?? Infinity) / 3),
@@ -236,7 +244,7 @@ export class GroupMember {
     if (response.errorCode !== errorCodes.NONE) this.#check(response.errorCode)
   }
 
-  /** Returns the committed offsets of partitions; those without one are missing. */
+  /** Returns the committed offsets, omitting partitions that have none. */
   async committed(partitions: readonly AssignedPartition[]): Promise<Map<string, number>> {
     return fetchCommitted(this.#client, this.#groupId, partitions)
   }
@@ -249,7 +257,7 @@ export class GroupMember {
       memberId: this.#memberId,
       generationId: this.#generationId,
     }).catch(error => {
-      // The group has moved on without this commit: its next owner reads those records again.
+      // The group has rebalanced. The next owner reprocesses the uncommitted records.
       if (!(error instanceof RetriableError)) throw error
       this.#needsRejoin = true
     })
@@ -277,14 +285,14 @@ export class GroupMember {
   }
 }
 
-/** Says how far a group is in a partition. */
+/** A group's committed offset for one partition. */
 export interface CommittedOffset extends AssignedPartition {
   readonly offset: number
-  /** The epoch of the last record before the offset, or −1 if the consumer did not name it. */
+  /** The leader epoch of the last consumed record, or −1 if the consumer did not commit one. */
   readonly leaderEpoch: number
 }
 
-/** Returns committed offsets by `topic-partition`. With null for the partitions it returns all of the group's. */
+/** Returns committed offsets by `topic-partition`, for all partitions if `partitions` is null. */
 export async function fetchCommitted(
   client: ClusterClient,
   groupId: string,
@@ -346,7 +354,10 @@ export async function fetchCommittedOffsets(
   })
 }
 
-/** Commits offsets of a group as one of its members, or with generation −1 for a group without members. */
+/**
+ * Commits offsets of a group as one of its members, or with generation −1 for a group without
+ * members.
+ */
 export async function commitOffsets(
   client: ClusterClient,
   groupId: string,

@@ -23,7 +23,10 @@ interface Answer {
 export interface HeartbeatOptions {
   readonly groupId: string
   readonly api: Api
-  /** Sends a heartbeat with all its fields. The answer to such a one has the assignment, so a lost answer costs nothing. */
+  /**
+   * Sends a full heartbeat. Its response always includes the assignment, so a lost response is
+   * harmless.
+   */
   readonly send: (
     coordinator: KafkaConnection,
     member: { readonly groupId: string; readonly memberId: string; readonly memberEpoch: number },
@@ -34,15 +37,18 @@ export interface HeartbeatOptions {
 const joinEpoch = 0
 const leaveEpoch = -1
 /**
- * The pause after a heartbeat that has brought a change. It doubles up to the coordinator's interval: a member learns
- * only by asking that a partition has become free, and one change is often followed by the next.
+ * The heartbeat delay after a change. It doubles up to the coordinator's interval. Members discover
+ * freed partitions only through heartbeats, and changes tend to come in bursts.
  */
 const pauseMsMin = 20
 
-/** These errors mean that the coordinator has dropped the member, which may also happen while it holds a join. */
+/** Errors that mean the coordinator has removed the member, which can also happen during a join. */
 const fencings: readonly number[] = [errorCodes.UNKNOWN_MEMBER_ID, errorCodes.FENCED_MEMBER_EPOCH]
 
-/** Keeps a member in a consumer group (KIP-848) or a share group (KIP-932), and knows what is assigned to it. */
+/**
+ * Maintains membership in a consumer group (KIP-848) or share group (KIP-932) and tracks the
+ * assignment.
+ */
 export class Heartbeats {
   readonly memberId: string = randomUuid({ bytes: randomBytes })
   readonly #client: ClusterClient
@@ -52,7 +58,7 @@ export class Heartbeats {
   #assignment: readonly TopicPartitions[] = []
   #pauseMs = pauseMsMin
   #timer: NodeJS.Timeout | undefined
-  /** Heartbeats go one at a time, since each needs the epoch that the one before has brought. */
+  /** Serializes heartbeats, since each needs the epoch from the previous response. */
   #last: Promise<void> = Promise.resolve()
 
   constructor(client: ClusterClient, options: HeartbeatOptions) {
@@ -60,7 +66,7 @@ export class Heartbeats {
     this.#options = options
   }
 
-  /** Returns false before `join`, and again once the coordinator has dropped or refused the member. */
+  /** False before `join`, and after the coordinator has fenced or rejected the member. */
   get isMember(): boolean {
     return this.#state === 'member'
   }
@@ -69,22 +75,22 @@ export class Heartbeats {
     return this.#epoch
   }
 
-  /** This stays the same object until the assignment changes. */
+  /** The same array instance is returned until the assignment changes. */
   get assignment(): readonly TopicPartitions[] {
     return this.#assignment
   }
 
-  /** Joins the group, which the caller must do without partitions. Heartbeats then go on by themselves. */
+  /** Joins the group and starts periodic heartbeats. The caller must not own any partitions. */
   join(): Promise<void> {
     return this.#inTurn(() => this.#state !== 'left')
   }
 
-  /** Sends a heartbeat now, unless the member is out of the group. */
+  /** Sends a heartbeat now, unless the member is not in the group. */
   beat(): Promise<void> {
     return this.#inTurn(() => this.isMember)
   }
 
-  /** A member that cannot reach its coordinator is dropped when its session ends, so that is no error. */
+  /** Ignores an unreachable coordinator, since the session timeout removes the member anyway. */
   async leave(): Promise<void> {
     const mayBeKnown = this.#state === 'member' || this.#state === 'outside'
     this.#state = 'left'
@@ -117,7 +123,7 @@ export class Heartbeats {
     const coordinator = await this.#client.coordinator(groupId)
     if (coordinator.versionOf(api) !== null) return coordinator
     throw new ClientError(
-      `The coordinator of group ${groupId}, ${coordinator.host}:${coordinator.port}, does not speak ${api.name}.`,
+      `The coordinator of group ${groupId}, ${coordinator.host}:${coordinator.port}, does not support ${api.name}.`,
       { kind: 'unsupported' },
     )
   }
@@ -143,7 +149,10 @@ export class Heartbeats {
     this.#options.onAssignment?.()
   }
 
-  /** The member's next `join` either succeeds or throws the reason, also if nobody has waited for this heartbeat. */
+  /**
+   * Resets the membership, so that the next `join` either succeeds or reports an error that a
+   * background heartbeat swallowed.
+   */
   #refused(answer: Answer): void {
     const { isMember } = this
     const isDeleted = isMember && answer.errorCode === errorCodes.GROUP_ID_NOT_FOUND
@@ -165,7 +174,7 @@ export class Heartbeats {
   #beatLater(): void {
     clearTimeout(this.#timer)
     if (!this.isMember || this.#client.isClosed) return
-    // After a failure the next heartbeat tries again, and a refusal shows in `isMember`.
+    // Errors are ignored here: the next heartbeat retries, and a rejection clears `isMember`.
     this.#timer = setTimeout(() => void this.beat().catch(() => {}), this.#pauseMs).unref()
   }
 }
@@ -176,7 +185,7 @@ const signatureOf = (assignment: readonly TopicPartitions[]): string =>
     .sort()
     .join()
 
-/** A partition with both names of its topic. */
+/** A partition with its topic name, topic id and leader. */
 export interface PlacedPartition {
   readonly topic: string
   readonly topicId: string
@@ -185,7 +194,10 @@ export interface PlacedPartition {
   readonly leaderId: number
 }
 
-/** Looks up names and leaders. The result is not complete if the broker that was asked lacks a partition as yet. */
+/**
+ * Resolves topic names and leaders. `isComplete` is false if the broker's metadata does not include
+ * every partition yet.
+ */
 export async function place(
   client: ClusterClient,
   names: readonly string[],

@@ -1,6 +1,7 @@
 /**
- * A listener closes the connection of a client of another security protocol without a word, and so does a proxy with
- * nothing behind it. One more connection tells them apart. It carries no secret.
+ * Diagnoses connections that close without an error. A listener with a different security protocol
+ * and a proxy without a backend both do that, and a probe connection distinguishes them. Probes
+ * send no secrets.
  */
 import type { HostPort } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -22,7 +23,10 @@ const anyTls: ClientTls = { context: { ca: [] }, verifies: 'nothing' }
 
 const nameOf = ({ host, port }: HostPort): string => `${host}:${port}`
 
-/** Explains a connection that was closed before its first answer; null if its protocol is not the reason. */
+/**
+ * Diagnoses a connection that closed before its first response. Returns null if the security
+ * settings are not the cause.
+ */
 export async function explainTurnedAway(
   options: ConnectOptions,
   { isAfterTlsHandshake }: TurnedAwayError,
@@ -31,13 +35,14 @@ export async function explainTurnedAway(
   const name = nameOf(options)
   if (tls === undefined) return (await speaksTls(options)) ? tlsAt(name) : null
   if (!isAfterTlsHandshake && (await failureOf(options)) === null) return noTlsAt(name)
-  // Node's TLS server sends no alert for a certificate that it does not trust. With TLS 1.2 it does not end the handshake.
+  // Node's TLS server sends no alert for an untrusted certificate. With TLS 1.2 it aborts the
+  // handshake.
   const again = await failureOf(options, tls)
   if (isSecurityError(again)) return again
   if (!(again instanceof TurnedAwayError)) return null
   if (!again.isAfterTlsHandshake && !(await speaksTls(options))) return null
   return authenticationError(
-    `${name} closes the connection at the end of the TLS handshake, as a broker does that refuses the client's certificate. ${certificateAdvice}`,
+    `${name} closed the connection at the end of the TLS handshake, probably because it rejected the client certificate. ${certificateAdvice}`,
   )
 }
 
@@ -60,7 +65,10 @@ const failureOf = (options: ConnectOptions, tls?: ClientTls): Promise<unknown> =
     (error: unknown) => error,
   )
 
-/** Explains a connection without a login that was closed at its first request; null if the listener wants no login. */
+/**
+ * Diagnoses an unauthenticated connection that closed on its first request. Returns null if the
+ * listener does not use SASL.
+ */
 export async function explainClosed(options: ConnectOptions): Promise<ClientError | null> {
   const tls = options.security?.tls
   const connection = await connect(options, tls).catch(() => null)
@@ -71,6 +79,6 @@ export async function explainClosed(options: ConnectOptions): Promise<ClientErro
   if (response === undefined || response.errorCode === errorCodes.ILLEGAL_SASL_STATE) return null
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL'
   return protocolMismatch(
-    `${nameOf(options)} wants a login. Set security.protocol=${protocol}, sasl.mechanism (it takes ${printable(response.mechanisms.join(', '))}) and sasl.jaas.config.`,
+    `${nameOf(options)} requires SASL authentication. Set security.protocol=${protocol}, sasl.mechanism (enabled: ${printable(response.mechanisms.join(', '))}) and sasl.jaas.config.`,
   )
 }

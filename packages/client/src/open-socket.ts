@@ -13,7 +13,7 @@ import {
 } from './errors.ts'
 import type { ClientTls } from './security.ts'
 
-/** A context takes milliseconds to make, since it parses keys and authorities. */
+/** Cached, because parsing keys and CA certificates takes milliseconds. */
 const contexts = new WeakMap<ClientTls, SecureContext>()
 
 export function tlsOptionsOf(tls: ClientTls): ConnectionOptions {
@@ -27,7 +27,10 @@ export function tlsOptionsOf(tls: ClientTls): ConnectionOptions {
   }
 }
 
-/** Resolves when the socket is connected, and the broker's certificate is verified if there is `tls`. */
+/**
+ * Resolves when the socket is connected, and the broker's certificate is verified if there is
+ * `tls`.
+ */
 export function openSocket(
   { host, port }: HostPort,
   tls: ClientTls | undefined,
@@ -42,7 +45,7 @@ export function openSocket(
       : process.getBuiltinModule('node:tls').connect({
           ...options,
           ...tlsOptionsOf(tls),
-          // Proxies before a cluster choose the broker by this name (SNI), which must not be an address.
+          // Proxies route to the broker by SNI, which must not be an IP address.
           ...(isIP(host) === 0 && { servername: host }),
         })
   socket.setNoDelay(true)
@@ -52,7 +55,10 @@ export function openSocket(
       socket.destroy()
       fail(error)
     }
-    const timer = setTimeout(() => give(new ConnectionError(`${name}: no answer`)), timeoutMs)
+    const timer = setTimeout(
+      () => give(new ConnectionError(`${name}: connection timed out`)),
+      timeoutMs,
+    )
     socket.on('error', give)
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
       clearTimeout(timer)
@@ -78,7 +84,7 @@ function failureOf(name: string, socket: Socket, error: NodeJS.ErrnoException): 
 
 export const noTlsAt = (name: string): ClientError =>
   protocolMismatch(
-    `${name} does not speak TLS. Use the port of a listener that does, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
+    `${name} does not use TLS. Use the port of a TLS listener, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
   )
 
 function distrustOf(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
@@ -86,23 +92,26 @@ function distrustOf(name: string, { code, message }: NodeJS.ErrnoException): Cli
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const why = printable(message.replace(/^[^:]*: /, '').trim())
     return new BrokerCertificateError(
-      `${certificate} is for another host (${why}). Use a name that it has, or set ssl.endpoint.identification.algorithm to nothing.`,
+      `${certificate} does not match the host name (${why}). Connect with a name listed in the certificate, or set ssl.endpoint.identification.algorithm to an empty value.`,
     )
   }
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
     return new BrokerCertificateError(
-      `${certificate} is not valid now (${message}). Renew it on the broker, or correct this machine's clock.`,
+      `${certificate} is expired or not yet valid (${message}). Renew it on the broker, or correct this machine's clock.`,
     )
   }
   return new BrokerCertificateError(
-    `${certificate} is not trusted (${message.split(';')[0]}). Name its authority's certificate in ssl.truststore.location or ssl.ca.location.`,
+    `${certificate} is not trusted (${message.split(';')[0]}). Add its CA certificate to ssl.truststore.location or ssl.ca.location.`,
   )
 }
 
 export const certificateAdvice =
-  'Name a certificate of an authority that the broker trusts in ssl.keystore.location, or in ssl.certificate.location with ssl.key.location.'
+  'Configure a certificate signed by a CA that the broker trusts in ssl.keystore.location, or in ssl.certificate.location with ssl.key.location.'
 
-/** Explains a TLS alert of the broker, or returns null. With TLS 1.3 it comes after the client's part of the handshake. */
+/**
+ * Converts a TLS alert from the broker to an error, or returns null. With TLS 1.3 the alert arrives
+ * after the client has finished its handshake.
+ */
 export function tlsRefusalOf(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
   const alert = /^ERR_SSL_.*?(?:ALERT_(\w+)|(UNSUPPORTED_PROTOCOL|NO_\w+_AVAILABLE))$/.exec(
     code ?? '',
@@ -111,7 +120,7 @@ export function tlsRefusalOf(name: string, { code }: NodeJS.ErrnoException): Cli
   if (words === undefined || words === 'internal error' || words === 'user cancelled') return null
   return authenticationError(
     /certificate|unknown ca|access denied/.test(words)
-      ? `${name} wants another client certificate than it got (TLS: ${words}). ${certificateAdvice}`
-      : `The TLS handshake with ${name} has failed (${words}). It may want a client certificate (ssl.keystore.location), or other ssl.enabled.protocols or ssl.cipher.suites.`,
+      ? `${name} requires a trusted client certificate (TLS: ${words}). ${certificateAdvice}`
+      : `The TLS handshake with ${name} failed (${words}). The broker may require a client certificate (ssl.keystore.location), or different ssl.enabled.protocols or ssl.cipher.suites.`,
   )
 }

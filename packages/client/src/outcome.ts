@@ -1,13 +1,15 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 
-/** What a request was about. Brokers deny an operation without naming its resource, so the client names it. */
+/**
+ * The resources of a request. Authorization errors do not name the resource, so the client adds it.
+ */
 export interface Resources {
   readonly topic?: string | null | undefined
   readonly group?: string | null | undefined
   readonly transactionalId?: string | null | undefined
 }
 
-/** Returns the sentence for an operation that the ACLs deny, in the words of Kafka's clients; null for other errors. */
+/** Returns the Java client's message for an authorization error, or null for other errors. */
 export function denialText(errorCode: number, resources: Resources = {}): string | null {
   const { topic, group, transactionalId } = resources
   const named = (name: string | null | undefined, words: string): string | null =>
@@ -30,7 +32,7 @@ export const isDenial = (errorCode: number): boolean =>
   errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED ||
   errorCode === errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 
-/** Returns what went wrong with one item of a request, in words. */
+/** Formats a Kafka error code and its optional message for display. */
 export function outcomeText(
   errorCode: number,
   errorMessage?: string | null,

@@ -1,4 +1,4 @@
-/** A partition that a member of a group has, or may have. */
+/** A topic partition, as assigned to a group member. */
 export interface AssignedPartition {
   readonly topic: string
   readonly partition: number

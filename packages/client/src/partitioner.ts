@@ -1,4 +1,6 @@
-/** Computes Kafka's murmur2, so that a key goes to the partition where every other client puts it. */
+/**
+ * Computes Kafka's murmur2, so that a key goes to the partition where every other client puts it.
+ */
 export function murmur2(key: Uint8Array): number {
   const mix = 0x5bd1e995
   let hash = (0x9747b28c ^ key.length) | 0
@@ -23,6 +25,6 @@ export function murmur2(key: Uint8Array): number {
   return hash ^ (hash >>> 15)
 }
 
-/** Returns the partition of a key, as Kafka's own default partitioner has it. */
+/** Returns the partition that Kafka's default partitioner chooses for a key. */
 export const partitionForKey = (key: Uint8Array, partitionCount: number): number =>
   (murmur2(key) & 0x7fffffff) % partitionCount

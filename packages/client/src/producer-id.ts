@@ -5,7 +5,7 @@ import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { outcomeText } from './outcome.ts'
 
-/** Asks for the id of an idempotent producer that is going to write to the topic. */
+/** Requests a producer id for an idempotent producer. `topic` is used only in the error message. */
 export const newProducerId = (client: ClusterClient, topic: string): Promise<Identity> =>
   client.retry(async () => {
     const { errorCode, producerId, producerEpoch } = await client.request(apis.initProducerId, {
@@ -15,7 +15,7 @@ export const newProducerId = (client: ClusterClient, topic: string): Promise<Ide
     if (errorCode === errorCodes.NONE) return { producerId, producerEpoch }
     if (errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED)
       throw new ConnectionError(outcomeText(errorCode))
-    // A broker gives an id to a user that may write to any topic.
+    // InitProducerId requires write permission on at least one topic.
     throw withDetails(
       new ClientError(
         outcomeText(errorCode, `Not authorized to write to topic ${topic}, or to any other`),

@@ -4,16 +4,16 @@ import type { ClusterClient } from './cluster-client.ts'
 import { partitionForKey } from './partitioner.ts'
 import { newProducerId } from './producer-id.ts'
 
-/** Says what a producer writes to, and what counts as written. */
+/** The topic, acks and batching options of a `Producer`. */
 export interface ProducerOptions extends DeliveryOptions {
   readonly topic: string
   readonly acks: -1 | 0 | 1
-  /** Target size of a batch; one that is full is sent at once. */
+  /** The target batch size. A full batch is sent immediately. */
   readonly batchBytes?: number
   readonly onDelivery?: (delivery: Delivery) => void
 }
 
-/** The outcome of one batch: either it has offsets, or it failed and why. */
+/** The result of one batch: its base offset or its error. */
 export interface Delivery {
   readonly partition: number
   readonly records: readonly OutgoingRecord[]
@@ -26,14 +26,16 @@ interface PartitionQueue {
   readonly partition: number
   waiting: OutgoingRecord[]
   waitingBytes: number
-  /** The batch under way. There is one at a time, so that order holds through every retry. */
+  /** At most one batch is in flight, which preserves order across retries. */
   isSending: boolean
-  /** Counts of records since the start: passed to `send`, delivered or failed, and due by a flush. */
+  /**
+   * Counts of records since the start: passed to `send`, delivered or failed, and due by a flush.
+   */
   accepted: number
   completed: number
   flushUpTo: number
   nextSequence: number
-  /** How far the producer epoch of this partition is above the one that the producer was given. */
+  /** The number of local epoch bumps for this partition, added to the producer's initial epoch. */
   epochBumps: number
 }
 
@@ -43,10 +45,12 @@ interface Flush extends PromiseWithResolvers<void> {
 }
 
 const defaultBatchBytes = 256 * 1024
-/** `send` waits while more than this is buffered: four full batches per partition of a wide topic. */
+/**
+ * `send` waits while more than this is buffered: four full batches per partition of a wide topic.
+ */
 const bufferedBytesMax = 32 * 1024 * 1024
 
-/** What a record costs in a batch besides key and value: lengths, deltas and attributes, all of them varints. */
+/** The estimated per-record overhead in a batch: varint lengths, deltas and attributes. */
 const recordOverheadBytes = 24
 const sizeOf = ({ key, value, headers = [] }: OutgoingRecord): number =>
   headers.reduce(
@@ -54,7 +58,10 @@ const sizeOf = ({ key, value, headers = [] }: OutgoingRecord): number =>
     (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes,
   )
 
-/** Takes one batch from the front of the queue: at least one record, and no more than the target size. */
+/**
+ * Takes one batch from the front of the queue: at least one record, and no more than the target
+ * size.
+ */
 function takeBatch(
   queue: PartitionQueue,
   batchBytes: number,
@@ -71,7 +78,10 @@ function takeBatch(
   return { records: queue.waiting.splice(0, count), bytes }
 }
 
-/** An idempotent producer (with acks=all): retries are never duplicated, order within a partition holds. */
+/**
+ * A batching producer for one topic. With acks=all it is idempotent: retries create no duplicates
+ * and preserve the order within a partition.
+ */
 export class Producer {
   readonly #client: ClusterClient
   readonly #options: ProducerOptions
@@ -118,7 +128,10 @@ export class Producer {
     this.#producerEpoch = identity.producerEpoch
   }
 
-  /** Resolves when there is room for more; the delivery itself is told to `onDelivery`. */
+  /**
+   * Queues a record and resolves when the buffer has space for more. The result is reported to
+   * `onDelivery`.
+   */
   async send(record: OutgoingRecord, partition?: number): Promise<void> {
     if (this.#isOpening) await this.#opened
     if (this.#failure !== null) throw this.#failure.error
@@ -187,7 +200,7 @@ export class Producer {
   #choosePartition(record: OutgoingRecord): number {
     const { partitionCount } = this.#sender
     if (record.key !== null) return partitionForKey(record.key, partitionCount)
-    // The partition is sticky (KIP-480): records without a key fill one batch before they go to the next partition.
+    // Sticky partitioning (KIP-480): records without a key fill a batch before switching partition.
     if (this.#stickyPartition < 0)
       this.#stickyPartition = Math.floor(Math.random() * partitionCount)
     return this.#stickyPartition
@@ -242,9 +255,9 @@ export class Producer {
       queue.nextSequence = sequenceAfter(queue.nextSequence, records.length)
       return { partition, records, baseOffset, error }
     }
-    // The batch may be stored all the same. The next one, under the same sequence numbers, would be taken for its
-    // repetition and dropped. So it gets a new epoch, which counts from 0, and late requests of the old epoch are
-    // refused (KIP-360).
+    // The failed batch may still have been written, so the broker could drop the next batch as a
+    // duplicate if it reused the sequence numbers. Bump the epoch instead, which restarts the
+    // sequence at 0 and fences late requests (KIP-360).
     queue.epochBumps++
     queue.nextSequence = 0
     return { partition, records, baseOffset, error }

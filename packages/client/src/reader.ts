@@ -13,7 +13,7 @@ export interface ConsumedRecord extends FetchedRecord {
   readonly partition: number
 }
 
-/** One partition that is read: where the next record is, and where the log ended when last seen. */
+/** The fetch position and last known high watermark of an assigned partition. */
 export interface Position {
   readonly topic: string
   readonly partition: number
@@ -22,9 +22,9 @@ export interface Position {
   highWatermark: number
 }
 
-/** Asks `listOffsets` for the first offset that a partition still has. */
+/** The `listOffsets` timestamp for the log start offset. */
 export const earliest = -2
-/** Asks `listOffsets` for the end of a partition, where the next record goes. */
+/** The `listOffsets` timestamp for the end offset. */
 export const latest = -1
 
 const maxWaitMs = 500
@@ -32,7 +32,7 @@ const maxBytes = 8 * 1024 * 1024
 const partitionMaxBytes = 1024 * 1024
 const retryPauseMs = 50
 
-/** Asks the partitions' leaders for the offsets of a timestamp, which may be `earliest` or `latest`. */
+/** Looks up offsets by timestamp, which may be `earliest` or `latest`, at the partition leaders. */
 export async function listOffsets(
   client: ClusterClient,
   topic: string,
@@ -65,7 +65,7 @@ export async function listOffsets(
   return found
 }
 
-/** Returns partitions by their leader; those without one are left out. */
+/** Groups partitions by leader, omitting those without one. */
 export function byLeader(
   metadata: TopicMetadata,
   partitions: readonly number[],
@@ -80,28 +80,33 @@ export function byLeader(
   return groups
 }
 
-/** Says how a reader reads its partitions. */
+/** The isolation level, fetch wait and offset reset policy of a `PartitionReader`. */
 export interface ReaderOptions {
   readonly readCommitted: boolean
   readonly maxWaitMs?: number
-  /** Says where to go on if an offset is not in the log: retention was faster, or the topic was created anew. */
+  /**
+   * The reset policy for an out-of-range offset, for example after retention or topic recreation.
+   * `tell` is called on each reset.
+   */
   readonly whenGone?: {
     readonly to: typeof earliest | typeof latest
     readonly tell: (position: Readonly<Position>, nextOffset: number) => void
   }
 }
 
-/** Reads assigned partitions from their leaders, in offset order, and goes on after leaders moved. */
+/** Reads assigned partitions from their leaders in offset order, following leader changes. */
 export class PartitionReader {
   readonly #client: ClusterClient
   readonly #readCommitted: boolean
   readonly #maxWaitMs: number
   readonly #whenGone: ReaderOptions['whenGone']
-  /** These positions lie outside their logs: a fetch from there has been refused. */
+  /** Positions whose last fetch returned OFFSET_OUT_OF_RANGE. */
   readonly #gone = new Set<Position>()
   #positions: readonly Position[] = []
   readonly #topics = new Map<string, TopicMetadata>()
-  /** Topics whose metadata are asked for again at the next use. Until then, fetches under way need the old ones. */
+  /**
+   * Topics whose metadata is refreshed on next use. In-flight fetches still need the old metadata.
+   */
   readonly #stale = new Set<string>()
 
   constructor(client: ClusterClient, options: ReaderOptions) {
@@ -120,7 +125,7 @@ export class PartitionReader {
     return this.#positions
   }
 
-  /** Returns true if every assigned partition was read up to where its log ended when last seen. */
+  /** True if every assigned partition has been read up to its last known high watermark. */
   get isAtEnd(): boolean {
     return this.#positions.every(
       position => position.highWatermark >= 0 && position.nextOffset >= position.highWatermark,
@@ -140,7 +145,7 @@ export class PartitionReader {
       await sleep(retryPauseMs)
       return []
     }
-    // A poll ends with its last answer, so a leader without news must not hold it up while another has records.
+    // A poll waits for all leaders, so an idle leader must not delay it while another has records.
     const isBehind = [...groups.values()].flat().some(one => one.nextOffset < one.highWatermark)
     const rounds = await Promise.all(
       [...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, isBehind ? 0 : waitMs)),
@@ -254,7 +259,7 @@ export class PartitionReader {
       return found.get(partition) ?? 0
     }
     const start = await offsetOf(earliest)
-    // After a deletion the first record that is left comes next, whatever `whenGone` says.
+    // An offset below the log start always resets to the log start, regardless of `whenGone`.
     const isDeleted = nextOffset < start
     const to = isDeleted ? start : await offsetOf(this.#whenGone?.to ?? latest)
     this.#whenGone?.tell(position, to)
@@ -269,7 +274,7 @@ export class PartitionReader {
     }
     if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
       throw new ClientError(
-        `Offset ${position.nextOffset} of ${position.topic}-${position.partition} is not in its log.`,
+        `Offset ${position.nextOffset} of ${position.topic}-${position.partition} is out of range.`,
         { kind: 'offsetOutOfRange' },
       )
     }

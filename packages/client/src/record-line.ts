@@ -1,10 +1,10 @@
-/** A record as one line of JSON, which `trimaran produce -f json` reads. No byte is lost on the way. */
+/** Formats a record losslessly as one line of JSON, which `trimaran produce -f json` can read. */
 import { isUtf8 } from 'node:buffer'
 import { printableJson } from '@trimaran/common/printable'
 import type { DecodedRecord } from '@trimaran/protocol'
 import { bufferOf, type Encoding, type EncodingOptions } from './encodings.ts'
 
-/** Bytes that are no UTF-8 become base64, and a second field says so. */
+/** Invalid UTF-8 is written as base64, with an extra field that names the encoding. */
 export function fieldsOf(
   name: 'key' | 'value',
   bytes: Uint8Array | null,

@@ -11,7 +11,7 @@ import { tlsOf, type PropertyReader } from './tls-properties.ts'
 
 const badOption = (message: string): ClientError => new ClientError(message, { kind: 'badOption' })
 
-/** Does the work of `clientSecurityOf` for every protocol but PLAINTEXT. */
+/** Implements `clientSecurityOf` for all protocols except PLAINTEXT. */
 export async function readSecurity(
   given: ReadonlyMap<string, string>,
   environment: Readonly<Record<string, string | undefined>>,
@@ -23,7 +23,7 @@ export async function readSecurity(
   const protocolName = properties.get('security.protocol')?.trim().toUpperCase()
   const protocol = securityProtocols.find(each => each === protocolName)
   if (protocol === undefined) {
-    const problem = `"${protocolName}" is none of ${securityProtocols.join(', ')}.`
+    const problem = `"${protocolName}" is not one of ${securityProtocols.join(', ')}.`
     throw badOption(redactResolved(`security.protocol: ${problem}`, given, properties))
   }
   const reader: PropertyReader = {

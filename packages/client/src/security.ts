@@ -3,20 +3,21 @@ import type { SecureContextOptions } from 'node:tls'
 export { isSecurityProperty } from './security-keys.ts'
 
 /**
- * Says how a client encrypts and logs in; `{}` is PLAINTEXT. It is plain data, so a thread can be given it, and it holds
- * secrets. What is costly to derive from it is kept as long as the object lives, so use one object for all clients.
+ * The TLS and SASL settings of a client; `{}` means PLAINTEXT. It is plain data that can be passed
+ * to a worker thread, and it contains secrets. TLS contexts, salted passwords and tokens are cached
+ * per object, so share one object between clients.
  */
 export interface ClientSecurity {
   readonly tls?: ClientTls
   readonly sasl?: PasswordLogin | BearerLogin
-  /** What the user should hear about the properties, such as that the client's certificate ends soon. */
+  /** Warnings to show to the user, for example that the client certificate expires soon. */
   readonly warnings?: readonly string[]
 }
 
 export interface ClientTls {
-  /** The authorities that are trusted, and the client's own certificate. By default Node's authorities are trusted. */
+  /** The trusted CAs (by default Node's) and the client certificate. */
   readonly context: SecureContextOptions
-  /** By default the broker's certificate must be of a trusted authority and name the broker's host. */
+  /** By default, both the certificate chain and the broker's host name are verified. */
   readonly verifies?: 'hostName' | 'authority' | 'nothing'
 }
 
@@ -24,7 +25,7 @@ export interface PasswordLogin {
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
   readonly username: string
   readonly password: string
-  /** The name is the id of a delegation token, and the password its HMAC. */
+  /** If true, the username is a delegation token id and the password is its HMAC. */
   readonly isDelegationToken?: boolean
 }
 
@@ -44,22 +45,23 @@ export interface TokenEndpoint {
   readonly timeoutMs?: number
 }
 
-/** This file is read for each login, since another program renews it. */
+/** A token file that another program refreshes. It is read on every authentication. */
 export interface TokenFile {
   readonly file: string
 }
 
-/** A token without a signature, which only a broker for tests takes. */
+/** An unsigned token, for test brokers only. */
 export interface UnsecuredToken {
   readonly claims: Readonly<Record<string, unknown>>
   readonly lifetimeSeconds: number
 }
 
 /**
- * Reads Kafka's client properties, as Java or librdkafka spells them, and the key stores that they name. Without
- * `sasl.jaas.config`, the section `KafkaClient` of the JAAS file that `KAFKA_OPTS` of `environment` names counts.
- * Config provider references are resolved, with `environment` on top of this process's variables.
- * @throws ClientError that names the property that is wrong
+ * Reads Java or librdkafka client properties and the keystores that they reference. If
+ * `sasl.jaas.config` is not set, the `KafkaClient` section of the JAAS file in
+ * `environment.KAFKA_OPTS` is used. Config provider references are resolved, with `environment`
+ * overriding this process's variables.
+ * @throws ClientError naming the invalid property
  */
 export async function clientSecurityOf(
   properties: ReadonlyMap<string, string> | Readonly<Record<string, string>>,

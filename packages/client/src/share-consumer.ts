@@ -11,52 +11,76 @@ import {
   ShareSession,
 } from './share-session.ts'
 
-/** Says which queue a share consumer reads. Where a new group begins is its setting `share.auto.offset.reset`. */
+/**
+ * The group, topics and fetch limits of a `ShareConsumer`. The group config
+ * `share.auto.offset.reset` determines where a new group starts.
+ */
 export interface ShareConsumerOptions extends ClientOptions {
   readonly groupId: string
   readonly topics: readonly string[]
-  /** The most records that one fetch from a leader locks. Without it, a fetch takes whole batches, up to about 500 records. */
+  /**
+   * The maximum number of records acquired per fetch. By default a fetch acquires complete batches,
+   * up to about 500 records.
+   */
   readonly maxRecords?: number | undefined
-  /** How long a leader without records holds a fetch; 500 by default. Acknowledgements to it may wait that long. */
+  /**
+   * How long a fetch waits for records (default 500). Acknowledgements to the same leader can be
+   * delayed by this much.
+   */
   readonly maxWaitMs?: number | undefined
 }
 
 /**
- * `accept`: the record is done. `release`: it is delivered again, up to the group's limit. `reject`: it is never
- * delivered again. `renew`: its lock begins anew, since the work takes longer.
+ * How a share consumer acknowledges a record.
+ *
+ * - `accept`: the record was processed.
+ * - `release`: redeliver it, up to the group's delivery limit.
+ * - `reject`: never redeliver it.
+ * - `renew`: extend its acquisition lock, because processing is taking longer.
  */
 export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew'
 
 const defaultWaitMs = 500
-/** Heartbeats may wait behind a fetch, so it has to end well within a session and a request's time limit. */
+/**
+ * Heartbeats can queue behind a fetch, so it must finish well within the session and request
+ * timeouts.
+ */
 const limits = { maxRecords: 2 ** 31 - 1, maxWaitMs: 5000 }
-/** The pause after a fetch that has failed, and between two looks for a partition that has no leader. */
+/** The backoff after a failed fetch, and between metadata refreshes for a leaderless partition. */
 const pauseMs = 50
 
 /**
- * A member of a share group (KIP-932), which reads topics as a queue. Each record that `poll` returns is locked for
- * this member until it is acknowledged, the lock runs out or the consumer closes. It has connections of its own,
- * since a leader ties the locks to them.
+ * A member of a share group (KIP-932), which consumes topics as a queue. Each record that `poll`
+ * returns is locked for this member until it is acknowledged, the lock expires or the consumer
+ * closes. Each consumer has its own connections, because leaders tie the locks to them.
  */
 export class ShareConsumer {
   readonly #client: ClusterClient
   readonly #options: ShareConsumerOptions
   readonly #heartbeats: Heartbeats
-  /** The sessions by their leaders. */
+  /** Share sessions by leader id. */
   readonly #sessions = new Map<number, ShareSession>()
-  /** The sessions that the next `commit` has work for. One that has ended reports what it could not send. */
+  /** Sessions with pending acknowledgements. A closed session reports its own as failed. */
   readonly #uncommitted = new Set<ShareSession>()
-  /** Acknowledgements under way, and the last failure of each partition that `commit` has not reported yet. */
+  /**
+   * In-flight acknowledgements, and each partition's last failure that `commit` has not reported
+   * yet.
+   */
   readonly #sending = new Set<Promise<void>>()
   readonly #failures = new Map<string, AcknowledgeFailure>()
   readonly #origins = new WeakMap<AcquiredRecord, readonly [ShareSession, PlacedPartition]>()
-  /** Fetches by their leaders. They outlive a poll, so that a leader without records holds up no other. */
+  /**
+   * Leaders with a fetch in flight. Fetches outlive a poll, so that an idle leader does not delay
+   * the others.
+   */
   readonly #fetching = new Set<number>()
   readonly #waitingPolls = new Set<() => void>()
   #fetched: AcquiredRecord[] = []
   #error: unknown = null
   #partitions: readonly PlacedPartition[] = []
-  /** The assignment that `#partitions` stands for; null if they have to be looked up again. */
+  /**
+   * The assignment from which `#partitions` was resolved, or null if metadata must be refreshed.
+   */
   #placed: readonly TopicPartitions[] | null = null
   #closing: Promise<AcknowledgeFailure[]> | null = null
 
@@ -69,7 +93,7 @@ export class ShareConsumer {
     for (const [name, max] of Object.entries(limits)) {
       const value = options[name as keyof typeof limits] ?? 1
       if (!Number.isInteger(value) || value < 1 || value > max)
-        throw badOption(`${name} is a whole number from 1 to ${max}, not ${value}.`)
+        throw badOption(`${name} must be an integer from 1 to ${max}, not ${value}.`)
     }
     this.#options = options
     this.#client = new ClusterClient(options)
@@ -90,7 +114,10 @@ export class ShareConsumer {
     return this.#closing !== null
   }
 
-  /** Sends the acknowledgements, and resolves as soon as there are records; with none after `waitMs`, or once closed. */
+  /**
+   * Sends pending acknowledgements and resolves as soon as records arrive. Returns no records after
+   * `waitMs` or once closed.
+   */
   async poll(waitMs: number = defaultWaitMs): Promise<AcquiredRecord[]> {
     const untilMs = performance.now() + waitMs
     try {
@@ -110,14 +137,17 @@ export class ShareConsumer {
     return this.isClosed ? [] : records
   }
 
-  /** Notes what has become of a record of `poll`. The next `commit`, `poll` or `close` tells its leader. */
+  /**
+   * Acknowledges a record returned by `poll`. The next `commit`, `poll` or `close` sends the
+   * acknowledgement.
+   */
   acknowledge(record: AcquiredRecord, type: AcknowledgeType = 'accept'): void {
     const origin = this.#origins.get(record)
     if (origin === undefined)
-      throw badOption("acknowledge takes a record as this consumer's poll has returned it.")
+      throw badOption("acknowledge requires a record object returned by this consumer's poll.")
     if (!Object.hasOwn(acknowledgeTypes, type) || String(type) === 'gap')
       throw badOption(
-        `A record is acknowledged with accept, release, reject or renew, not ${type}.`,
+        `The acknowledgement type must be accept, release, reject or renew, not ${type}.`,
       )
     const [session, at] = origin
     const { offset } = record
@@ -129,7 +159,9 @@ export class ShareConsumer {
     this.#uncommitted.add(session)
   }
 
-  /** Sends the acknowledgements. Resolves with the partitions where some have failed since the last `commit`. */
+  /**
+   * Sends pending acknowledgements and returns the failures since the last `commit`, per partition.
+   */
   async commit(): Promise<AcknowledgeFailure[]> {
     await this.#sendAll(false)
     const failures = [...this.#failures.values()]
@@ -137,7 +169,10 @@ export class ShareConsumer {
     return failures
   }
 
-  /** Commits, releases the records that are still locked, and leaves the group. Resolves as `commit` does. */
+  /**
+   * Commits, releases the records that are still locked, and leaves the group. Resolves as `commit`
+   * does.
+   */
   close(): Promise<AcknowledgeFailure[]> {
     this.#closing ??= this.#close()
     this.#wake()
@@ -215,7 +250,8 @@ export class ShareConsumer {
   async #fetch(leaderId: number, partitions: readonly PlacedPartition[]): Promise<void> {
     try {
       const session = await this.#sessionWith(leaderId)
-      // The gaps of the last answer may be all that it had, and they hold the group's start offset back.
+      // Acknowledge gaps now. The last response may have had only gaps, which hold back the group's
+      // start offset.
       await this.#send(session, false)
       if (this.isClosed) return
       const { maxWaitMs = defaultWaitMs, maxRecords } = this.#options

@@ -11,13 +11,13 @@ import type { ConsumedRecord } from './reader.ts'
 export interface AcquiredRecord extends ConsumedRecord {
   /** This is 1 at the first delivery. */
   readonly deliveryCount: number
-  /** When the record was asked for, by `performance.now()`. Its lock began no earlier. */
+  /** When the fetch was sent, as a `performance.now()` time. The lock was acquired no earlier. */
   readonly requestedAtMs: number
   /** How long a lock lasts: the group's `share.record.lock.duration.ms`. */
   readonly lockMs: number
 }
 
-/** The numbers are those of the wire. A gap is an acquired offset without a record. */
+/** The wire values of the acknowledgement types. A gap is an acquired offset without a record. */
 export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
 interface Range {
@@ -29,7 +29,10 @@ export interface Acknowledgement extends Range {
   readonly type: number
 }
 
-/** Acknowledgements of one partition that were refused, or not answered. Their records may be delivered again. */
+/**
+ * Acknowledgements for one partition that were rejected or got no response. Their records may be
+ * redelivered.
+ */
 export interface AcknowledgeFailure {
   readonly topic: string
   readonly partition: number
@@ -47,7 +50,10 @@ const maxBytes = 8 * 1024 * 1024
 /** Kafka's default of `max.poll.records`. */
 const defaultMaxRecords = 500
 
-/** A member's share session with one leader. It ends with its connection, and the leader then releases its locks. */
+/**
+ * A member's share session with one leader. It ends with its connection, and the leader then
+ * releases its locks.
+ */
 export class ShareSession {
   readonly #connection: KafkaConnection
   readonly #member: Member
@@ -56,7 +62,7 @@ export class ShareSession {
   #partitions: readonly PlacedPartition[] = []
   /** Acknowledgements that wait for `commit`, by partition and first offset. */
   #waiting = new Map<string, { at: PlacedPartition; ranges: Map<number, Acknowledgement> }>()
-  /** Requests go one at a time, since each has the next epoch. */
+  /** Serializes requests, since each increments the session epoch. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(connection: KafkaConnection, member: Member) {
@@ -69,8 +75,9 @@ export class ShareSession {
   }
 
   /**
-   * Acquires records, each with its partition. `isStale` says that a partition has another leader, or none.
-   * @throws ConnectionError if the session has ended
+   * Acquires records, grouped by partition. `isStale` is true if a partition's leader has changed
+   * or is unavailable.
+   * @throws ConnectionError if the session is closed
    */
   async fetch(
     partitions: readonly PlacedPartition[],
@@ -131,11 +138,14 @@ export class ShareSession {
     this.#waiting.set(keyOf(at), waiting)
   }
 
-  /** Sends the acknowledgements that wait. The last request of a session also releases what is still locked. */
+  /**
+   * Sends pending acknowledgements. The final request of a session also releases the remaining
+   * locks.
+   */
   async commit(isLast = false): Promise<AcknowledgeFailure[]> {
     const waiting = [...this.#waiting.values()]
     this.#waiting = new Map()
-    // A last request would wait behind the fetch. The end of the connection releases as much.
+    // A final request would queue behind the fetch. Disconnecting releases the locks just as well.
     if (waiting.length === 0 && isLast && this.#isFetching) this.#connection.close()
     if (waiting.length === 0 && !(isLast && this.isOpen)) return []
     const topics = [...Map.groupBy(waiting, ({ at }) => at.topicId)].map(([topicId, group]) => ({
@@ -169,7 +179,7 @@ export class ShareSession {
         const answer = responses
           .find(({ topicId }) => topicId === at.topicId)
           ?.partitions.find(({ partitionIndex }) => partitionIndex === at.partition)
-        if (answer === undefined) return failure(at, 'the answer leaves the partition out')
+        if (answer === undefined) return failure(at, 'the response does not contain the partition')
         const { errorCode, errorMessage } = answer
         return errorCode === errorCodes.NONE
           ? []
@@ -181,7 +191,10 @@ export class ShareSession {
     }
   }
 
-  /** After a request without a good answer the epoch is in doubt. Closing the connection frees the locks at once. */
+  /**
+   * After a failed request the session epoch is unknown, so close the connection, which releases
+   * the locks immediately.
+   */
   #inTurn<Answer extends { readonly errorCode: number; readonly errorMessage: string | null }>(
     request: (epoch: number) => Promise<Answer>,
   ): Promise<Answer> {
@@ -198,7 +211,10 @@ export class ShareSession {
   }
 }
 
-/** Besides what Kafka calls retriable, a fetch meets these errors while leaders move or topics are made anew. */
+/**
+ * Errors that Kafka does not mark as retriable, but that occur during leader changes and topic
+ * recreation.
+ */
 const passingErrors: readonly number[] = [
   errorCodes.UNKNOWN_TOPIC_ID,
   errorCodes.UNKNOWN_SERVER_ERROR,
@@ -208,7 +224,10 @@ const passingErrors: readonly number[] = [
 const mayPass = (errorCode: number): boolean =>
   errorInfo(errorCode).retriable || passingErrors.includes(errorCode)
 
-/** A leader sends whole batches. Returns those of their records that are acquired, and the acquired offsets without one. */
+/**
+ * Leaders send complete batches. Returns the acquired records in them, and the acquired offsets
+ * that have no record.
+ */
 export function acquiredOf<Sent extends { readonly offset: number }>(
   sent: readonly Sent[],
   ranges: readonly (Range & { readonly deliveryCount: number })[],
@@ -229,7 +248,7 @@ export function acquiredOf<Sent extends { readonly offset: number }>(
   return { records, gaps }
 }
 
-/** Returns ascending batches, in which neighbours of one type are joined. */
+/** Returns acknowledgement batches in offset order, merging adjacent ranges of the same type. */
 export function batchesOf(
   acknowledgements: Iterable<Acknowledgement>,
 ): (Range & { readonly acknowledgeTypes: readonly number[] })[] {

@@ -22,55 +22,75 @@ import { ClientError } from './errors.ts'
 /** Kafka's `auto.offset.reset`. With `none`, a partition without a usable offset is an error. */
 export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number } | 'none'
 
-/** Says how a subscription takes part in its group. The assignors and the session timeout are for a classic member. */
+/**
+ * The group protocol options of a subscription. The assignors and session timeout apply only to the
+ * classic protocol.
+ */
 export interface GroupTerms extends MemberTerms {
   /** Kafka's `group.protocol`; by default `classic`. */
   readonly protocol?: 'classic' | 'consumer' | undefined
-  /** The coordinator's assignor that a member of the `consumer` protocol asks for. */
+  /** The server-side assignor for the `consumer` protocol (`group.remote.assignor`). */
   readonly remoteAssignor?: string | undefined
-  /** If the cluster lacks the `consumer` protocol, this is called and the member is a classic one. Without it, that is an error. */
+  /**
+   * Called before falling back to the classic protocol if the cluster does not support `consumer`.
+   * Without this callback, that is an error.
+   */
   readonly onUnsupported?: (reason: string) => void
 }
 
-/** Says what a subscription reads, in which group, and from where. */
+/** The topics, group and start position of a `Subscription`. */
 export interface SubscriptionOptions {
-  /** This function is called every few seconds, so that topics and partitions that are added later are read as well. */
+  /** Called every few seconds to discover new topics and partitions. */
   readonly findTopics: () => Promise<readonly TopicMetadata[]>
-  /** With null for the group, the subscription reads every partition and commits nothing. */
+  /** If null, the subscription reads all partitions and commits nothing. */
   readonly groupId: string | null
   readonly readCommitted: boolean
-  /** Where reading begins in a partition without a committed offset. */
+  /** Where to start in a partition that has no committed offset. */
   readonly startAt: StartAt
   readonly member?: GroupTerms
-  /** With null, offsets are committed only when `commit` is called, and at a rebalance. */
+  /** If null, offsets are committed only by `commit` and before a rebalance. */
   readonly autoCommitMs: number | null
   readonly onGone: NonNullable<ReaderOptions['whenGone']>['tell']
-  /** A classic member gives up all partitions at a rebalance. For the other protocol these two hear only of changes. */
+  /**
+   * The classic protocol revokes and reassigns all partitions in a rebalance. With the `consumer`
+   * protocol, these callbacks receive only the changes.
+   */
   readonly onAssigned?: (partitions: readonly AssignedPartition[]) => void
   readonly onRevoked?: (partitions: readonly AssignedPartition[]) => void
 }
 
-/** An offset of a partition: the next one that the group will read. */
+/** The next offset that the group will read from a partition. */
 export type NextOffset = AssignedPartition & { readonly offset: number }
 
 const lookAgainMs = 5000
-/** Replaces `lookAgainMs` while there is nothing to read yet. */
+/** Replaces `metadataRefreshMs` while no topic matches. */
 const lookSoonMs = 100
 
-/** Reads topics as a member of a group or alone, and goes on as topics, partitions and members come and go. */
+/**
+ * Consumes topics, with or without a group, and adapts to changes in topics, partitions and
+ * members.
+ */
 export class Subscription {
   readonly #client: ClusterClient
   readonly #options: SubscriptionOptions
   readonly #reader: PartitionReader
   #member: GroupMember | ConsumerMember | null = null
-  /** The group's member has this very array, so that it joins again with the topics of that time. */
+  /**
+   * Shared with the group member and updated in place, so that each rejoin uses the current topics.
+   */
   readonly #names: string[] = []
   readonly #uncommitted = new Map<string, NextOffset>()
-  /** The last record that each partition has given out and the position behind it, until the caller is done with it. */
+  /**
+   * Per partition, the offset of the last record returned and the fetch position after it, until
+   * the caller has processed that record.
+   */
   readonly #unfinished = new Map<string, { readonly last: number; readonly next: number }>()
   #topics: readonly TopicMetadata[] = []
   #shape = ''
-  /** Partitions that were there from the start. Later ones are read from their first record, or it would be missed. */
+  /**
+   * The partitions that existed at the start. Partitions added later are read from the earliest
+   * offset, so that no records are missed.
+   */
   #known: ReadonlySet<string> | null = null
   #mustAssign = false
   #lookAtMs = 0
@@ -91,20 +111,23 @@ export class Subscription {
     this.#reader = new PartitionReader(client, { readCommitted, ...(mayReset && { whenGone }) })
   }
 
-  /** Returns true if everything that was there has been read; never true during a rebalance. */
+  /** True if all assigned partitions have been read to the end. Always false during a rebalance. */
   get isAtEnd(): boolean {
     const isAssigned = !this.#mustAssign && this.#member?.needsRejoin !== true
     return isAssigned && this.#shape !== '' && this.#reader.isAtEnd
   }
 
-  /** Works like `isAtEnd`, and also asks the coordinator whether the member still waits for partitions. */
+  /**
+   * Like `isAtEnd`, but also checks with the coordinator that no more partitions are due to be
+   * assigned.
+   */
   async hasReadItsShare(): Promise<boolean> {
     const member = this.#member
     if (!this.isAtEnd) return false
     return !(member instanceof ConsumerMember) || this.#client.retry(() => member.isSettled())
   }
 
-  /** Joins the group if it has to, then fetches once. It waits for records no longer than `waitMs`. */
+  /** Rejoins the group if necessary, then fetches once, waiting at most `waitMs` for records. */
   async poll(waitMs?: number): Promise<readonly ConsumedRecord[]> {
     if (performance.now() >= this.#lookAtMs) await this.#look()
     const { autoCommitMs } = this.#options
@@ -118,7 +141,7 @@ export class Subscription {
     try {
       return await this.#read(waitMs)
     } catch (error) {
-      // A topic that has been deleted is one less to read, and no error.
+      // A deleted topic is not an error: continue with the remaining topics.
       const { length } = this.#topics
       await this.#look()
       if (this.#topics.length >= length) throw error
@@ -126,7 +149,10 @@ export class Subscription {
     }
   }
 
-  /** Notes the markers and aborted records that a fetch has passed. A group that stopped before them would lag for ever. */
+  /**
+   * Fetches, and advances the offsets to commit past control records and aborted records. Otherwise
+   * the group's lag would never reach zero.
+   */
   async #read(waitMs?: number): Promise<readonly ConsumedRecord[]> {
     if (this.#member === null) return this.#reader.poll(waitMs)
     const { positions } = this.#reader
@@ -147,7 +173,7 @@ export class Subscription {
     return records
   }
 
-  /** The record has been dealt with: the group need not read it again. */
+  /** Marks a record as processed, so that the next commit includes it. */
   done({ topic, partition, offset }: ConsumedRecord): void {
     if (this.#member === null) return
     const name = partitionName(topic, partition)
@@ -157,7 +183,7 @@ export class Subscription {
     this.#uncommitted.set(name, { topic, partition, offset: isLast ? unfinished.next : offset + 1 })
   }
 
-  /** Resolves with what was committed. */
+  /** Returns the committed offsets. */
   async commit(): Promise<readonly NextOffset[]> {
     const offsets = [...this.#uncommitted.values()]
     this.#uncommitted.clear()
@@ -166,7 +192,7 @@ export class Subscription {
     return offsets
   }
 
-  /** Commits and leaves the group. This is the last use of its client. */
+  /** Commits and leaves the group. The client is then shutting down and must not be reused. */
   async close(): Promise<void> {
     if (this.#member === null) return
     this.#client.leave()
@@ -190,7 +216,7 @@ export class Subscription {
 
   async #assign(): Promise<void> {
     if (this.#member !== null && this.#reader.positions.length > 0) await this.commit()
-    // The flag stays set until the reader has its positions, so that a failure in between is tried again.
+    // Keep the flag set until the reader has its positions, so that a failure causes a retry.
     this.#mustAssign = true
     const owned = await this.#join()
     const kept = new Map(this.#reader.positions.map(each => [nameOf(each), each]))
@@ -255,7 +281,7 @@ export class Subscription {
       const indexes = group.map(({ partition }) => partition)
       const ask = (at: number): Promise<ReadonlyMap<number, number>> =>
         listOffsets(this.#client, topic, indexes, at, readCommitted)
-      // A partition without a record of that time begins at the end that it had before the question.
+      // If no record is that recent, start at the end offset from before the timestamp lookup.
       const ends = Number(timestamp) >= 0 ? await ask(latest) : null
       for (const [partition, offset] of await ask(Number(timestamp))) {
         const next = offset < 0 ? (ends?.get(partition) ?? 0) : offset

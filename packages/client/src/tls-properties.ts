@@ -8,7 +8,7 @@ import type { ClientTls } from './security.ts'
 
 export interface PropertyReader {
   readonly settings: Settings
-  /** What `-D` sets in KAFKA_OPTS. */
+  /** The Java system properties (`-D`) in KAFKA_OPTS. */
   readonly systemProperties: ReadonlyMap<string, string>
   readonly warnings: string[]
 }
@@ -16,17 +16,20 @@ export interface PropertyReader {
 export const wrongProperty = (key: string, text: string): ClientError =>
   new ClientError(`${key}: ${text}`, { kind: 'badOption' })
 
-/** Returns the setting of the first key that has one. */
+/** Returns the first of the keys that is set. */
 export const firstOf = (settings: Settings, ...keys: readonly string[]): Setting | undefined =>
   keys.map(key => filled(settings(key))).find(setting => setting !== undefined)
 
 export function isTrue(setting: Setting | undefined, unset = false): boolean {
   const word = setting?.value.trim().toLowerCase() ?? String(unset)
   if (word === 'true' || word === 'false') return word === 'true'
-  throw wrongProperty(setting?.key ?? '', `it is true or false, not "${word}".`)
+  throw wrongProperty(setting?.key ?? '', `it must be true or false, not "${word}".`)
 }
 
-/** Java's key for a PEM text, with librdkafka's keys for the same text and for a file that holds it. */
+/**
+ * Each row has the Java key for inline PEM, then librdkafka's keys for inline PEM and for a PEM
+ * file.
+ */
 const pemKeys = [
   ['ssl.truststore.certificates', 'ssl.ca.pem', 'ssl.ca.location'],
   ['ssl.keystore.certificate.chain', 'ssl.certificate.pem', 'ssl.certificate.location'],
@@ -37,7 +40,10 @@ const pemKeys = [
 export async function tlsOf(reader: PropertyReader): Promise<ClientTls> {
   const { settings, systemProperties } = reader
   if (filled(settings('ssl.crl.location')) !== undefined)
-    throw wrongProperty('ssl.crl.location', 'revoked certificates are not looked for; remove it.')
+    throw wrongProperty(
+      'ssl.crl.location',
+      'certificate revocation lists are not supported; remove this property.',
+    )
   const translated = new Map<string, Setting | undefined>()
   for (const [key, ofText, ofFile] of pemKeys)
     translated.set(key, firstOf(settings, key, ofText) ?? (await pemOf(settings(ofFile))))
@@ -53,11 +59,13 @@ export async function tlsOf(reader: PropertyReader): Promise<ClientTls> {
   return { context: material.options, verifies: isVerified ? verifies : 'nothing' }
 }
 
-/** Kafka trims every value, and files have blanks at the ends of lines. */
+/** Kafka trims every value, and properties files often have trailing whitespace. */
 const trimmed = (setting: Setting | undefined): Setting | undefined =>
   setting && { ...setting, value: setting.value.trim() }
 
-/** Reads a PEM file, or the certificates of a directory. librdkafka's `probe` stands for the public authorities. */
+/**
+ * Reads a PEM file or a directory of certificates. librdkafka's `probe` selects the default CAs.
+ */
 export async function pemOf(location: Setting | undefined): Promise<Setting | undefined> {
   const path = location?.value.trim() ?? ''
   if (location === undefined || path === '' || path === 'probe') return undefined
@@ -71,12 +79,12 @@ export async function pemOf(location: Setting | undefined): Promise<Setting | un
     const value = texts.join('\n')
     if (value.includes('-----BEGIN ')) return { key: location.key, value }
   } catch (error) {
-    // A key that was pasted in place of a path must not be shown.
-    const name = path.includes('-----') ? 'it names a file, not a PEM text; that' : path
+    // Do not print a private key that was pasted in place of a path.
+    const name = path.includes('-----') ? 'expected a file path, not inline PEM; the value' : path
     throw wrongProperty(
       location.key,
       `${name} cannot be read (${(error as NodeJS.ErrnoException).code}).`,
     )
   }
-  throw wrongProperty(location.key, `${path} holds nothing in PEM form.`)
+  throw wrongProperty(location.key, `${path} contains no PEM data.`)
 }

@@ -7,17 +7,22 @@ import { softwareOf } from './greeting.ts'
 import { outcomeText } from './outcome.ts'
 import { partitionName } from './group-member.ts'
 
-/** Says under which id a producer writes its transactions, and how long they may take. */
+/** The transactional id, timeout and protocol version of a `TransactionalProducer`. */
 export interface TransactionalOptions extends DeliveryOptions {
   readonly transactionalId: string
-  /** The coordinator aborts a transaction that is open for longer; a minute by default. */
+  /** The coordinator aborts a transaction that stays open longer. The default is one minute. */
   readonly transactionTimeoutMs?: number
-  /** With 1 the producer keeps to the protocol before KIP-890, even if the cluster has `transaction.version` 2. */
+  /**
+   * If 1, the producer uses the pre-KIP-890 protocol even if the cluster has `transaction.version`
+   * 2.
+   */
   readonly versionMax?: 1 | 2
 }
 
 const transactionTimeoutMs = 60_000
-/** Brokers tell the protocol by the versions of requests. These are the last ones of each protocol. */
+/**
+ * The highest request versions of each transaction protocol. Brokers infer the protocol from them.
+ */
 const requestVersionsMax = {
   1: { produce: 11, endTxn: 4 },
   2: { produce: Infinity, endTxn: Infinity },
@@ -26,8 +31,9 @@ const requestVersionsMax = {
 const addPartitionsVersionMax = 3
 
 /**
- * Writes batches in transactions: the first `send` begins one, and `commit` or `abort` ends it. After a failure the
- * producer commits nothing more. Open another one with the same id then, which aborts what this one has left undecided.
+ * A transactional producer: the first `send` starts a transaction, and `commit` or `abort` ends it.
+ * After a failure it cannot commit again. Open a new producer with the same id, which aborts the
+ * unfinished transaction.
  */
 export class TransactionalProducer {
   /** The version of the transaction protocol in use. */
@@ -37,10 +43,10 @@ export class TransactionalProducer {
   readonly #coordinator: CoordinatorLink
   readonly #senders = new Map<string, BatchSender>()
   readonly #nextSequences = new Map<string, number>()
-  /** The latest send to each partition of the open transaction. The next one waits for it, so that order holds. */
+  /** The latest send per partition in the open transaction. Sends are chained to preserve order. */
   readonly #lastSends = new Map<string, Promise<number>>()
   #identity = noIdentity
-  /** Resolves when the former transaction is over. It stays rejected once a transaction has failed. */
+  /** Resolves when the previous transaction has ended. It stays rejected after a failure. */
   #ready: Promise<unknown> = Promise.resolve()
 
   private constructor(client: ClusterClient, options: TransactionalOptions, version: 1 | 2) {
@@ -50,7 +56,9 @@ export class TransactionalProducer {
     this.#coordinator = new CoordinatorLink(client, options.transactionalId)
   }
 
-  /** Fences the former producer of the transactional id, and resolves when its last transaction is over. */
+  /**
+   * Fences the previous producer with this transactional id, and waits for its transaction to end.
+   */
   static async open(
     client: ClusterClient,
     options: TransactionalOptions,
@@ -63,7 +71,10 @@ export class TransactionalProducer {
     return producer
   }
 
-  /** Sends the records as one batch, and resolves with the offset of the first. If it fails, `commit` fails as well. */
+  /**
+   * Sends the records as one batch, and resolves with the offset of the first. If it fails,
+   * `commit` fails as well.
+   */
   send(topic: string, partition: number, records: readonly OutgoingRecord[]): Promise<number> {
     const name = partitionName(topic, partition)
     const before = this.#lastSends.get(name) ?? this.#ready.then(() => this.#add(topic, partition))
@@ -74,7 +85,10 @@ export class TransactionalProducer {
     return sent
   }
 
-  /** Waits for all sends, and commits them. If it rejects although no send did, the outcome is unknown. */
+  /**
+   * Waits for all sends and commits. If it rejects although all sends succeeded, the outcome is
+   * unknown.
+   */
   commit(): Promise<void> {
     return this.#end(true)
   }
@@ -89,7 +103,8 @@ export class TransactionalProducer {
     this.#lastSends.clear()
     if (sends.length === 0) return void (await this.#ready)
     const ended = Promise.all(sends).then(() => this.#sendEnd(committed))
-    // In version 1 all transactions share an epoch, so a late copy of a repeated EndTxn would end the next one.
+    // In version 1, transactions share an epoch, so a delayed duplicate of a retried EndTxn could
+    // end the next transaction. Bump the epoch to fence it.
     this.#ready = ended.then(attempts =>
       this.version === 1 && attempts > 1 ? this.#takeEpoch() : null,
     )

@@ -7,12 +7,12 @@ export type WalkStep =
       readonly kind: 'batch'
       readonly position: number
       readonly header: BatchHeader
-      /** The whole batch, with a good checksum; valid until the next step. */
+      /** The complete batch, with a valid checksum. The buffer is reused by the next step. */
       readonly bytes: Buffer
     }
   | { readonly kind: 'damage'; readonly position: number; readonly problem: string }
 
-/** Yields the good batches of a segment, and the damage between them, which does not hide what comes after it. */
+/** Yields the valid batches and corrupt ranges of a segment, resuming after each corrupt range. */
 export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<WalkStep> {
   const end = file.sizeBytes
   let position = 0
@@ -33,13 +33,16 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
     if (isTorn && file.hasGrown()) return
     const next = positionOfBatchAfter(file, { from: position, to: end, minOffset: 0 }) ?? end
     const problem = typeof header === 'string' ? header : mismatch(header)
-    const lost = `${next - position} bytes are not a good batch`
+    const lost = `${next - position} bytes are not a valid batch`
     yield { kind: 'damage', position, problem: `${problem}; ${lost}` }
     position = next
   }
 }
 
-/** Offsets are not checked here: no checksum covers them, and a wrong one must not make all later batches wrong. */
+/**
+ * Does not validate offsets: the checksum does not cover them, and one corrupt offset must not
+ * invalidate all later batches.
+ */
 function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
   const roomBytes = file.sizeBytes - position
   return plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, roomBytes })
@@ -48,7 +51,7 @@ function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
 const disorder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({
   kind: 'damage',
   position,
-  problem: `the batch begins at offset ${header.baseOffset}, where ${nextOffset} or more is due`,
+  problem: `the batch starts at offset ${header.baseOffset}, expected ${nextOffset} or higher`,
 })
 
 const mismatch = ({ baseOffset, lastOffset }: BatchHeader): string =>

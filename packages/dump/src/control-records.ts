@@ -32,7 +32,7 @@ export function controlText({
   const value = part(bytes, valueAt, Math.max(0, valueLength))
   const marker = markerNames[type]
   if (marker !== undefined) {
-    if (value.length < 6) throw new ProtocolError('a transaction marker is cut off')
+    if (value.length < 6) throw new ProtocolError('a transaction marker is truncated')
     return ` endTxnMarker: ${marker} coordinatorEpoch: ${value.readInt32BE(2)}`
   }
   const found = controlMessages.get(type)

@@ -48,12 +48,12 @@ export interface BatchItem {
 
 export interface RecordItem {
   readonly kind: 'record'
-  /** `--skip-record-metadata` leaves the offset out. */
+  /** Omitted with `--skip-record-metadata`. */
   readonly offset?: number
   readonly timestampMs?: number
   readonly keyBytes?: number
   readonly valueBytes?: number
-  /** The key is there only with `--print-data`. */
+  /** Present only with `--print-data`. */
   readonly key?: string | null
   readonly value?: string | null
   readonly headers?: readonly { readonly key: string; readonly value: string | null }[]
@@ -72,7 +72,7 @@ export interface ProducerItem {
   readonly transactionFirstOffset: number | null
 }
 
-/** One log of a node, checked as a whole. */
+/** The summary of checking all segments of one partition. */
 export interface PartitionItem {
   readonly kind: 'partition'
   readonly directory: string

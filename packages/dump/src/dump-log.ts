@@ -16,9 +16,9 @@ import { ReaderGone, TextOutput } from './text-output.ts'
 const indexSuffix = /\.(index|timeindex)$/
 
 /**
- * Prints what is in files of a node, in directories of partitions, or in whole data directories. Nothing is written or
- * locked, so the node may run meanwhile.
- * @throws CliError if something is damaged, once all is printed
+ * Dumps log files, partition directories or entire data directories. Nothing is written or locked,
+ * so it is safe on a running node.
+ * @throws CliError after printing everything, if corruption was found
  */
 export async function dumpLog(
   paths: readonly string[],
@@ -41,8 +41,8 @@ export async function dumpLog(
   }
   const { problemCount } = run
   if (problemCount > 0) {
-    const places = problemCount === 1 ? 'One place is' : `${problemCount} places are`
-    throw new CliError(`${places} damaged.`)
+    const places = problemCount === 1 ? '1 location' : `${problemCount} locations`
+    throw new CliError(`Found corruption in ${places}.`)
   }
 }
 
@@ -58,13 +58,13 @@ async function dumpPath(path: string, run: DumpRun): Promise<void> {
   if (parsePartitionDirectoryName(basename(path)) !== null) return
   if (partitions.length === 0) {
     throw new CliError(
-      `${path} has no log: name a segment, or the directory of a partition or a node.`,
+      `${path} contains no log. Specify a segment file, a partition directory or a data directory.`,
     )
   }
   const { printData, deep, fromOffset, maxBatches } = run.options
   if ((printData ?? deep ?? fromOffset ?? maxBatches) !== undefined) {
     printWarning(
-      `${path} is only checked, one line a partition. Options about records and batches need a partition, such as ${join(path, partitions[0] ?? '')}.`,
+      `${path} is a data directory, so only one summary line per partition is printed. Record and batch options require a partition directory, such as ${join(path, partitions[0] ?? '')}.`,
     )
   }
   for (const name of partitions) {
@@ -86,8 +86,8 @@ async function dumpPartition(segments: readonly string[], run: DumpRun): Promise
 }
 
 /**
- * Goes on with the other files of a directory if one cannot be read. A file that is gone is no problem: a running node
- * deletes what is past its retention.
+ * Reports an unreadable file and continues. Files that have disappeared are ignored, since a
+ * running node deletes expired segments.
  */
 async function goingOn(path: string, run: DumpRun, action: () => Promise<void>): Promise<void> {
   try {
@@ -107,7 +107,9 @@ function isGone(path: string): boolean {
   }
 }
 
-/** Dumps the indexes that exist. A running node keeps those of the segment that it writes to in memory. */
+/**
+ * Dumps the index files that exist. A running node keeps the active segment's indexes in memory.
+ */
 async function dumpIndexesOf(segment: string, run: DumpRun): Promise<void> {
   for (const suffix of ['.index', '.timeindex']) {
     const path = segment.replace(/\.log$/, suffix)
@@ -121,11 +123,11 @@ async function dumpFile(path: string, run: DumpRun): Promise<void> {
     return run.isAboutIndexes ? dumpIndexesOf(path, run) : dumpSegment(path, run)
   }
   if (!dumpSmallFile(path, run)) {
-    throw new UsageError(`${path} is not a file of a log: none of them has such a name.`)
+    throw new UsageError(`${path} is not a log file: its name matches no known file type.`)
   }
 }
 
-/** Prints one line for all segments of a partition, and one for each damaged place. */
+/** Prints one summary line for the partition, and one line per corrupt location. */
 async function checkPartition(directory: string, run: DumpRun): Promise<void> {
   const names = attempt(directory, () => readdirSync(directory)).toSorted()
   const segments = names.filter(name => name.endsWith('.log')).map(name => join(directory, name))

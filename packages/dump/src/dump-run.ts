@@ -53,7 +53,7 @@ export class DumpRun {
     this.put({ kind: 'problem', path, position, problem })
   }
 
-  /** Tells whether the output's reader has to catch up before more is put, or memory would grow with the file. */
+  /** True if the caller must wait for the output to drain, to keep memory use bounded. */
   get isAhead(): boolean {
     return this.#output.isFull
   }

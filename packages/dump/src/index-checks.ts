@@ -11,14 +11,19 @@ const timeEntryBytes = 12
 export interface CheckedOffsetEntry {
   readonly offset: number
   readonly position: number
-  /** The last offset of the batch there, or null without a whole batch. Only damage makes it differ from `offset`. */
+  /**
+   * The last offset of the batch at `position`, or null if there is no complete batch. It differs
+   * from `offset` only if a file is corrupt.
+   */
   readonly lastOffset: number | null
 }
 
 export interface CheckedTimeEntry {
   readonly timestampMs: bigint
   readonly offset: number
-  /** The last offset of the first batch that ends at `offset` or after it, or null if there is none. */
+  /**
+   * The last offset of the first batch that ends at `offset` or after it, or null if there is none.
+   */
   readonly lastOffset: number | null
   /** The largest timestamp of the batch that ends at `offset`, or null if none does. */
   readonly batchTimestampMs: bigint | null
@@ -28,7 +33,10 @@ export interface CheckedTimeEntry {
 export const besides = (path: string, suffix: string): string =>
   join(dirname(resolve(path)), `${path.slice(path.lastIndexOf('/') + 1).split('.')[0]}${suffix}`)
 
-/** The entries of an `.index`; `offset` is absolute. Kafka's own file of a live segment ends in zeros. */
+/**
+ * The entries of an `.index` file, with absolute offsets. Kafka pads the active segment's index
+ * with zeros.
+ */
 class OffsetEntries {
   readonly count: number
   readonly #file: ReadOnlyFile
@@ -97,8 +105,8 @@ function timeEntryAt(file: ReadOnlyFile, baseOffset: number, at: number): TimeEn
 }
 
 /**
- * Finds batches by their offsets. Rising offsets take one pass over both files. A search from the start for each of
- * them would read a large segment thousands of times.
+ * Finds batches by offset. Ascending lookups take a single pass over the log and the index;
+ * restarting for each lookup would read a large segment thousands of times.
  */
 class BatchSearch {
   readonly #log: ReadOnlyFile
@@ -121,7 +129,7 @@ class BatchSearch {
     const entry = this.#lastEntryUpTo(offset)
     if (entry !== null && (entry.position < 0 || entry.position > this.#log.sizeBytes)) {
       throw new CliError(
-        `The index beside ${this.#log.path} names byte ${entry.position}, and the log has ${this.#log.sizeBytes} bytes.`,
+        `The index of ${this.#log.path} points to byte ${entry.position}, but the log has only ${this.#log.sizeBytes} bytes.`,
       )
     }
     if (entry !== null) this.#position = Math.max(this.#position, entry.position)
@@ -132,7 +140,7 @@ class BatchSearch {
     }
   }
 
-  /** Stops at an entry that does not rise: it is damaged, or one of the zeros behind the last entry. */
+  /** Stops at the first non-increasing entry, which is either corrupt or zero padding. */
   #lastEntryUpTo(offset: number): { readonly position: number } | null {
     let last = this.#entry < 0 ? null : this.#entries.at(this.#entry)
     while (this.#entry + 1 < this.#entries.count) {
@@ -169,9 +177,9 @@ interface TimeEntry {
 }
 
 /**
- * Runs the check by which Kafka's brokers decide at their start whether to build an index anew. Returns how many
- * entries there are.
- * @throws CliError in the words of Apache's tool
+ * Runs the sanity check that Kafka brokers use at startup to decide whether to rebuild an index.
+ * Returns the number of entries.
+ * @throws CliError with the same message as Kafka's tool
  */
 export function checkSanity(path: string): number {
   const isTimeIndex = path.endsWith('.timeindex')

@@ -3,7 +3,10 @@ import type { DumpRun } from './dump-run.ts'
 import { checkedOffsetEntries, checkedTimeEntries, checkSanity } from './index-checks.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 
-/** Prints the entries of an `.index` or `.timeindex`, and those that do not fit the log beside it. */
+/**
+ * Prints the entries of an `.index` or `.timeindex` file, and reports those that do not match the
+ * log.
+ */
 export async function dumpIndex(path: string, run: DumpRun): Promise<void> {
   const file = new ReadOnlyFile(path)
   run.put({ kind: 'file', path, sizeBytes: file.sizeBytes })
@@ -22,11 +25,12 @@ async function dumpOffsets(path: string, run: DumpRun): Promise<void> {
   for (const { offset, position, lastOffset } of checkedOffsetEntries(path, Infinity)) {
     if (run.options.verifyIndexOnly !== true) run.put({ kind: 'indexEntry', offset, position })
     if (lastOffset !== offset) {
-      const found = lastOffset === null ? 'no whole batch is' : `the batch up to ${lastOffset} is`
+      const found =
+        lastOffset === null ? 'there is no complete batch' : `the batch there ends at ${lastOffset}`
       run.problem(
         path,
         null,
-        `offset ${offset} should be at byte ${position} of the log, where ${found}`,
+        `offset ${offset} should be at byte ${position} of the log, but ${found}`,
       )
     }
     if (run.isAhead) await run.catchUp()
@@ -41,8 +45,8 @@ async function dumpTimes(path: string, run: DumpRun): Promise<void> {
     if (batchTimestampMs === null) {
       run.problem(path, null, `no batch of the log ends at offset ${offset}`)
     } else if (batchTimestampMs !== entry.timestampMs) {
-      const said = `it says ${entry.timestampMs} of offset ${offset}`
-      run.problem(path, null, `${said}, whose batch has ${batchTimestampMs}`)
+      const said = `the index has timestamp ${entry.timestampMs} for offset ${offset}`
+      run.problem(path, null, `${said}, but the batch has ${batchTimestampMs}`)
     }
     if (run.isAhead) await run.catchUp()
   }

@@ -10,7 +10,7 @@ import type {
   RecordItem,
 } from './dump-items.ts'
 
-/** Columns have a fixed width, since the lines go out while the file is read. */
+/** Columns have fixed widths, because lines are streamed while the file is read. */
 const widths = { position: 11, offsets: 22, records: 8, size: 10 }
 
 const head = dim(
@@ -45,7 +45,7 @@ export function itemLine(item: DumpItem): string {
       return metadataLine(item)
     case 'problem': {
       const where = item.position === null ? item.path : `${item.path} at byte ${item.position}`
-      return `${red('damaged:')} ${where}: ${item.problem}`
+      return `${red('corrupt:')} ${where}: ${item.problem}`
     }
   }
 }
@@ -89,7 +89,7 @@ const bytesText = (count: number): string => (count < 0 ? 'null' : `${count} byt
 
 const visible = (text: string | null): string => (text === null ? dim('null') : printable(text))
 
-/** Some clients write timestamps that no date can hold. */
+/** Some clients write timestamps outside the range of `Date`. */
 function timeText(timestampMs: number): string {
   if (timestampMs < 0) return 'no timestamp'
   const date = new Date(timestampMs)
@@ -109,7 +109,7 @@ function partitionLine(partition: PartitionItem): string {
   const { firstOffset, endOffset, segmentCount, batchCount, recordCount, sizeBytes } = partition
   const offsets = firstOffset === null ? 'empty' : `offsets ${firstOffset} to ${endOffset! - 1}`
   const { problemCount } = partition
-  const verdict = problemCount === 0 ? 'good' : red(count(problemCount, 'damaged place'))
+  const verdict = problemCount === 0 ? 'good' : red(count(problemCount, 'corrupt location'))
   return `${partition.directory}  ${offsets}, ${count(recordCount, 'record')} in ${count(batchCount, 'batch', 'batches')}, ${count(segmentCount, 'segment')}, ${count(sizeBytes, 'byte')}: ${verdict}`
 }
 

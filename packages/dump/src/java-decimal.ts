@@ -1,4 +1,7 @@
-/** Writes a number as Java does: always with a point, and with an exponent from 10,000,000 on and below 0.001. */
+/**
+ * Formats a number like Java's `Double.toString`: always with a decimal point, and with an exponent
+ * below 0.001 or from 10,000,000 up.
+ */
 export function javaDecimal(value: number, shortest: string = String(value)): string {
   const size = Math.abs(value)
   if (!Number.isFinite(value) || Number.isNaN(value)) return String(value)

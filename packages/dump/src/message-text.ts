@@ -9,10 +9,10 @@ import {
 import { javaDecimal } from './java-decimal.ts'
 
 /**
- * Turns a message into the JSON that Kafka's tools print: fields in the order of the definition, bytes in Base64, and
- * only those tagged fields that differ from their default. The text is made from the bytes, since an int64 may not fit
- * into a JavaScript number.
- * @throws ProtocolError if the bytes are not such a message
+ * Formats a message as the JSON that Kafka's tools print: fields in schema order, bytes in Base64,
+ * and only the tagged fields that differ from their default. It works directly on the bytes, since
+ * an int64 may not fit in a JavaScript number.
+ * @throws ProtocolError if the bytes do not match the schema
  */
 export function messageText(definition: Message, version: number, reader: Reader): string {
   if (!inVersions(definition.versions, version)) {
@@ -50,7 +50,7 @@ function structText(fields: Struct, context: Context): string {
   return `{${members.map(name => `"${name}":${texts.get(name)}`).join(',')}}`
 }
 
-/** In a tagged field, a varint says whether a nullable struct is there; in other fields an int8 does. */
+/** The null marker of a nullable struct is a varint in a tagged field, and an int8 elsewhere. */
 function taggedText(field: Field, context: Context): string {
   const { wire, facts } = field
   if (facts.nullable === undefined || typeof wire !== 'object' || 'array' in wire) {
@@ -108,7 +108,10 @@ function nullText(mayBeNull: boolean): string {
   return 'null'
 }
 
-/** Quotes as JSON.stringify does, but escapes control characters in capital hex digits, as Kafka's tools do. */
+/**
+ * Quotes as JSON.stringify does, but escapes control characters in capital hex digits, as Kafka's
+ * tools do.
+ */
 export function quoted(text: string): string {
   return JSON.stringify(text).replaceAll(/\\(?:u[0-9a-f]{4}|.)/g, escape =>
     escape.length > 2 ? `\\u${escape.slice(2).toUpperCase()}` : escape,

@@ -6,12 +6,12 @@ import { readQuorum, type QuorumItem } from '@trimaran/storage/quorum-store/quor
 import { CliError } from '@trimaran/common/tool'
 import type { DumpRun } from './dump-run.ts'
 
-/** Prints the snapshot and the log of the metadata quorum, one line a record. */
+/** Prints the snapshot and the log of the metadata quorum, one record per line. */
 export async function dumpMetadata(path: string, run: DumpRun): Promise<void> {
   const directory = [join(path, 'quorum'), path].find(each => existsSync(join(each, 'level')))
   if (directory === undefined) {
     throw new CliError(
-      `${path} has no metadata log. It is in the directory that metadata.log.dir names, or in "quorum" of the data directory.`,
+      `${path} has no metadata log. Specify the metadata.log.dir directory, or a data directory that contains "quorum".`,
     )
   }
   for await (const item of readQuorum(directory)) {
@@ -67,7 +67,10 @@ async function putRecords(
 
 const hidden = '[hidden]'
 
-/** Hides passwords, and the keys of credentials: with those one can guess at a password, and pose as the broker. */
+/**
+ * Redacts passwords and SCRAM keys, which would allow offline password guessing and impersonating
+ * the broker.
+ */
 export function withoutSecrets(record: MetadataRecord): { readonly kind: string } {
   if (record.kind === 'scramDecoyKey') return { kind: record.kind }
   const isSecret =
@@ -84,7 +87,7 @@ export function withoutSecrets(record: MetadataRecord): { readonly kind: string 
   return { ...record, ...secrets }
 }
 
-/** The quorum writes its own entries as JSON, so that they can be shown as they are. */
+/** Raft control entries are stored as JSON and are shown unchanged. */
 function control(kind: string, payload: Uint8Array): { readonly kind: string } {
   const text = Buffer.from(payload).toString('latin1')
   try {

@@ -1,6 +1,7 @@
 /**
- * The gaps in the offsets of a segment: each offset that is not followed by the next one, with the one that follows it.
- * A compacted segment has millions of gaps, so they are held as plain numbers, 16 bytes a pair.
+ * The offset gaps of a segment, as pairs of an offset and its non-consecutive successor. A
+ * compacted segment can have millions of gaps, so they are stored as plain numbers, 16 bytes per
+ * pair.
  */
 export class OffsetPairs {
   readonly #numbers: number[] = []
@@ -16,7 +17,9 @@ export class OffsetPairs {
     this.#numbers.push(offset, next)
   }
 
-  /** Sorted by first offset, as in Apache's tool. Of pairs with the same first offset the last one counts. */
+  /**
+   * Sorted by first offset, as in Kafka's tool. If pairs share a first offset, the last one wins.
+   */
   *sorted(): Iterable<readonly [number, number]> {
     const numbers = this.#numbers
     if (!this.#isRising) {

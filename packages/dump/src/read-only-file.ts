@@ -1,12 +1,12 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { CliError } from '@trimaran/common/tool'
 
-/** Bytes that are read ahead. A larger batch makes the window grow to its size. */
+/** The read-ahead size. The window grows to fit a larger batch. */
 const windowBytes = 1024 * 1024
 
 /**
- * A file that may belong to a running node, so it is never written. Its size stays that of the moment in which it was
- * opened: a batch that the node appends later is not read in half.
+ * Reads a file that may belong to a running node. The size is fixed when the file is opened, so
+ * batches that are appended later are not read partially.
  */
 export class ReadOnlyFile {
   readonly path: string
@@ -27,7 +27,10 @@ export class ReadOnlyFile {
     this.sizeBytes = stats.size
   }
 
-  /** Returns up to `lengthBytes` from `position`, fewer at the end of the file. The next call overwrites them. */
+  /**
+   * Returns up to `lengthBytes` from `position`, fewer at the end of the file. The next call
+   * overwrites them.
+   */
   view(position: number, lengthBytes: number): Buffer {
     const wantedBytes = Math.max(0, Math.min(lengthBytes, this.sizeBytes - position))
     const at = position - this.#windowStart
@@ -41,7 +44,10 @@ export class ReadOnlyFile {
     return new Uint8Array(this.view(position, lengthBytes))
   }
 
-  /** Tells whether a node has written to the file since it was opened. Half a batch at its end is then no damage. */
+  /**
+   * Returns true if the file has grown since it was opened. A partial last batch is then not
+   * corruption.
+   */
   hasGrown(): boolean {
     return attempt(this.path, () => fstatSync(this.#descriptor)).size > this.sizeBytes
   }
@@ -68,12 +74,12 @@ export class ReadOnlyFile {
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  ENOENT: 'there is no such file',
-  EACCES: 'this user may not read it',
+  ENOENT: 'no such file',
+  EACCES: 'permission denied',
   EISDIR: 'it is a directory',
 }
 
-/** Runs `action`, and says in words why the system refuses it. */
+/** Runs `action` and converts file system errors to readable messages. */
 export function attempt<T>(path: string, action: () => T): T {
   try {
     return action()

@@ -1,7 +1,7 @@
 import type { RecordCursor } from '@trimaran/protocol'
 import { UsageError } from '@trimaran/common/tool'
 
-/** The texts after `key:` and `payload:`. A part that is null is left out. */
+/** The text after `key:` and `payload:`. Null parts are omitted. */
 export interface RecordText {
   readonly key: string | null
   readonly value: string | null
@@ -13,14 +13,17 @@ type BytesDecoder = (bytes: Buffer) => string
 
 const asText: BytesDecoder = bytes => bytes.toString('utf8')
 
-/** The decoders that come with Kafka, except for DefaultDecoder, which prints addresses of Java objects. */
+/**
+ * The decoders that come with Kafka, except for DefaultDecoder, which prints addresses of Java
+ * objects.
+ */
 const decodersByClass: ReadonlyMap<string, BytesDecoder> = new Map([
   ['org.apache.kafka.tools.api.StringDecoder', asText],
   ['org.apache.kafka.tools.api.IntegerDecoder', bytes => String(bytes.readInt32BE(0))],
   ['org.apache.kafka.tools.api.LongDecoder', bytes => String(bytes.readBigInt64BE(0))],
 ])
 
-/** @throws CliError for a class that is not known: there is no Java here that could load it */
+/** @throws CliError for an unknown class, since Java classes cannot be loaded */
 export function classDecoder(keyClass?: string, valueClass?: string): RecordDecoder {
   const decodeKey = decoderOf(keyClass)
   const decodeValue = decoderOf(valueClass)
@@ -41,5 +44,5 @@ function decoderOf(name: string | undefined): BytesDecoder {
   const decoder = decodersByClass.get(name)
   if (decoder !== undefined) return decoder
   const known = [...decodersByClass.keys()].join(', ')
-  throw new UsageError(`The decoder ${name} is not known; there are ${known}.`)
+  throw new UsageError(`Unknown decoder ${name}. Supported decoders: ${known}.`)
 }

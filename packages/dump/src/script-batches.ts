@@ -2,26 +2,26 @@ import { int32At, verifyBatchCrc } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import type { ReadOnlyFile } from './read-only-file.ts'
 
-/** Every format of a batch begins with base offset, length, leader epoch and format. */
+/** Every batch format starts with the base offset, length, leader epoch and magic byte. */
 const commonHeaderBytes = 17
 const lengthAt = 8
 const lengthEnd = 12
 const formatAt = 16
-/** The length of the smallest message of format 0. No batch of a later format is shorter. */
+/** The length of the smallest magic 0 message. Later formats are never shorter. */
 const leastLength = 14
 const headerBytes = 61
 
-/** A batch as Apache's tool reads it: the tool trusts the length, and checks little else. */
+/** A batch as Kafka's tool reads it: the length is trusted and little else is validated. */
 export interface StoredBatch {
   readonly position: number
   readonly sizeBytes: number
-  /** The whole batch and at least its header; valid until the file is read again. */
+  /** The complete batch, at least as long as a header. The buffer is reused by the next read. */
   readonly bytes: Buffer
 }
 
 /**
- * Returns the batch at `position`; null if no whole batch is left before `end`.
- * @throws CliError if the length is too short for a batch, or if the format is one from before Kafka 0.11
+ * Returns the batch at `position`, or null if no complete batch fits before `end`.
+ * @throws CliError if the length is too small, or if the format predates Kafka 0.11
  */
 export function batchAt(file: ReadOnlyFile, position: number, end: number): StoredBatch | null {
   if (position >= end - commonHeaderBytes) return null

@@ -27,7 +27,7 @@ export async function dumpIndexAsKafka(
     isEmpty = false
     if (lastOffset === null) {
       throw new CliError(
-        `${path} says that offset ${offset} is at byte ${position} of the log. No whole batch of at most ${maxMessageSize} bytes is there.`,
+        `${path} maps offset ${offset} to byte ${position} of the log, but there is no complete batch of at most ${maxMessageSize} bytes at that position.`,
       )
     }
     if (lastOffset !== offset) report.indexMismatch(path, offset, lastOffset)

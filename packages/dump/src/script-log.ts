@@ -21,19 +21,19 @@ import { part, type RecordDecoder } from './record-decoders.ts'
 import { batchAt, isValid, lastOffsetOf, type StoredBatch } from './script-batches.ts'
 import type { TextOutput } from './text-output.ts'
 
-/** One batch is unpacked to this much at most: a damaged one may claim anything. */
+/** The limit on a batch's decompressed size, since a corrupt batch may claim any size. */
 export const unpackedBytesMax = 512 * 1024 * 1024
 
 export interface LogScriptOptions {
   readonly isDeep: boolean
   readonly printsContents: boolean
   readonly skipsMetadata: boolean
-  /** With Infinity the whole file is read. */
+  /** Infinity reads the entire file. */
   readonly maxBytes: number
   readonly decoder: RecordDecoder
 }
 
-/** Prints the batches of a segment as Apache's tool does. Returns the gaps between their offsets. */
+/** Prints the batches of a segment in the format of Kafka's tool, and returns the offset gaps. */
 export async function dumpLogAsKafka(
   path: string,
   options: LogScriptOptions,
@@ -70,11 +70,11 @@ export async function dumpLogAsKafka(
   return gaps
 }
 
-/** Returns the number that the names of a segment's files begin with. */
+/** Parses the base offset from the name of a segment file. */
 export function baseOffsetOf(path: string): number {
   const text = basename(path).split('.')[0]!
   if (/^\d+$/.test(text)) return Number(text)
-  throw new CliError(`${path} is not named after the offset that it begins with.`)
+  throw new CliError(`${path} is not named after its base offset.`)
 }
 
 function titleOf(path: string): string {
@@ -85,7 +85,9 @@ function titleOf(path: string): string {
   if (snapshot !== null) {
     return `Snapshot end offset: ${Number(snapshot[1])}, epoch: ${Number(snapshot[2])}`
   }
-  throw new CliError(`${path} is not named as a snapshot of the metadata: OFFSET-EPOCH.checkpoint.`)
+  throw new CliError(
+    `${path} does not have the name of a metadata snapshot: OFFSET-EPOCH.checkpoint.`,
+  )
 }
 
 /** Writes a value as Java prints an OptionalLong. */
@@ -159,7 +161,7 @@ function contents(
   return `${keyText}${key === null ? separator : ' '}payload: ${value}`
 }
 
-/** The text of a record before its contents. What all records of the batch share is prepared once. */
+/** Formats the metadata that precedes a record's contents. Per-batch values are computed once. */
 class RecordMetadata {
   readonly #header: BatchHeader
   readonly #timestampName: string

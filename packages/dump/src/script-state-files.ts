@@ -24,7 +24,10 @@ const producerEntriesAt = 10
 const producerEntryBytes = 46
 const checkedFrom = 6
 
-/** Prints the producers of a `.snapshot`. If it is damaged, `errors` gets the reason, and the tool does not fail. */
+/**
+ * Prints the producers in a `.snapshot` file. Corruption is reported to `errors` without failing
+ * the tool.
+ */
 export async function dumpProducersAsKafka(
   path: string,
   output: TextOutput,

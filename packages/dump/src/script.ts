@@ -12,7 +12,7 @@ import { ScriptReport } from './script-report.ts'
 import { dumpAbortedAsKafka, dumpProducersAsKafka } from './script-state-files.ts'
 import { ReaderGone, TextOutput } from './text-output.ts'
 
-/** The options of Apache's `kafka-dump-log`, parsed: each has the name of its option, without the hyphens. */
+/** The parsed options of `kafka-dump-log.sh`, named in camel case. */
 export interface DumpLogScriptOptions {
   /** The paths of `--files a,b`, split at the commas. */
   readonly files: readonly string[]
@@ -25,7 +25,10 @@ export interface DumpLogScriptOptions {
   readonly maxMessageSize?: number
   /** By default, files are read to their ends. */
   readonly maxBytes?: number
-  /** Decoders are Java classes. Those of `org.apache.kafka.tools.api` for strings, integers and longs are known. */
+  /**
+   * A Java class name. The string, integer and long decoders of `org.apache.kafka.tools.api` are
+   * supported.
+   */
   readonly keyDecoderClass?: string
   readonly valueDecoderClass?: string
   readonly offsetsDecoder?: boolean
@@ -40,14 +43,15 @@ export interface ScriptStreams {
 }
 
 const maxMessageSizeDefault = 5 * 1024 * 1024
-/** The default of `--max-bytes` in Apache's tool, which takes this number for "no limit". */
+/** The default `--max-bytes` of Kafka's tool, which treats it as unlimited. */
 const noLimit = 2 ** 31 - 1
 
 /**
- * Prints what Apache's `kafka-dump-log` 4.3.1 prints for the same files and options, and returns the exit code. Where
- * that tool ends with an exception of Java, one line says what is wrong and where. No file is written, while that tool
- * shortens the indexes that it looks at. Missing are batches from before Kafka 0.11 and
- * `--remote-log-metadata-decoder`.
+ * Prints the same output as `kafka-dump-log` 4.3.1 and returns the exit code. Differences:
+ *
+ * - A one-line error replaces each Java stack trace.
+ * - No file is modified, whereas Kafka's tool trims the indexes that it reads.
+ * - Pre-0.11 message formats and `--remote-log-metadata-decoder` are not supported.
  */
 export async function dumpLogScript(
   options: DumpLogScriptOptions,
@@ -135,7 +139,7 @@ async function logOptions(options: DumpLogScriptOptions): Promise<LogScriptOptio
   }
 }
 
-/** The first decoder in this order counts, as in Apache's tool. Tables are loaded only if needed. */
+/** The precedence of the decoders matches Kafka's tool. Their schemas are loaded lazily. */
 async function topicDecoderOf(options: DumpLogScriptOptions): Promise<RecordDecoder | null> {
   const { offsetsDecoder, transactionLogDecoder, clusterMetadataDecoder, shareGroupStateDecoder } =
     options

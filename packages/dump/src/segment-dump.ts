@@ -16,7 +16,7 @@ import { unpackedBytesMax } from './script-log.ts'
 
 type WalkedBatch = Extract<WalkStep, { readonly kind: 'batch' }>
 
-/** Prints the batches of one segment, and their records if they are asked for. */
+/** Prints the batches of one segment, and their records if requested. */
 export async function dumpSegment(path: string, run: DumpRun): Promise<void> {
   const { deep, printData, fromOffset = 0 } = run.options
   const isDeep = deep === true || printData === true
@@ -110,10 +110,10 @@ function headersOf(cursor: RecordCursor): { key: string; value: string | null }[
   return headers
 }
 
-/** Returns the offset in the file's name. Snapshots, and copies under other names, may begin at any offset. */
+/** Returns the offset in the file name, or 0 for renamed files, which may start at any offset. */
 const leastOffsetOf = (path: string): number => Number(/^\d+(?=\.)/.exec(basename(path))?.[0] ?? 0)
 
-/** Coordinators and Kafka's quorum write binary records. The directory's name tells whose log it is. */
+/** Chooses a decoder by directory name, since internal topics hold binary records. */
 async function decoderFor(path: string): Promise<RecordDecoder> {
   const topicName = parsePartitionDirectoryName(basename(dirname(resolve(path))))?.topicName ?? ''
   if (!topicName.startsWith('__')) return classDecoder()

@@ -12,7 +12,7 @@ import type { DumpItem } from './dump-items.ts'
 import type { DumpRun } from './dump-run.ts'
 import { attempt } from './read-only-file.ts'
 
-/** Parses a file that lies beside the segments; null if the bytes are not such a file. */
+/** Parses an auxiliary log file. Returns null if its contents are invalid. */
 type Parse = (bytes: Uint8Array) => readonly DumpItem[] | null
 
 const parsers: readonly (readonly [RegExp, Parse])[] = [
@@ -23,14 +23,14 @@ const parsers: readonly (readonly [RegExp, Parse])[] = [
   [/^partition\.metadata$/, topicId],
 ]
 
-/** Prints one of the small files beside the segments. Returns false if the file is of another kind. */
+/** Prints an auxiliary log file, such as a checkpoint. Returns false for other file types. */
 export function dumpSmallFile(path: string, run: DumpRun): boolean {
   const parse = parsers.find(([pattern]) => pattern.test(basename(path)))?.[1]
   if (parse === undefined) return false
   const bytes = attempt(path, () => readFileSync(path))
   run.put({ kind: 'file', path, sizeBytes: bytes.length })
   const items = parse(bytes)
-  if (items === null) run.problem(path, null, 'its content or its checksum is wrong')
+  if (items === null) run.problem(path, null, 'invalid contents or checksum')
   else for (const item of items) run.put(item)
   return true
 }

@@ -1,14 +1,20 @@
 import type { Writable } from 'node:stream'
 
-/** Text goes out in pieces of this many characters: one write per line costs more than making the line. */
+/**
+ * Output is written in chunks of this many characters, since a write costs more than formatting a
+ * line.
+ */
 const pieceLength = 64 * 1024
 
-/** The reader of the output is gone, as after `| head`. The dump then ends without an error. */
+/** The output pipe was closed, as by `| head`. The dump then stops without an error. */
 export class ReaderGone extends Error {
   override readonly name = 'ReaderGone'
 }
 
-/** Collects lines for a stream. Memory stays bounded because the caller awaits `flush` while `isFull`. */
+/**
+ * Collects lines for a stream. Memory stays bounded because the caller awaits `flush` while
+ * `isFull`.
+ */
 export class TextOutput {
   #text = ''
   readonly #stream: Writable
@@ -25,7 +31,7 @@ export class TextOutput {
     this.#text += `${text}\n`
   }
 
-  /** @throws ReaderGone if the other end of a pipe is closed */
+  /** @throws OutputClosedError if the pipe is closed */
   async flush(): Promise<void> {
     if (this.#text === '') return
     const text = this.#text

@@ -53,7 +53,7 @@ const memberFields: ReadonlyMap<string, Message> = new Map<string, Message>([
   ['assignment', consumerProtocolAssignment],
 ])
 
-/** Decodes the subscriptions and assignments of consumer groups as well: they are messages within the message. */
+/** Also decodes the subscriptions and assignments that are embedded in consumer group metadata. */
 function unpackMembers(type: number, value: string): string {
   if (type !== groupMetadataType || !value.includes('"protocolType":"consumer"')) return value
   return value.replaceAll(/"(subscription|assignment)":"([^"]*)"/g, (packed, name, base64) => {
@@ -71,7 +71,7 @@ export const offsetsDecoder = coordinatorDecoder(groupMessages, unpackMembers)
 export const transactionLogDecoder = coordinatorDecoder(transactionMessages)
 export const shareGroupStateDecoder = coordinatorDecoder(shareMessages)
 
-/** Decodes the metadata log that Kafka wrote before a cluster moved to Trimaran. */
+/** Decodes a KRaft metadata log written by Apache Kafka. */
 export const clusterMetadataDecoder: RecordDecoder = (cursor, offset) => {
   try {
     return { key: null, value: metadataText(cursor) }
@@ -81,7 +81,7 @@ export const clusterMetadataDecoder: RecordDecoder = (cursor, offset) => {
   }
 }
 
-/** Apache's tool prints these. A dump ends up in bug reports, so this one does not. */
+/** Kafka's tool prints SCRAM keys. They are redacted here, because dumps end up in bug reports. */
 const scramKeys = /(,"(?:salt|storedKey|serverKey)":)"[^"]*"/g
 
 function metadataText({ bytes, valueAt, valueLength }: RecordCursor): string {

@@ -1,13 +1,19 @@
-/** Checks a command line against what its script declares, before the script does anything. */
+/** Validates a command line against the script's declared options before the script runs. */
 import { UsageError } from '@trimaran/common/tool'
 import { printNotice, type ScriptOptions } from './options.ts'
 import type { Script } from './script.ts'
 
-/** One thing that a script can do. It refuses the options that only other actions name; the rest are common to all. */
+/**
+ * One action of a script. It rejects options that only other actions list. Options that no action
+ * lists are common to all.
+ */
 export interface Action {
   readonly needs?: readonly string[]
   readonly takes?: readonly string[]
-  /** Kafka's tool takes these beside the action and drops them. The script never sees them, and the user is told. */
+  /**
+   * Options that Kafka's tool accepts with this action but ignores. They are removed, with a
+   * notice.
+   */
   readonly ignores?: readonly string[]
 }
 
@@ -24,7 +30,7 @@ export function actionOf<T extends ActionTable>(
   throw new UsageError(`Command must include exactly one action: ${dashed(names)}`)
 }
 
-/** Returns the command of the table that the one word of the command line names. */
+/** Returns the subcommand named by the single positional argument. */
 export function commandOf<T extends ActionTable>(
   options: ScriptOptions,
   commands: T,
@@ -38,7 +44,7 @@ export function commandOf<T extends ActionTable>(
   return word
 }
 
-/** Returns the one option of `names` that is given, if any. They exclude each other. */
+/** Returns whichever of the mutually exclusive options is given, if any. */
 export function atMostOneOf<const T extends string>(
   options: ScriptOptions,
   names: readonly T[],
@@ -49,7 +55,7 @@ export function atMostOneOf<const T extends string>(
   return first
 }
 
-/** Refuses what the script does not take, and says what has no effect. Returns the options that the script may see. */
+/** Rejects invalid options, prints a notice for ignored ones, and returns the effective options. */
 export function checkedOptions(script: Script, typed: ScriptOptions): ScriptOptions {
   const { actions, commands } = script
   let options = typed
@@ -71,7 +77,7 @@ export function checkedOptions(script: Script, typed: ScriptOptions): ScriptOpti
   if (options.rest.length > 0 && commands === undefined && script.takesWords !== true) {
     const words = options.rest.join(' ')
     if (script.lastValueWins === true) throw new UsageError(`unrecognized arguments: '${words}'`)
-    printNotice(`"${words}" belongs to no option, and has no effect.`)
+    printNotice(`"${words}" is not the value of any option and has no effect.`)
   }
   return options
 }
@@ -92,7 +98,7 @@ function optionsOfAction(
     each => named.includes(each) && !namedBy(action).includes(each),
   )
   if (refused !== undefined) {
-    const taken = dashed(usedBy(action)) || 'no options of its own'
+    const taken = dashed(usedBy(action)) || 'no additional options'
     throw new UsageError(
       `Option "[${refused}]" can't be used with option "[${name}]". ${title} takes ${taken}.`,
     )

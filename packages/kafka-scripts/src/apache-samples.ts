@@ -1,18 +1,18 @@
 const worker = `bootstrap.servers=localhost:9092
 
-# The form of keys and values in topics. Without schemas they are plain JSON.
+# The format of keys and values in topics. Without schemas they are plain JSON.
 key.converter=org.apache.kafka.connect.json.JsonConverter
 key.converter.schemas.enable=true
 value.converter=org.apache.kafka.connect.json.JsonConverter
 value.converter.schemas.enable=true
 
-# The REST interface asks for no password, and its connectors can read and write this machine's files.
+# The REST API has no authentication, and its connectors can read and write this machine's files.
 listeners=http://localhost:8083
 
-# Folders with more connectors, separated by commas. The connectors in libs need no entry.
+# Directories with additional connectors, separated by commas. The connectors in libs need no entry.
 #plugin.path=/opt/connectors
 
-# This shortens the start, but hides plugins that were built for releases before Kafka 3.6.
+# This speeds up startup, but hides plugins that were built for releases before Kafka 3.6.
 #plugin.discovery=service_load
 
 offset.flush.interval.ms=10000
@@ -20,11 +20,11 @@ offset.flush.interval.ms=10000
 
 const logPattern = '[%d] %p %X{connector.context}%m (%c{1})%n'
 
-/** The files of Kafka's `config` for Apache's own programs. They suit one broker on this machine. */
+/** Sample `config` files for Apache Kafka's Java programs, set up for one local broker. */
 export const apacheSamples: Readonly<Record<string, string>> = {
   'connect-standalone.properties': `# For connect-standalone.sh: one worker, whose connectors are files on its command line.
 ${worker}
-# How far the sources have read.
+# Where the offsets of source connectors are stored.
 offset.storage.file.filename=/tmp/connect.offsets
 `,
   'connect-distributed.properties': `# For connect-distributed.sh: workers with the same group.id share their connectors.
@@ -70,10 +70,10 @@ B.bootstrap.servers=localhost:9192
 A->B.enabled=true
 A->B.topics=.*
 
-# Without this line, aborted records arrive as ordinary ones.
+# Without this line, aborted records are copied as regular records.
 A.consumer.isolation.level=read_committed
 
-# The replicas of the copies, and of MirrorMaker's own topics. Make them 3 if there are three brokers.
+# Replication factors of the mirrored and internal topics. Use 3 if there are three brokers.
 replication.factor=1
 checkpoints.topic.replication.factor=1
 heartbeats.topic.replication.factor=1

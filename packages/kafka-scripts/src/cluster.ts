@@ -22,15 +22,19 @@ import { runningNodes } from './running-nodes.ts'
 import type { ScriptContext } from './script.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 
-/** The options by which the tools of all releases name the cluster. Scripts spread this into their own table. */
+/**
+ * The connection options of all Kafka releases. Scripts spread this into their own option table.
+ */
 export const clusterOptions: OptionTable = {
   'bootstrap-server': hosts('The brokers to connect to, as host:port,host:port.'),
-  'broker-list': hosts('What --bootstrap-server was called until 3.x.'),
-  zookeeper: hosts('Where Kafka 1.x and 2.x looked; the cluster on this machine is asked instead.'),
+  'broker-list': hosts('The name of --bootstrap-server before Kafka 3.x.'),
+  zookeeper: hosts(
+    'For Kafka 1.x and 2.x scripts. Connects to the cluster on this machine instead of ZooKeeper.',
+  ),
   'command-config': one('A properties file for the client.'),
 }
 
-/** An option of tools that can ask controllers instead of brokers. */
+/** For tools that can connect to controllers instead of brokers. */
 export const controllerOption: OptionTable = {
   'bootstrap-controller': {
     ...hosts('The controllers to connect to, in place of brokers.'),
@@ -38,7 +42,7 @@ export const controllerOption: OptionTable = {
   },
 }
 
-/** Returns `host:port,…` without the blanks that people type after the commas. */
+/** Normalizes `host:port,…` by removing whitespace and empty items. */
 export const tidyHosts = (text: string): string =>
   text
     .split(',')
@@ -46,15 +50,16 @@ export const tidyHosts = (text: string): string =>
     .filter(each => each !== '')
     .join(',')
 
-/** Says where a script's clients connect, and as whom. */
+/** The bootstrap servers and security settings for a script's clients. */
 export interface ScriptCluster {
   readonly bootstrapServers: string
   readonly security: ClientSecurity
 }
 
 /**
- * Returns the cluster that a script asks. With --zookeeper that is the nodes that run on this machine, since there is
- * no ZooKeeper that knows others. `settings` are all client properties that the script was given.
+ * Returns the cluster that a script connects to. With --zookeeper, it uses the nodes running on
+ * this machine, since there is no ZooKeeper to discover brokers from. `settings` holds all of the
+ * script's client properties.
  */
 export async function clusterFor(
   options: ScriptOptions,
@@ -73,7 +78,7 @@ export async function clusterFor(
   const bootstrapServers = local ?? (found || kafkaDefault)
   if (options.has('zookeeper')) {
     process.stderr.write(
-      `notice: there is no ZooKeeper; asking ${bootstrapServers}. --bootstrap-server names other brokers.\n`,
+      `notice: there is no ZooKeeper; connecting to ${bootstrapServers}. Use --bootstrap-server for other brokers.\n`,
     )
   }
   // Startup scripts create users before they start the broker, and would only see a timeout.
@@ -118,13 +123,16 @@ export function readText(path: string): string {
   }
 }
 
-/** Kafka's clients try to reach a broker for a minute. Scripts count on it: they start a broker and go on at once. */
+/**
+ * Kafka's clients retry for a minute. Scripts that start a broker and use it immediately rely on
+ * that.
+ */
 const patienceMs = 60_000
 const pauseMs = 100
 
 /**
- * Runs `work` with a client of the cluster that the options name, as soon as one of its brokers answers. `waitMs` is
- * how long that may take; a health check has 0.
+ * Waits up to `waitMs` for a broker of the selected cluster, then runs `work` with a client. Health
+ * checks pass 0.
  */
 export async function withCluster<T>(
   options: ScriptOptions,
@@ -160,8 +168,8 @@ const zookeeperAdvice =
   'on the brokers and restart them. initial.acls does the same for ACLs.'
 
 /**
- * Resolves when a broker takes connections. Fails after `waitMs`, and at once for an unknown host, a refused login or
- * a closed client.
+ * Resolves when a broker accepts connections. Fails after `waitMs`, or immediately on an unknown
+ * host, an authentication failure or a closed client.
  */
 export async function untilReached(
   client: ClusterClient,
@@ -177,7 +185,7 @@ export async function untilReached(
       const message = messageOf(error)
       const mayCome = error instanceof BrokersDownError && !client.isClosed
       if (!mayCome || performance.now() >= deadlineMs) throw error
-      if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`)
+      if (!isTold) process.stderr.write(`WARN ${message} Retrying.\n`)
       isTold = true
       await sleep(pauseMs)
     }

@@ -3,7 +3,7 @@ import { printable } from '@trimaran/common/printable'
 import { messageOf } from '@trimaran/terminal/output'
 import { reasonOf, ResponseError, type ItemStatus } from '@trimaran/admin/client'
 
-/** Exceptions of Kafka's clients whose names do not follow from those of the error codes. */
+/** Java exception names that cannot be derived from the name of the error code. */
 const exceptions: Readonly<Record<number, string>> = {
   [errorCodes.UNKNOWN_SERVER_ERROR]: 'UnknownServerException',
   [errorCodes.REQUEST_TIMED_OUT]: 'TimeoutException',
@@ -16,7 +16,7 @@ const exceptions: Readonly<Record<number, string>> = {
   [errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED]: 'TransactionalIdAuthorizationException',
 }
 
-/** The messages of Kafka's clients for error codes that come without one, as far as scripts look for them. */
+/** The Java client's default messages for the error codes that scripts commonly grep for. */
 const messages: Readonly<Record<number, string>> = {
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION]: 'This server does not host this topic-partition.',
   [errorCodes.GROUP_ID_NOT_FOUND]: 'The group id does not exist.',
@@ -25,9 +25,9 @@ const messages: Readonly<Record<number, string>> = {
     'Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.',
 }
 
-/** An error that a broker answered, with the text that scripts look for in the output. */
+/** An error code returned by a broker, with the message that Kafka's tools would print. */
 export class Refusal extends Error {
-  override readonly name = 'Refusal'
+  override readonly name = 'KafkaApiError'
   readonly errorCode: number
 
   constructor(errorCode: number, message?: string | null) {
@@ -36,7 +36,9 @@ export class Refusal extends Error {
     this.errorCode = errorCode
   }
 
-  /** The message after the exception of Kafka's clients: `org.apache.kafka.common.errors.…Exception: …`. */
+  /**
+   * The message, prefixed with the Java exception: `org.apache.kafka.common.errors.…Exception: …`.
+   */
   get asException(): string {
     const words = errorInfo(this.errorCode)
       .name.toLowerCase()

@@ -1,7 +1,10 @@
-/** `nohup` makes a program ignore SIGHUP, and Node undoes that at its start. So the shell script looks first. */
+/**
+ * Node resets the ignored SIGHUP that `nohup` sets up, so the shell wrapper detects it first and
+ * sets this variable.
+ */
 const variable = 'TRIMARAN_SCRIPT_NOHUP'
 
-/** A line of shell. The inner shell survives the signal only if it has inherited that it is ignored. */
+/** A shell snippet. The inner shell survives SIGHUP only if it inherited the signal as ignored. */
 export const nohupProbe = `{ /bin/sh -c 'kill -HUP $$'; } 2>/dev/null && export ${variable}=1`
 
 export const isUnderNohup = (): boolean => process.env[variable] === '1'

@@ -1,44 +1,49 @@
 import { UsageError } from '@trimaran/common/tool'
 
-/** Says how often an option may stand, and whether a value follows it. */
+/** Whether an option takes a value and may be repeated. */
 type Arity = 'flag' | 'one' | 'many' | 'optional'
 
-/** One option of a script of Kafka's, under the name that Kafka gives it. */
+/** One option of a Kafka script. */
 export interface ScriptOption {
   readonly arity: Arity
   readonly help: string
-  /** The option's value is a list of hosts, which people write with blanks after the commas. */
+  /** The value is a host list, which users often type with spaces after the commas. */
   readonly isHosts?: boolean
-  /** The name in one letter, as `-c` for `--config`. */
+  /** The short form, such as `-c` for `--config`. */
   readonly letter?: string
-  /** The name in other releases, as `--admin.config` for `--command-config`. */
+  /** The name in other releases, such as `--admin.config` for `--command-config`. */
   readonly alias?: string
-  /** The option is taken and changes nothing. Its help says why, and so does a notice when it is given. */
+  /**
+   * The option is accepted but ignored. Its help text explains why, and is printed as a notice when
+   * it is used.
+   */
   readonly hasNoEffect?: boolean
 }
 
 export type OptionTable = Readonly<Record<string, ScriptOption>>
 
 export const flag = (help: string): ScriptOption => ({ arity: 'flag', help })
-/** A second value is refused, unless the script says `lastValueWins`. */
+/** An option with one value. Repeating it is an error unless the script sets `lastValueWins`. */
 export const one = (help: string): ScriptOption => ({ arity: 'one', help })
 export const many = (help: string): ScriptOption => ({ arity: 'many', help })
-/** A value may follow the option. */
+/** An option whose value may be omitted. */
 export const optional = (help: string): ScriptOption => ({ arity: 'optional', help })
 export const hosts = (help: string): ScriptOption => ({ arity: 'one', help, isHosts: true })
-/** Marks an option that is taken for the sake of existing command lines: `noEffect(one('There is one thread.'))`. */
+/**
+ * Marks an option that is accepted only for compatibility: `noEffect(one('There is one thread.'))`.
+ */
 export const noEffect = (option: ScriptOption): ScriptOption => ({ ...option, hasNoEffect: true })
 
-/** Tells the user of something that is not as the command line says, and that is no reason to stop. */
+/** Prints a non-fatal notice to stderr, for example about an ignored option. */
 export function printNotice(text: string): void {
   process.stderr.write(`notice: ${text}\n`)
 }
 
-/** The options as typed, by the names of the table. It is a bug to ask for a name that the table does not have. */
+/** The parsed options, by canonical name. Reading a name that the table does not declare throws. */
 export class ScriptOptions {
   readonly #table: OptionTable
   readonly #values: ReadonlyMap<string, readonly string[]>
-  /** Arguments that belong to no option. */
+  /** The positional arguments. */
   readonly rest: readonly string[]
 
   constructor(
@@ -92,19 +97,21 @@ export class ScriptOptions {
     throw new UsageError(`--${name} must be a whole number, not "${text}".`)
   }
 
-  /** Reads an upper limit. Without the option, or with a negative number, there is none. */
+  /** Reads an upper limit. Returns Infinity if the option is missing or negative. */
   limit(name: string): number {
     const limit = this.wholeNumber(name) ?? -1
     return limit < 0 ? Infinity : limit
   }
 
-  /** Reads one of `choices`, in any letter case. Any other value is refused, the empty one too. */
+  /**
+   * Reads one of `choices`, case-insensitively. Rejects any other value, including an empty one.
+   */
   choice<const T extends string>(name: string, choices: readonly T[]): T | undefined {
     const text = this.one(name)
     if (text === undefined) return undefined
     const found = choices.find(each => each.toLowerCase() === text.toLowerCase())
     if (found !== undefined) return found
-    throw new UsageError(`--${name} is one of ${choices.join(', ')}, not "${text}".`)
+    throw new UsageError(`--${name} must be one of ${choices.join(', ')}, not "${text}".`)
   }
 
   /** Returns the items of a list such as `a, b`; those of all lists if the option is repeated. */
@@ -122,8 +129,8 @@ export class ScriptOptions {
 }
 
 /**
- * Reads a command line as Kafka's tools do: `--topic x`, `--topic=x`, `-topic x`, and names cut short as long as they
- * are unambiguous.
+ * Parses a command line as Kafka's tools do: `--topic x`, `--topic=x`, `-topic x`, and unambiguous
+ * abbreviations.
  */
 export function parseOptions(table: OptionTable, args: readonly string[]): ScriptOptions {
   const values = new Map<string, string[]>()
@@ -163,10 +170,13 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
   return new ScriptOptions(table, values, rest)
 }
 
-/** Kafka's tools drop the value of a flag, and so execute after `--execute=false`. Here that means what it says. */
+/**
+ * Kafka's tools ignore a flag's value, so `--execute=false` executes. These scripts honor the
+ * value.
+ */
 function isSwitchedOn(name: string, value = 'true'): boolean {
   const word = value.toLowerCase()
-  if (word === 'false') printNotice(`--${name}=${value} counts as if --${name} were not given.`)
+  if (word === 'false') printNotice(`--${name}=${value} is the same as omitting --${name}.`)
   else if (word !== 'true') printNotice(`--${name} takes no value; "${value}" has no effect.`)
   return word !== 'false'
 }
@@ -189,7 +199,7 @@ function nameOf(table: OptionTable, word: string): string {
   if (name === undefined) throw new UsageError(`${word} is not a recognized option`)
   if (others.length === 0) return name
   const all = [name, ...others].map(each => `--${each}`)
-  throw new UsageError(`--${word} may be ${all.join(', ')}`)
+  throw new UsageError(`--${word} is ambiguous: it may be ${all.join(', ')}`)
 }
 
 export function optionsHelp(table: OptionTable): string {

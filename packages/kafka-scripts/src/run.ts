@@ -5,17 +5,17 @@ import { flag, optionsHelp, parseOptions } from './options.ts'
 import { scripts } from './table.ts'
 import { messageOf, printStack } from '@trimaran/terminal/output'
 
-/** Kafka's tools end with 1 whatever went wrong. */
+/** Kafka's tools exit with 1 on every kind of failure. */
 const failed = 1
 /** The release whose options and output the scripts follow. */
 const kafkaRelease = '4.3.1'
 
-/** Carries out one of Kafka's scripts; the result is the exit code. */
+/** Runs one of Kafka's scripts and returns its exit code. */
 export async function runScript(called: string, args: readonly string[]): Promise<number> {
   const name = called.replace(/\.sh$/, '')
   const load = Object.hasOwn(scripts, name) ? scripts[name] : undefined
   if (load === undefined) {
-    process.stderr.write(`${called} is not one of Kafka's scripts. There are:\n`)
+    process.stderr.write(`${called} is not one of Kafka's scripts. Available scripts:\n`)
     process.stderr.write(`${Object.keys(scripts).toSorted().join('\n')}\n`)
     return failed
   }
@@ -23,7 +23,7 @@ export async function runScript(called: string, args: readonly string[]): Promis
   const script = await load()
   const table = {
     ...script.options,
-    help: flag('Print this.'),
+    help: flag('Print this help.'),
     version: flag('Print the version.'),
   }
   try {

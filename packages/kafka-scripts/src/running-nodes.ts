@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { processFields } from '@trimaran/local-cluster/processes/state'
 
-/** What scripts know of a node that kafka-server-start or a container has started on this machine. */
+/** A node that kafka-server-start or a container entrypoint started on this machine. */
 export interface RunningNode {
   readonly pid: number
   readonly nodeId: number
@@ -23,17 +23,19 @@ export interface RunningNode {
   readonly isBroker: boolean
   /** A client on this machine reaches the node at this address. */
   readonly bootstrapServer: string
-  /** A client needs TLS or a login at that address. Earlier releases do not say. */
+  /** True if that address requires TLS or SASL. Earlier releases omit this field. */
   readonly isSecured?: boolean
   /** Other nodes reach the node at this address. */
   readonly nodeAddress: string
-  /** The zookeeper.connect of the node's settings, if they come from the time of ZooKeeper. */
+  /** The node's zookeeper.connect, if it has a ZooKeeper-mode configuration. */
   readonly zookeeper: string | null
-  /** The node has met the others at that ZooKeeper. Earlier releases do not say. */
+  /**
+   * True if the node discovered its peers through that ZooKeeper. Earlier releases omit this field.
+   */
   readonly hasMet?: boolean
 }
 
-/** Identifies a process. Its id alone does not, since the system uses ids again. */
+/** Identifies a process. The pid alone is not enough, since pids are reused. */
 interface ProcessName {
   readonly pid: number
   readonly startedAt: string
@@ -44,35 +46,35 @@ interface Entry extends RunningNode, ProcessName {}
 const directory = (): string => join(tmpdir(), 'trimaran-nodes')
 const fileOf = (pid: number): string => join(directory(), `${pid}.json`)
 
-/** Tells the scripts on this machine that a node runs in this process, until it ends. */
+/** Registers this process's node until it exits, so that scripts on this machine can find it. */
 export function announceNode(node: RunningNode): void {
   try {
     makeDirectory()
     const entry: Entry = { ...node, startedAt: startOf(node.pid) }
     renameSync(draft(entry), fileOf(node.pid))
   } catch {
-    // On a read-only file system the node serves all the same, and the scripts need --bootstrap-server.
+    // On a read-only file system the node still runs, but scripts need --bootstrap-server.
     return
   }
   process.once('exit', () => rmSync(fileOf(node.pid), { force: true }))
 }
 
-/** Writes a file under another name first: others may read it at any moment, so it has to be complete. */
+/** Writes a temporary file, so that the caller can publish it atomically. */
 function draft(content: ProcessName): string {
   const path = join(directory(), `${content.pid}.draft`)
   writeFileSync(path, `${JSON.stringify(content)}\n`, { mode: 0o644 })
   return path
 }
 
-/** The directory has the mode of /tmp: every user may announce nodes, and take back only their own. */
+/** Uses the sticky mode of /tmp: any user can register nodes, but remove only their own. */
 function makeDirectory(): void {
   mkdirSync(directory(), { recursive: true })
   if (statSync(directory()).uid === process.getuid?.()) chmodSync(directory(), 0o1777)
 }
 
 /**
- * Returns true if this process begins the cluster of that name, false while another one does. Of nodes that are started
- * at the same moment exactly one must be the first.
+ * Returns true if this process should bootstrap the named cluster, and false if another one is
+ * doing so. A lock file ensures that exactly one of several concurrently starting nodes does.
  */
 export function isFirst(cluster: string): boolean {
   const name = createHash('sha256').update(cluster).digest('hex').slice(0, 16)
@@ -89,7 +91,7 @@ export function isFirst(cluster: string): boolean {
     process.once('exit', () => rmSync(file, { force: true }))
     return true
   } catch (error) {
-    // If this node cannot write the file, no other one can have done so.
+    // If the directory is not writable, no other node can hold the lock either.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') return true
   }
   const holder = readEntry(file)
@@ -98,7 +100,7 @@ export function isFirst(cluster: string): boolean {
   return false
 }
 
-/** Returns the nodes that run. The files of killed ones are deleted. */
+/** Returns the running nodes, and deletes the files of dead ones. */
 export function runningNodes(): RunningNode[] {
   const found: RunningNode[] = []
   for (const name of filesIn(directory())) {
@@ -118,7 +120,7 @@ function readEntry(file: string): Entry | null {
   }
 }
 
-/** The system gives the id of a dead process to another one sooner or later, so the start time counts, too. */
+/** Also compares the start time, because pids are reused. */
 function isAlive({ pid, startedAt }: ProcessName): boolean {
   try {
     process.kill(pid, 0)
@@ -128,7 +130,10 @@ function isAlive({ pid, startedAt }: ProcessName): boolean {
   return startOf(pid) === startedAt
 }
 
-/** Trusts a file only if it belongs to the owner of the process: nobody may have another user's process stopped. */
+/**
+ * Trusts a file only if it belongs to the process's owner, so that a forged file cannot get another
+ * user's process killed.
+ */
 function isTrusted(file: string, pid: number): boolean {
   try {
     const { uid } = statSync(file)
@@ -156,5 +161,5 @@ function filesIn(path: string): string[] {
   }
 }
 
-/** Returns when a process was started, in the kernel's clock; empty where there is no /proc. */
+/** Returns the start time of a process in clock ticks, or an empty string without /proc. */
 const startOf = (pid: number): string => processFields(pid)[19] ?? ''

@@ -1,16 +1,16 @@
 import { apacheSamples } from './apache-samples.ts'
 
-/** The files of Kafka's `config` that tutorials edit, with the settings that they look for. */
+/** Samples of the files in Kafka's `config` directory, with the settings that tutorials edit. */
 export const sampleFiles: Readonly<Record<string, string>> = {
-  'server.properties': `# The settings of one node. Every key of Kafka is understood; docs/reference/configs.md has the rest.
+  'server.properties': `# The settings of one node. All Kafka config keys are accepted; see docs/reference/configs.md.
 
 # Each node of a cluster has its own id. It cannot change once there is data.
 broker.id=0
 
-# Where clients connect. Without a host: every address of this machine.
+# Where clients connect. Omit the host to listen on all interfaces.
 #listeners=PLAINTEXT://:9092
 
-# What clients are told to connect to; the listeners, unless it is set.
+# The address advertised to clients. Defaults to the value of listeners.
 #advertised.listeners=PLAINTEXT://your.host.name:9092
 
 num.network.threads=3
@@ -19,7 +19,7 @@ socket.send.buffer.bytes=102400
 socket.receive.buffer.bytes=102400
 socket.request.max.bytes=104857600
 
-# Where the data is.
+# The data directory.
 log.dirs=/tmp/kafka-logs
 
 num.partitions=1
@@ -33,7 +33,7 @@ log.retention.hours=168
 log.segment.bytes=1073741824
 log.retention.check.interval.ms=300000
 
-# There is no ZooKeeper. Nodes on one machine that name the same address here form one cluster.
+# There is no ZooKeeper. Nodes on one machine with the same value here form one cluster.
 zookeeper.connect=localhost:2181
 zookeeper.connection.timeout.ms=18000
 

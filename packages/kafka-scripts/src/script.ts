@@ -1,22 +1,30 @@
 import type { ActionTable } from './actions.ts'
 import type { OptionTable, ScriptOptions } from './options.ts'
 
-/** One of the programs in Kafka's `bin`, carried out by Trimaran. */
+/** Trimaran's implementation of a script in Kafka's `bin` directory. */
 export interface Script {
-  /** Says in one line what the program is for. */
+  /** A one-line description for --help. */
   readonly purpose: string
   readonly options: OptionTable
-  /** What the script can do, by the option that asks for it, as `--list` does. */
+  /** The actions that are selected by an option, such as `--list`. */
   readonly actions?: ActionTable
-  /** The same for scripts that are asked with a word, as in `kafka-cluster.sh cluster-id`. */
+  /** The actions that are selected by a subcommand, as in `kafka-cluster.sh cluster-id`. */
   readonly commands?: ActionTable
-  /** Kafka's tool parses with argparse4j, which keeps the last of repeated values. The other tools refuse them. */
+  /**
+   * True if Kafka's tool uses argparse4j, which keeps the last value of a repeated option. Other
+   * tools reject repeats.
+   */
   readonly lastValueWins?: boolean
-  /** The script reads the arguments that belong to no option. */
+  /** True if the script takes positional arguments. */
   readonly takesWords?: boolean
-  /** This is true if the arguments are not parsed: they are another program's, or have no effect. */
+  /**
+   * True if the arguments are not parsed, because they are passed to another program or ignored.
+   */
   readonly takesAnything?: boolean
-  /** Resolves to the exit code; undefined is 0. Kafka's tools end with 1 whatever went wrong. */
+  /**
+   * Resolves to the exit code; undefined means 0. Kafka's tools exit with 1 on every kind of
+   * failure.
+   */
   readonly run: (options: ScriptOptions, context: ScriptContext) => Promise<number | void>
 }
 

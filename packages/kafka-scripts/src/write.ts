@@ -10,8 +10,8 @@ import { scripts } from './table.ts'
 const executable = 0o755
 
 /**
- * Writes Kafka's scripts into a directory, with and without `.sh`, as Apache and Confluent name them. A directory `bin`
- * gets a `config` beside it, with the files that tutorials edit, unless they are there.
+ * Writes Kafka's scripts to a directory, both with `.sh` (Apache) and without (Confluent). If the
+ * directory is named `bin`, missing sample configs are written to a sibling `config`.
  */
 export function writeScripts(directory: string): void {
   try {
@@ -37,19 +37,20 @@ function writeSamples(directory: string): void {
     const path = join(directory, name)
     if (!existsSync(path)) writeFileSync(path, text)
   }
-  printLine(`Their settings are in ${directory}.`)
+  printLine(`Sample configs are in ${directory}.`)
 }
 
 /**
- * An upgrade of Homebrew or nvm removes the Node of today, and `npx` may empty the cache that holds the program. The
- * script then looks on the PATH and in the project around it. It never asks npm, which would fetch whatever has our name.
+ * Returns the shell wrapper of a script. A Homebrew or nvm upgrade can remove the current Node, and
+ * `npx` can clear the cache that holds Trimaran, so the wrapper falls back to the enclosing project
+ * and the PATH. It never runs npm, which would install any package with this name.
  */
 function wrapper(name: string): string {
   const program = resolve(process.argv[1] ?? '')
   const isThere = statSync(program, { throwIfNoEntry: false })?.isFile() === true
-  if (!isThere) throw new Error(`${program} is not there`)
+  if (!isThere) throw new Error(`${program} does not exist`)
   return `#!/bin/sh
-# Kafka's ${name}, carried out by Trimaran.
+# Kafka's ${name}, implemented by Trimaran.
 TRIMARAN_SCRIPT_DIRECTORY=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
 export TRIMARAN_SCRIPT_DIRECTORY
 ${nohupProbe}

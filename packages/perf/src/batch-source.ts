@@ -6,21 +6,24 @@ export interface LoadBatch {
   readonly recordCount: number
   readonly payloadBytes: number
   readonly sizeBytes: number
-  /** If this is null, `body` is the whole batch, encoded for this one sequence. */
+  /** If null, `body` is the complete batch, already encoded with its sequence number. */
   readonly prepared: PreparedBatch | null
   readonly body: Buffer
-  /** When each of its records was due; null without a schedule. */
+  /** The scheduled send time of each record, or null if the rate is unlimited. */
   readonly dueMs: readonly number[] | null
 }
 
 export interface BatchSource {
-  /** Returns null if there is nothing to send now. `at` is the position in the producer's list of partitions. */
+  /**
+   * Returns null if there is nothing to send now. `at` is the position in the producer's list of
+   * partitions.
+   */
   take(at: number, sequence: number, nowMs: number): LoadBatch | null
   readonly isDone: boolean
   stop(): void
 }
 
-/** Gives prepared batches in turn, as fast as they are taken, until there were `records`. */
+/** Cycles through prepared batches at an unlimited rate until `records` records have been taken. */
 export class PreparedSource implements BatchSource {
   readonly #batches: readonly LoadBatch[]
   readonly #rest: (recordCount: number) => PreparedBatch
@@ -65,13 +68,13 @@ const loadBatch = (prepared: PreparedBatch): LoadBatch => ({
 })
 
 export interface ScheduleOptions {
-  /** When the first record is due, counted from the beginning. */
+  /** The delay before the first record. */
   readonly phaseMs: number
-  /** This much time lies between two records of this producer. */
+  /** The interval between this producer's records. */
   readonly intervalMs: number
   readonly records: number
   readonly values: readonly Buffer[]
-  /** Makes the value of a record, instead of `values` in turn. */
+  /** Generates each record's value, instead of cycling through `values`. */
   readonly recordOf?: ((dueMs: number) => Buffer) | undefined
   readonly identity: ProducerIdentity
   readonly compression: Compression
@@ -81,10 +84,13 @@ export interface ScheduleOptions {
   readonly partitioner: 'sticky' | 'round-robin'
 }
 
-/** As with Kafka's buffer.memory, the schedule stands still while more bytes wait. Latencies go on counting. */
+/**
+ * Like Kafka's buffer.memory: scheduling pauses while this many bytes are queued. The pause counts
+ * toward latency.
+ */
 const waitingBytesMax = 32 * 1024 * 1024
 
-/** If there is no room for what is due, the schedule looks again after this time. */
+/** How long to wait before rechecking a full buffer. */
 const fullPauseMs = 5
 
 interface Queue {
@@ -93,7 +99,9 @@ interface Queue {
   bytes: number
 }
 
-/** Records that are due at set times, wait in the batch of their partition, and are encoded when it is sent. */
+/**
+ * Generates records at a fixed rate and queues them per partition. Batches are encoded when sent.
+ */
 export class ScheduledSource implements BatchSource {
   readonly #options: ScheduleOptions
   readonly #queues: readonly Queue[]
@@ -126,7 +134,10 @@ export class ScheduledSource implements BatchSource {
     this.#startMs = nowMs + this.#options.phaseMs
   }
 
-  /** Puts what is due into the queues; returns when to look again: the next record, or the end of a linger. */
+  /**
+   * Queues the records that are due. Returns the next wake-up time: the next record or linger
+   * expiry.
+   */
   advance(nowMs: number): number {
     const { intervalMs, values, recordOf } = this.#options
     let dueMs = this.#startMs + this.#scheduled * intervalMs

@@ -14,7 +14,7 @@ import type { CheckedConsume } from './options.ts'
 import { Tally, type Beat } from './tally.ts'
 import { sharesOf, type Membership, type Share, type Work, type WorkOutcome } from './work.ts'
 
-/** One consumer that reads by assignment, or this thread's members of a group. */
+/** One consumer with a direct assignment, or this thread's share of the group members. */
 export class ConsumeWork implements Work {
   readonly done: Promise<void>
   readonly #options: CheckedConsume
@@ -27,7 +27,7 @@ export class ConsumeWork implements Work {
   #consumer: LoadConsumer | null = null
   #settings: FetchSettings | null = null
   #stop: NodeJS.Timeout | null = null
-  /** Where the logs ended when reading began, by topic and partition. */
+  /** The end offsets at the start of the run, by topic and partition. */
   #ends: Map<string, number> | null = null
 
   constructor(options: CheckedConsume, share: Share, tell: (membership: Membership) => void) {
@@ -83,7 +83,10 @@ export class ConsumeWork implements Work {
     return found
   }
 
-  /** A reader goes on here if retention or a request has deleted its next records. */
+  /**
+   * Returns the offset to resume from after retention or DeleteRecords has removed the next
+   * records.
+   */
   async #resetOffset({ topic: { topic }, partition }: FetchPosition): Promise<number> {
     const timestamp = this.#options.fromBeginning ? earliest : latest
     const offsets = await listOffsets(this.#cluster.client, topic, [partition], timestamp)
@@ -168,7 +171,7 @@ export class ConsumeWork implements Work {
     for (const member of this.#members) member.formed()
   }
 
-  /** The measured time begins here. */
+  /** Starts the measurement window. */
   #begin(): void {
     if (this.#stop !== null) return
     this.#tally.fromMs = performance.now()
@@ -187,7 +190,7 @@ export class ConsumeWork implements Work {
   tick(nowMs: number): void {
     this.#consumer?.checkTimeouts(nowMs)
     for (const member of this.#members) member.checkTimeouts(nowMs)
-    // Members without partitions and partitions without records complete no fetch that would show the end.
+    // Idle members and empty partitions never trigger the end check in `#read`.
     if (this.#members.length > 0 && this.#isAtEnd()) this.#settle.resolve()
   }
 

@@ -8,7 +8,7 @@ import type { Assignment } from './serve.ts'
 import type { Membership, WorkCommand, WorkMessage, WorkOutcome } from './work.ts'
 
 const progressMs = 1000
-/** Closing sockets and leaving a group takes less; a thread that needs longer is ended. */
+/** How long a worker has to close its sockets and leave its group before it is terminated. */
 const farewellMs = 2000
 
 export interface CrewResult {
@@ -24,12 +24,15 @@ interface Thread {
   readonly done: PromiseWithResolvers<void>
   readonly exited: Promise<void>
   beat: Beat | null
-  /** This is true if the thread has been asked for a beat and has not answered. */
+  /** True while a progress request to this thread is outstanding. */
   owesBeat: boolean
   isDone: boolean
 }
 
-/** The threads of one load. They start together, report once a second, and end together. */
+/**
+ * The worker threads of one load test. They start together, report once a second, and stop
+ * together.
+ */
 export class Crew {
   readonly #options: LoadOptions
   readonly #threads: readonly Thread[]
@@ -79,7 +82,7 @@ export class Crew {
     }
     worker.on('message', (message: WorkMessage) => this.#hear(thread, message, fail))
     worker.on('error', error => fail(error instanceof Error ? error : new Error(String(error))))
-    worker.on('exit', () => fail(new Error('a thread of the load ended early')))
+    worker.on('exit', () => fail(new Error('a load generator thread exited unexpectedly')))
     return thread
   }
 
@@ -111,7 +114,7 @@ export class Crew {
     }
   }
 
-  /** Reports progress when every thread has answered. */
+  /** Reports progress once every thread has responded. */
   #beat(thread: Thread, beat: Beat): void {
     const isAwaited = thread.owesBeat
     thread.beat = beat

@@ -13,14 +13,16 @@ import type { Share, Work, WorkOutcome } from './work.ts'
 const readTimeoutMs = 10_000
 const timeAt = 8
 
-/** Produces records and reads them back in the same thread, so that both times are of one clock. */
+/**
+ * Produces and consumes records in the same thread, so that both timestamps come from one clock.
+ */
 export class EndToEndWork implements Work {
   readonly done: Promise<void>
   readonly #options: CheckedEndToEnd
   readonly #produce: ProduceWork
   readonly #tally = new Tally()
   readonly #settle: PromiseWithResolvers<void>
-  /** Each value begins with this mark of the run, followed by the time at which it was due. */
+  /** Each value starts with this random run id, followed by its scheduled send time. */
   readonly #mark = randomBytes(timeAt)
   #consumer: LoadConsumer | null = null
   #isProduced = false
@@ -85,7 +87,7 @@ export class EndToEndWork implements Work {
     await this.#consumer.open()
   }
 
-  /** Counts a record, unless it lacks the mark of this run. */
+  /** Counts a record if it belongs to this run. */
   #read(bytes: Uint8Array, at: number, length: number): void {
     if (length < stampBytes) return
     for (let index = 0; index < timeAt; index++) if (bytes[at + index] !== this.#mark[index]) return

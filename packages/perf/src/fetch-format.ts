@@ -13,10 +13,10 @@ import {
 import { ConnectionError } from '@trimaran/client'
 import type { Caller } from './raw-socket.ts'
 
-/** Kafka serves this version since 2.7; earlier brokers have other headers. */
+/** The first flexible Fetch version (Kafka 2.7). Earlier versions have different headers. */
 export const fetchVersionMin = 12
 const topicIdVersion = 13
-/** The replica's id is a tag from here on, which a consumer leaves out. */
+/** From this version on, the replica id is a tagged field, which consumers omit. */
 const replicaTagVersion = 15
 const correlationIdAt = 8
 
@@ -25,7 +25,7 @@ export interface FetchTopic {
   readonly topicId: string
 }
 
-/** A partition that is read: where the next record is, and the end of the log when last seen. */
+/** The fetch position and last known high watermark of a partition. */
 export interface FetchPosition {
   readonly topic: FetchTopic
   readonly partition: number
@@ -42,7 +42,10 @@ export interface FetchSettings extends Caller {
   readonly partitionMaxBytes: number
 }
 
-/** A fetch request for fixed partitions. Each use writes only the correlation id and the offsets anew. */
+/**
+ * A reusable Fetch request for fixed partitions. Each use rewrites only the correlation id and
+ * offsets.
+ */
 export class FetchRequest {
   readonly bytes: Buffer
   readonly #positions: readonly FetchPosition[]
@@ -63,7 +66,7 @@ export class FetchRequest {
     writer.int32(settings.minBytes)
     writer.int32(settings.maxBytes)
     writer.int8(0)
-    // Id 0 and epoch −1 ask for no fetch session.
+    // Session id 0 and epoch −1 disable fetch sessions.
     writer.int32(0)
     writer.int32(-1)
     const topics = [...Map.groupBy(positions, position => position.topic)]
@@ -94,7 +97,10 @@ export class FetchRequest {
     setInt32(this.bytes, 0, this.bytes.length - 4)
   }
 
-  /** Call this only after the last answer: until then the socket may hold these bytes. */
+  /**
+   * Call only after the previous response has arrived: until then the socket may still use the
+   * buffer.
+   */
   renew(correlationId: number): Buffer {
     setInt32(this.bytes, correlationIdAt, correlationId)
     this.#positions.forEach((position, index) =>
@@ -112,30 +118,34 @@ export interface FetchedBatch {
   readonly sizeBytes: number
 }
 
-/** Names a topic as answers do: by its id, or by its name before version 13. */
+/** Identifies a topic as responses do: by id, or by name before version 13. */
 export const topicKey = (version: number, { topic, topicId }: FetchTopic): string =>
   version >= topicIdVersion ? topicId : topic
 
 export interface FetchEvents {
-  /** This is called for each partition of an answer, before its batches. */
+  /** Called for each partition of a response, before its batches. */
   readonly onPartition: (topic: string, partition: number, highWatermark: number) => void
   readonly onError: (topic: string, partition: number, errorCode: number) => void
-  /** Takes a batch that has arrived in full, and returns the first offset in it that is new. */
+  /**
+   * Called when a batch has fully arrived. Returns the first offset that has not been consumed yet.
+   */
   readonly onBatch: (batch: FetchedBatch) => number
   readonly onEnd: (correlationId: number, errorCode: number, throttleMs: number) => void
 }
 
-/** The fields between two batches take less than this; otherwise the bytes are no answer to a fetch. */
+/**
+ * The limit on the size of the fields between two batches. Anything larger is a malformed response.
+ */
 const fieldsBytesMax = 64 * 1024
-/** How much of a new piece is copied to complete fields that began in an earlier one; more if that is too little. */
+/** How many bytes of a new chunk are copied at a time to complete fields that span chunks. */
 const pieceBytes = 1024
 
-/** Thrown when a field is cut off and needs more bytes. One object serves for all, since it is not a failure. */
-const cutOff = new Error('cut off')
+/** Thrown when a field needs more bytes. It is only control flow, so one instance is reused. */
+const cutOff = new Error('incomplete field')
 
 /**
- * Reads answers to fetches piece by piece, as they arrive. It reads the fields around the batches and the head of each
- * batch, and skips the records, so that they are never copied or put together.
+ * A streaming parser for Fetch responses. It reads the surrounding fields and each batch header,
+ * and skips the records, so that they are never copied or reassembled.
  */
 export class FetchParser {
   readonly #version: number
@@ -144,12 +154,12 @@ export class FetchParser {
   #bytes: Buffer = Buffer.alloc(0)
   #at = 0
   #end = 0
-  /** The beginning of fields whose end is still to come. */
+  /** Buffers the start of fields that continue in the next chunk. */
   readonly #rest = Buffer.allocUnsafeSlow(fieldsBytesMax)
   #restBytes = 0
   /** Bytes to be skipped before the next step. */
   #skip = 0
-  /** A batch whose head was read. It is reported when the rest has been skipped. */
+  /** The batch whose header has been read. It is reported once its records have been skipped. */
   #arriving: FetchedBatch | null = null
   #correlationId = 0
   #errorCode = 0
@@ -167,10 +177,11 @@ export class FetchParser {
   push(bytes: Buffer, end: number): void {
     let at = 0
     while (this.#restBytes > 0) {
-      // Read fields that began in an earlier piece from a copy, together with a little of this piece.
+      // Parse fields that span chunks from a copy, extended with the start of this chunk.
       const kept = this.#restBytes
       const added = Math.min(end - at, pieceBytes, fieldsBytesMax - kept)
-      if (added === 0 && at < end) throw new ConnectionError('an answer to a fetch has no end')
+      if (added === 0 && at < end)
+        throw new ConnectionError('malformed Fetch response: a field is too long')
       bytes.copy(this.#rest, kept, at, at + added)
       this.#restBytes = 0
       const readTo = this.#read(this.#rest, 0, kept + added, kept)
@@ -187,12 +198,16 @@ export class FetchParser {
     }
     const readTo = this.#read(bytes, at, end, end)
     const left = end - readTo
-    if (left > fieldsBytesMax) throw new ConnectionError('an answer to a fetch has no end')
+    if (left > fieldsBytesMax)
+      throw new ConnectionError('malformed Fetch response: a field is too long')
     bytes.copy(this.#rest, 0, readTo, end)
     this.#restBytes = left
   }
 
-  /** Reads whole steps until it is past `enough`, or cut off; returns where the next step begins. */
+  /**
+   * Runs parser steps until it reaches `enough` or runs out of bytes. Returns where the next step
+   * starts.
+   */
   #read(bytes: Buffer, from: number, end: number, enough: number): number {
     this.#bytes = bytes
     this.#at = from
@@ -247,7 +262,7 @@ export class FetchParser {
       const byte = this.#int8()
       value += (byte & 0x7f) * 2 ** shift
       if (byte < 0x80) return value
-      if (shift > 28) throw new ConnectionError('an answer to a fetch has no end')
+      if (shift > 28) throw new ConnectionError('malformed Fetch response: a field is too long')
     }
   }
 
@@ -313,7 +328,7 @@ export class FetchParser {
     const bytes = this.#bytes
     const sizeBytes = int32At(bytes, at + 8) + 12
     if (sizeBytes < BATCH_OVERHEAD)
-      throw new ConnectionError('an answer to a fetch has a batch without records')
+      throw new ConnectionError('malformed Fetch response: a batch is shorter than its header')
     if (sizeBytes <= this.#recordsLeft) {
       const baseOffset = int32At(bytes, at) * 4294967296 + uint32At(bytes, at + 4)
       const isControl = ((bytes[at + attributesAt + 1] as number) & controlBit) !== 0

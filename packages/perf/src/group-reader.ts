@@ -17,13 +17,16 @@ export interface GroupReaderOptions extends Caller {
   readonly consumerOf: (positions: readonly FetchPosition[]) => LoadConsumer
 }
 
-/** How often a member looks whether the group wants it to join again. */
+/** How often a member checks whether it must rejoin. */
 const rejoinCheckMs = 20
 
-/** A member of a group. It reads its partitions once the group has formed, and commits when it gives them up. */
+/**
+ * A group member that starts fetching once the group has formed, and commits when its partitions
+ * are revoked.
+ */
 export class GroupReader {
   readonly #options: GroupReaderOptions
-  /** Each member has its own client, since it waits on its connection while the group forms. */
+  /** Each member needs its own client, since JoinGroup blocks the connection. */
   readonly #client: ClusterClient
   readonly #member: GroupMember
   #consumer: LoadConsumer | null = null
@@ -40,7 +43,7 @@ export class GroupReader {
     this.#member = new GroupMember(this.#client, group, topics)
   }
 
-  /** Returns null while the member does not read yet. */
+  /** Null until the member starts fetching. */
   get positions(): readonly FetchPosition[] | null {
     return this.#consumer?.positions ?? null
   }
@@ -58,7 +61,7 @@ export class GroupReader {
     this.#consumer?.checkTimeouts(nowMs)
   }
 
-  /** Takes one step at a time: joins again if the group wants it, and reads if the group has formed. */
+  /** Rejoins if necessary and starts fetching once the group has formed. Calls never overlap. */
   #look(): void {
     if (this.#isClosed || this.#working !== null) return
     if (this.#check !== null) clearTimeout(this.#check)

@@ -1,4 +1,4 @@
-/** Buckets per power of two: each is at most 1/128 of its values wide. */
+/** Buckets per power of two, so that a bucket's width is at most 1/128 of its values. */
 const subBuckets = 128
 const subBits = 7
 /** Below this, every microsecond has a bucket of its own. */
@@ -7,7 +7,7 @@ const exactMicros = 2 * subBuckets
 const microsMax = 2 ** 31 - 1
 const bucketCount = exactMicros + (31 - (subBits + 1)) * subBuckets
 
-/** A histogram as threads send it to each other. */
+/** The serializable form of a histogram, for passing between threads. */
 export interface HistogramData {
   readonly buckets: Float64Array
   readonly count: number
@@ -15,7 +15,7 @@ export interface HistogramData {
   readonly maxMs: number
 }
 
-/** A summary of many latencies. */
+/** The count, average, percentiles and maximum of a set of latencies. */
 export interface LatencySummary {
   readonly count: number
   readonly averageMs: number
@@ -32,7 +32,7 @@ function bucketOf(micros: number): number {
   return exactMicros + (shift - 1) * subBuckets + (micros >>> shift) - subBuckets
 }
 
-/** Returns the middle of a bucket: half its width off at most. */
+/** Returns the midpoint of a bucket, so the error is at most half its width. */
 function microsOf(bucket: number): number {
   if (bucket < exactMicros) return bucket
   const shift = Math.floor((bucket - exactMicros) / subBuckets) + 1
@@ -40,7 +40,10 @@ function microsOf(bucket: number): number {
   return low + (2 ** shift - 1) / 2
 }
 
-/** Holds any number of latencies in 25 KiB. The buckets are log-linear, and percentiles are at most 0.4 % off. */
+/**
+ * Holds any number of latencies in 25 KiB. The buckets are log-linear, and percentiles are at most
+ * 0.4 % off.
+ */
 export class LatencyHistogram {
   readonly #buckets = new Float64Array(bucketCount)
   #count = 0

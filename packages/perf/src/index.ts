@@ -1,4 +1,7 @@
-/** The load generator works with any Kafka cluster. It uses raw connections, prepared batches and threads. */
+/**
+ * The load generator works with any Kafka cluster. It uses raw connections, prepared batches and
+ * threads.
+ */
 export { LatencyHistogram } from './histogram.ts'
 export type { HistogramData, LatencySummary } from './histogram.ts'
 export type {

@@ -1,12 +1,15 @@
 export interface LeaderSearchOptions {
   readonly backoffMs: number
   readonly refresh: () => Promise<void>
-  /** Connects to the current leaders, and goes on. */
+  /** Connects to the current leaders and resumes the load. */
   readonly refreshed: () => Promise<void>
   readonly onFatal: (error: Error) => void
 }
 
-/** Asks for the current leaders a little after a connection broke or a request failed; one search at a time. */
+/**
+ * Refreshes the leader metadata after a backoff when a connection or request fails. Refreshes never
+ * overlap.
+ */
 export class LeaderSearch {
   readonly #options: LeaderSearchOptions
   #pause: NodeJS.Timeout | null = null
@@ -17,7 +20,7 @@ export class LeaderSearch {
     this.#options = options
   }
 
-  /** Returns true during the pause, before the cluster is asked. */
+  /** True during the backoff before a refresh. */
   get isPausing(): boolean {
     return this.#pause !== null
   }

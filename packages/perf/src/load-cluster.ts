@@ -8,7 +8,7 @@ import type { Caller } from './raw-socket.ts'
 
 const nowhere: Layout = { leaders: new Map(), addresses: new Map() }
 
-/** What a thread of a load knows of the cluster: leaders, addresses and api versions. */
+/** A worker thread's cached cluster metadata: leaders, addresses and API versions. */
 export class LoadCluster {
   readonly client: ClusterClient
   readonly #layouts = new Map<string, Layout>()
@@ -44,7 +44,10 @@ export class LoadCluster {
     return [...this.layout(topic).leaders.keys()].toSorted((a, b) => a - b)
   }
 
-  /** @throws ClientError if the topic lacks one of the partitions, which are all of its own by default */
+  /**
+   * Validates and returns the partitions, by default all of the topic's.
+   * @throws ClientError if a partition does not exist
+   */
   chosenPartitions(
     topic: string,
     partitions: readonly number[] = this.partitions(topic),
@@ -60,7 +63,7 @@ export class LoadCluster {
     return partitions
   }
 
-  /** Several producers that ask at once share one answer. */
+  /** Concurrent callers share one Metadata request. */
   refresh(): Promise<void> {
     this.#refreshing ??= this.#ask().finally(() => (this.#refreshing = null))
     return this.#refreshing
@@ -80,13 +83,13 @@ export class LoadCluster {
     }
   }
 
-  /** Returns the highest version that both sides speak. */
+  /** Returns the highest API version that both sides support. */
   async version(definition: Api, min: number): Promise<number> {
     const broker = await this.client.anyBroker()
     const version = broker.versionOf(definition)
     if (version === null || version < min) {
       throw new ClientError(
-        `${broker.host}:${broker.port} speaks ${definition.name} up to version ${version ?? 'none'}; ${min} at least is needed.`,
+        `${broker.host}:${broker.port} supports ${definition.name} up to version ${version ?? 'none'}, but version ${min} or later is required.`,
       )
     }
     return version

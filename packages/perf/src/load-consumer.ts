@@ -16,14 +16,17 @@ import { openChannel } from './raw-socket.ts'
 export interface ConsumerHost {
   readonly layout: (topic: string) => Layout
   readonly refresh: () => Promise<void>
-  /** Returns where to go on when the next record has been deleted (auto.offset.reset). Without this, the load fails. */
+  /**
+   * Returns the offset to resume from after OFFSET_OUT_OF_RANGE (auto.offset.reset). Without it,
+   * that error is fatal.
+   */
   readonly resetOffset?: (position: FetchPosition) => Promise<number>
   readonly onFatal: (error: Error) => void
-  /** This is called at the end of every answer with what was new in it. */
+  /** Called after each response with the number of new records and bytes. */
   readonly onRead: (records: number, bytes: number) => void
   readonly onThrottled: (ms: number) => void
   readonly onTrouble: (name: string) => void
-  /** Makes the parser for the answers of one connection. */
+  /** Creates the response parser for one connection. */
   readonly reader: (events: FetchEvents) => { push(bytes: Buffer, end: number): void }
 }
 
@@ -33,18 +36,21 @@ interface Link {
   request: FetchRequest | null
   socket: Channel | null
   isOpening: boolean
-  /** When the fetch under way was sent, or null if there is none. */
+  /** When the in-flight fetch was sent, or null if there is none. */
   sentMs: number | null
-  /** Counts of the answer that is arriving, which `onRead` has not been told yet. */
+  /** Counts for the current response that have not been reported to `onRead` yet. */
   records: number
   bytes: number
 }
 
 const retryBackoffMs = 100
-/** How much longer than its `maxWaitMs` a broker may take to answer. */
+/** The response timeout, in addition to `maxWaitMs`. */
 const responseTimeoutMs = 30_000
 
-/** Reads partitions from their leaders: one connection and one fetch under way per broker, as Kafka's consumer. */
+/**
+ * Fetches partitions from their leaders. Like Kafka's consumer, it has one connection and one
+ * in-flight fetch per broker.
+ */
 export class LoadConsumer {
   readonly #settings: FetchSettings
   readonly #host: ConsumerHost
@@ -91,7 +97,7 @@ export class LoadConsumer {
     await Promise.all([...this.#links.values()].map(link => this.#connect(link)))
   }
 
-  /** Sends the first fetches. Each answer is followed by the next one. */
+  /** Sends the first fetches. Each response triggers the next fetch. */
   start(): void {
     for (const link of this.#links.values()) this.#fetch(link)
   }
@@ -146,7 +152,8 @@ export class LoadConsumer {
     try {
       const [first] = link.positions as [FetchPosition]
       const address = this.#host.layout(first.topic.topic).addresses.get(link.nodeId)
-      if (address === undefined) throw new ConnectionError(`broker ${link.nodeId} is not alive`)
+      if (address === undefined)
+        throw new ConnectionError(`broker ${link.nodeId} is not in the list of live brokers`)
       const reader = this.#host.reader(this.#events(link))
       const socket = await openChannel(address, this.#settings, {
         onBytes: (bytes, end) => reader.push(bytes, end),
@@ -170,7 +177,7 @@ export class LoadConsumer {
       return
     if (!socket.mayWrite(true)) return
     const isCrowded = positions.length * this.#settings.partitionMaxBytes > this.#settings.maxBytes
-    // Partitions that do not fit into this answer come first in the next one.
+    // Rotate the partitions, so that those that do not fit in one response are not starved.
     if (isCrowded) positions.push(...positions.splice(0, Math.ceil(positions.length / 2)))
     if (link.request === null || isCrowded)
       link.request = new FetchRequest(this.#settings, positions)
@@ -193,7 +200,8 @@ export class LoadConsumer {
       onBatch: (batch: FetchedBatch) => {
         if (position === null || batch.lastOffset < position.nextOffset) return Infinity
         const from = position.nextOffset
-        // A fetch may begin in the middle of a batch. If that batch was compacted, this count is an estimate.
+        // A fetch may begin in the middle of a batch. If that batch was compacted, this count is an
+        // estimate.
         const before = batch.baseOffset >= from ? 0 : from - batch.baseOffset
         link.records += Math.max(0, batch.recordCount - before)
         link.bytes += batch.sizeBytes
@@ -211,7 +219,10 @@ export class LoadConsumer {
     }
   }
 
-  /** Counts what was read. Positions have moved past it, even if the rest of the answer never comes. */
+  /**
+   * Reports the records read so far. The positions have advanced even if the response never
+   * completes.
+   */
   #notify(link: Link): void {
     const { records, bytes } = link
     link.records = 0

@@ -40,9 +40,15 @@ interface Lane {
   readonly at: number
   nextSequence: number
   inFlight: number
-  /** The broker that has its requests under way. Until they are answered, no other broker gets its batches. */
+  /**
+   * The broker that has this partition's in-flight requests. No other broker gets its batches until
+   * they complete.
+   */
   nodeId: number
-  /** Batches to be sent again, by sequence. Each goes alone and before any new one, so that order holds. */
+  /**
+   * Batches to retry, in sequence order. They are sent one at a time and before new batches, to
+   * preserve order.
+   */
   readonly again: Sending[]
 }
 
@@ -54,7 +60,7 @@ interface Sending {
   readonly sinceMs: number
 }
 
-/** A request under way. The memory of its head is not used for another one until the answer is there. */
+/** An in-flight request. Its header buffer is not reused until the response arrives. */
 interface Slot {
   readonly head: Buffer
   correlationId: number
@@ -65,7 +71,7 @@ interface Slot {
 interface Link {
   readonly nodeId: number
   lanes: Lane[]
-  /** Where the next request begins to look for batches. */
+  /** The partition index at which the next request starts collecting batches. */
   cursor: number
   socket: Channel | null
   isOpening: boolean
@@ -76,7 +82,10 @@ interface Link {
 /** This limit is Kafka's max.request.size. */
 const requestBytesMax = 1024 * 1024
 
-/** One producer with a connection per leader and several requests under way on each. Partitions stay in order. */
+/**
+ * A producer with one connection per leader and several in-flight requests on each. It preserves
+ * the order within each partition.
+ */
 export class LoadProducer {
   readonly #options: LoadProducerOptions
   readonly #host: ProducerHost
@@ -121,7 +130,7 @@ export class LoadProducer {
     return false
   }
 
-  /** Opens its connections. Resolves when those that can be opened are open. */
+  /** Connects to the leaders. Connections that fail are retried in the background. */
   open(): Promise<void> {
     this.#arrange()
     return this.#connectAll()
@@ -136,7 +145,7 @@ export class LoadProducer {
     for (const link of this.#links.values()) link.socket?.close()
   }
 
-  /** Gives each lane to the link of its leader. */
+  /** Assigns each partition to the connection of its leader. */
   #arrange(): void {
     const { leaders } = this.#host.layout()
     for (const link of this.#links.values()) link.lanes = []
@@ -172,7 +181,8 @@ export class LoadProducer {
     link.isOpening = true
     try {
       const address = this.#host.layout().addresses.get(link.nodeId)
-      if (address === undefined) throw new ConnectionError(`broker ${link.nodeId} is not alive`)
+      if (address === undefined)
+        throw new ConnectionError(`broker ${link.nodeId} is not in the list of live brokers`)
       const frames = new FrameAssembler((bytes, at, end) => this.#answered(link, bytes, at, end))
       const socket = await openChannel(address, this.#options, {
         onBytes: (bytes, end) => {
@@ -187,7 +197,7 @@ export class LoadProducer {
         return
       }
       link.socket = socket
-      // The heads are new, since the socket of an earlier connection may still hold the old ones.
+      // Allocate new header buffers, since the previous socket may still reference the old ones.
       link.free = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
@@ -204,7 +214,7 @@ export class LoadProducer {
     return { head: Buffer.allocUnsafeSlow(bytes), correlationId: 0, sentMs: 0, sendings: [] }
   }
 
-  /** Sends what there is, on every connection that has room. */
+  /** Sends the available batches on every connection that has a free request slot. */
   fillAll(): void {
     for (const link of this.#links.values()) this.#fill(link)
     this.#settle()
@@ -219,7 +229,7 @@ export class LoadProducer {
     }
   }
 
-  /** Collects at most one batch of each partition, beginning after the last one that was served. */
+  /** Collects at most one batch per partition, round-robin. */
   #collect(link: Link, nowMs: number): Sending[] {
     const { lanes } = link
     const sendings: Sending[] = []
@@ -278,7 +288,7 @@ export class LoadProducer {
     else socket.write(parts)
   }
 
-  /** With acks 0, what the kernel has counts as sent. */
+  /** With acks=0, a batch counts as sent once the kernel has accepted it. */
   #written(link: Link, slot: Slot): void {
     const at = link.underWay.indexOf(slot)
     if (at < 0) return
@@ -297,7 +307,7 @@ export class LoadProducer {
   #answered(link: Link, bytes: Buffer, at: number, end: number): void {
     const slot = link.underWay[0]
     if (slot === undefined || bytes.readInt32BE(at) !== slot.correlationId)
-      throw new ConnectionError('an answer to a request that was not sent')
+      throw new ConnectionError('received a response with an unexpected correlation id')
     link.underWay.shift()
     const { sendings } = slot
     const nowMs = performance.now()
@@ -314,9 +324,7 @@ export class LoadProducer {
       },
     )
     if (told !== sendings.length) {
-      this.#host.onFatal(
-        new ClientError('A broker answered a produce request without a partition.'),
-      )
+      this.#host.onFatal(new ClientError('A Produce response is missing a requested partition.'))
     }
     this.#host.tally.throttledMs += throttleMs
     link.socket?.throttle(throttleMs)
@@ -342,7 +350,7 @@ export class LoadProducer {
       return
     }
     this.#host.tally.error(errorInfo(code).name)
-    // The broker had to refuse this batch if an earlier one is still to be sent again.
+    // This error is expected if an earlier batch is waiting to be retried.
     const followsAnother =
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
       lane.again.some(other => isBefore(other.sequence, sending.sequence))
@@ -385,14 +393,14 @@ export class LoadProducer {
     this.#search.request()
   }
 
-  /** Runs once a second, and treats an overdue answer as a broken connection. */
+  /** Runs once a second, and treats a request timeout as a broken connection. */
   checkTimeouts(nowMs: number): void {
     for (const link of this.#links.values()) {
       const oldest = link.underWay[0]
       if (oldest === undefined) continue
       const sinceMs = Math.max(oldest.sentMs, link.socket?.throttledUntilMs ?? 0)
       if (nowMs - sinceMs < this.#options.requestTimeoutMs) continue
-      this.#broken(link, new ConnectionError('no answer in time'))
+      this.#broken(link, new ConnectionError('request timed out'))
     }
     for (const { again } of this.#lanes) {
       const first = again[0]
@@ -410,5 +418,8 @@ export class LoadProducer {
   }
 }
 
-/** Sequence numbers wrap around: `a` is before `b` if counting up from `a` is the shorter way to `b`. */
+/**
+ * Sequence numbers wrap around: `a` is before `b` if counting up from `a` is the shorter way to
+ * `b`.
+ */
 const isBefore = (a: number, b: number): boolean => (b - a) << 1 > 0

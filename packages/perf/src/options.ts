@@ -2,21 +2,21 @@ import { existsSync } from 'node:fs'
 import { compressions, type Compression } from '@trimaran/protocol'
 import { parseBootstrap, ClientError, type ClientSecurity } from '@trimaran/client'
 
-/** Says what every load needs: the cluster, the threads, the duration. */
+/** The options common to all load tests. */
 export interface LoadOptions {
   readonly bootstrapServers: string
   readonly clientId?: string
-  /** TLS and a login, as `clientSecurityOf` of `trimaran/client` makes them. */
+  /** TLS and SASL settings from `clientSecurityOf` in `trimaran/client`. */
   readonly security?: ClientSecurity | undefined
-  /** Threads that carry the load. The calling thread only adds up. */
+  /** The number of worker threads. The calling thread only aggregates results. */
   readonly workers?: number
-  /** Ends the load early; the report then says `aborted`. */
+  /** Stops the test early. The report then has `aborted` set. */
   readonly signal?: AbortSignal
-  /** This is called once a second. */
+  /** Called once a second. */
   readonly onProgress?: (progress: Progress) => void
 }
 
-/** Says what has moved since the last report. */
+/** Throughput and latency since the previous progress report. */
 export interface Progress {
   readonly elapsedMs: number
   /** Records and bytes since the last report. */
@@ -29,18 +29,18 @@ export interface Progress {
   readonly maxMs: number
 }
 
-/** A load of producers: what is written, how fast, and for how long. */
+/** The options of a producer load test. */
 export interface ProduceOptions extends LoadOptions {
   readonly topic: string
   /** By default the load writes to all partitions of the topic. */
   readonly partitions?: readonly number[]
-  /** Length of values that are random letters. The other choice is `payloadFile`. */
+  /** The size of randomly generated values. Mutually exclusive with `payloadFile`. */
   readonly recordSizeBytes?: number
-  /** This file has one value per line. Records take the values in turn. */
+  /** A file with one value per line. Records cycle through the values. */
   readonly payloadFile?: string
-  /** What stands between the values in the file, if not the end of a line. */
+  /** The delimiter between values in the file. The default is a newline. */
   readonly payloadDelimiter?: string
-  /** The schedule sends this many records per second. With −1 they go as fast as they are acknowledged. */
+  /** The target rate in records per second, or −1 for unlimited. */
   readonly throughput?: number
   readonly numRecords?: number
   /** The duration counts from the end of the warm-up. */
@@ -52,21 +52,26 @@ export interface ProduceOptions extends LoadOptions {
   readonly compression?: Compression
   readonly batchBytes?: number
   readonly lingerMs?: number
-  /** Requests under way per connection. */
+  /** The maximum number of in-flight requests per connection. */
   readonly maxInFlight?: number
-  /** Batches per request, at most one per partition; by default from every partition that has one. */
+  /**
+   * Batches per request, at most one per partition; by default from every partition that has one.
+   */
   readonly partitionsPerRequest?: number
   /** Number of producers, each with its own connections and producer id. */
   readonly producers?: number
-  /** With a throughput, `sticky` fills one batch at a time (KIP-794); `round-robin` changes partition per record. */
+  /**
+   * With a throughput, `sticky` fills one batch at a time (KIP-794); `round-robin` changes
+   * partition per record.
+   */
   readonly partitioner?: 'sticky' | 'round-robin'
   readonly requestTimeoutMs?: number
-  /** A batch that is not acknowledged by then ends the load. */
+  /** The test fails if a batch is not acknowledged within this time. */
   readonly deliveryTimeoutMs?: number
   readonly retryBackoffMs?: number
   /**
-   * One producer writes in transactions under this id, and commits each after `durationMs`. It has one batch under way
-   * per partition, whatever `maxInFlight`, `lingerMs` and `partitioner` say.
+   * Uses one transactional producer, which commits every `durationMs`. It has one in-flight batch
+   * per partition and ignores `maxInFlight`, `lingerMs` and `partitioner`.
    */
   readonly transactions?: {
     readonly id: string
@@ -75,17 +80,19 @@ export interface ProduceOptions extends LoadOptions {
   }
 }
 
-/** A load of consumers: what is read, and for how long. */
+/** The options of a consumer load test. */
 export interface ConsumeOptions extends LoadOptions {
   readonly topics: readonly string[]
   /** Without a group, one consumer reads all partitions. */
   readonly group?: string
   readonly members?: number
-  /** Begin at the oldest record instead of the end. A group begins where it has committed, if it has. */
+  /**
+   * Starts at the earliest offset instead of the latest. Committed group offsets take precedence.
+   */
   readonly fromBeginning?: boolean
   readonly numRecords?: number
   readonly durationMs?: number
-  /** Reads up to the end of every partition as it was when reading began. */
+  /** Stops at the end offsets that the partitions had when the test started. */
   readonly untilEnd?: boolean
   readonly fetchMaxBytes?: number
   readonly partitionMaxBytes?: number
@@ -93,7 +100,7 @@ export interface ConsumeOptions extends LoadOptions {
   readonly fetchMaxWaitMs?: number
 }
 
-/** A load whose records are followed from the producer to the consumer. */
+/** The options of an end-to-end latency test. */
 export interface EndToEndOptions extends Omit<
   ProduceOptions,
   'workers' | 'producers' | 'payloadFile' | 'throughput' | 'transactions'
@@ -112,9 +119,9 @@ function whole(name: string, value: number | undefined, min: number, max = 2 ** 
     wrong(`${name} must be a whole number from ${min} to ${max}, not ${value}.`)
 }
 
-/** Brokers take no larger batches (socket.request.max.bytes is 100 MiB, message.max.bytes 1 MiB). */
+/** Brokers reject larger batches (socket.request.max.bytes is 100 MiB, message.max.bytes 1 MiB). */
 const batchBytesMax = 64 * 1024 * 1024
-/** More threads would only compete for the processor. */
+/** More threads would only compete for CPU. */
 const workersMax = 64
 
 function checkLoad(options: LoadOptions): void {
@@ -135,7 +142,7 @@ export type CheckedProduce = Required<
 > &
   Pick<ProduceOptions, WithoutDefault>
 
-/** @throws ClientError that says which option is wrong, and why */
+/** @throws ClientError naming the invalid option */
 export function checkProduce(options: ProduceOptions): CheckedProduce {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
@@ -168,7 +175,9 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
     wrong(`compression must be one of ${compressions.join(', ')}, not ${checked.compression}.`)
   if (checked.idempotence && acks !== -1) wrong('idempotence needs acks -1 (all).')
   if (checked.idempotence && checked.maxInFlight > 5)
-    wrong('idempotence allows 5 requests in flight at most; brokers remember no more batches.')
+    wrong(
+      'idempotence allows at most 5 requests in flight, because brokers track only the last 5 batches.',
+    )
   const { throughput } = checked
   if (throughput !== -1 && !(Number.isFinite(throughput) && throughput > 0))
     wrong(`throughput must be -1 (unlimited) or above 0, not ${throughput}.`)
@@ -192,12 +201,12 @@ function checkSizes(checked: CheckedProduce): void {
   whole('deliveryTimeoutMs', checked.deliveryTimeoutMs, 1)
   whole('retryBackoffMs', checked.retryBackoffMs, 0)
   if (recordSizeBytes === undefined && payloadFile === undefined)
-    wrong('recordSizeBytes or payloadFile is needed.')
+    wrong('recordSizeBytes or payloadFile is required.')
   if (recordSizeBytes !== undefined && payloadFile !== undefined)
-    wrong('recordSizeBytes and payloadFile exclude each other.')
+    wrong('recordSizeBytes and payloadFile are mutually exclusive.')
   if (checked.payloadDelimiter === '') wrong('payloadDelimiter must not be empty.')
   if (payloadFile !== undefined && !existsSync(payloadFile))
-    wrong(`There is no file ${payloadFile} to take payloads from.`)
+    wrong(`The payload file ${payloadFile} does not exist.`)
 }
 
 function checkTransactions({ transactions, idempotence, producers }: CheckedProduce): void {
@@ -206,12 +215,12 @@ function checkTransactions({ transactions, idempotence, producers }: CheckedProd
   whole('transactions.durationMs', transactions.durationMs, 1)
   whole('transactions.timeoutMs', transactions.timeoutMs, 1)
   if (!idempotence) wrong('transactions need idempotence and acks -1 (all).')
-  if (producers > 1) wrong(`A transactional id is for one producer, not for ${producers}.`)
+  if (producers > 1) wrong(`A transactional id requires a single producer, not ${producers}.`)
 }
 
 function checkEnd(what: string, ...ends: readonly (number | boolean | undefined)[]): void {
   if (ends.every(end => end === undefined || end === false))
-    wrong(`The load has no end: ${what} is needed.`)
+    wrong(`The test needs a stop condition: set ${what}.`)
 }
 
 export type CheckedConsume = Required<
@@ -219,7 +228,7 @@ export type CheckedConsume = Required<
 > &
   Pick<ConsumeOptions, 'security' | 'group' | 'numRecords' | 'durationMs'>
 
-/** @throws ClientError that says which option is wrong, and why */
+/** @throws ClientError naming the invalid option */
 export function checkConsume(options: ConsumeOptions): CheckedConsume {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
@@ -236,10 +245,8 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
     ...plain,
   }
   if (checked.topics.length === 0) wrong('topics must name at least one topic.')
-  if (checked.group === undefined && checked.members > 1)
-    wrong('members need a group; one consumer reads by assignment.')
-  if (checked.group === undefined && checked.workers > 1)
-    wrong('workers above 1 need a group; one consumer reads by assignment.')
+  if (checked.group === undefined && checked.members > 1) wrong('members above 1 need a group.')
+  if (checked.group === undefined && checked.workers > 1) wrong('workers above 1 need a group.')
   whole('members', checked.members, 1, 10_000)
   if (checked.workers > checked.members)
     wrong(`${checked.workers} workers need at least as many members, not ${checked.members}.`)
@@ -258,19 +265,19 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
   return checked
 }
 
-/** Each value begins with eight bytes that mark the run, and eight with the time. */
+/** Each end-to-end value starts with an 8-byte run id and an 8-byte timestamp. */
 export const stampBytes = 16
 
 export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number }
 
-/** @throws ClientError that says which option is wrong, and why */
+/** @throws ClientError naming the invalid option */
 export function checkEndToEnd(options: EndToEndOptions): CheckedEndToEnd {
   const checked = checkProduce(options)
   if (checked.throughput === -1)
-    wrong('throughput must be above 0: latency without a schedule is that of a queue.')
+    wrong('throughput must be above 0: at an unlimited rate, latency would only measure queueing.')
   if (checked.acks === 0) wrong('acks must not be 0: there would be no acknowledgement to measure.')
   if ((checked.recordSizeBytes ?? 0) < stampBytes)
-    wrong(`recordSizeBytes must be at least ${stampBytes}: the value carries its time.`)
+    wrong(`recordSizeBytes must be at least ${stampBytes}: each value contains a timestamp.`)
   whole('fetchMaxWaitMs', options.fetchMaxWaitMs, 0)
   return { ...checked, fetchMaxWaitMs: options.fetchMaxWaitMs ?? 500 }
 }

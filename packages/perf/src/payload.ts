@@ -6,11 +6,17 @@ import { PreparedBatch } from './prepared-batch.ts'
 
 /** Only this much of a payload file is used. Its values are repeated. */
 const payloadBytesMax = 16 * 1024 * 1024
-/** Random values are repeated after so many bytes. No codec sees more of them in a batch of the usual size. */
+/**
+ * Random values repeat after this many bytes, which exceeds a typical batch, so compression is not
+ * skewed.
+ */
 const randomValuesBytes = 1024 * 1024
-/** A record has a length, attributes, timestamp and offset deltas, no key, the value's length and no headers. */
+/**
+ * A record has a length, attributes, timestamp and offset deltas, no key, the value's length and no
+ * headers.
+ */
 export const recordOverheadBytes = 14
-/** Kafka's own allowance when it guesses how a batch will be compressed. */
+/** Kafka's safety factor for estimating the compression ratio. */
 const ratioAllowance = 1.05
 
 export interface PayloadOptions {
@@ -25,12 +31,15 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
   const size = recordSizeBytes ?? 0
   const count = Math.max(1, Math.floor(randomValuesBytes / size))
   const letters = Buffer.allocUnsafeSlow(size * count)
-  // Kafka's tool sends random capital letters too: they can be compressed to two thirds.
+  // Kafka's tool also sends random capital letters, which compress to about two thirds.
   for (let at = 0; at < letters.length; at++) letters[at] = 65 + Math.floor(Math.random() * 26)
   return Array.from({ length: count }, (_, at) => letters.subarray(at * size, (at + 1) * size))
 }
 
-/** Converts what a byte-order mark calls text, and the ends of lines. Other bytes stay, since values may be binary. */
+/**
+ * Converts a file with a byte-order mark to UTF-8, and normalizes line endings. Other bytes are
+ * unchanged, since values may be binary.
+ */
 function contentOf(file: string, isOfLines: boolean): Buffer {
   const stored = readFileSync(file)
   const isMarked = markedEncoding(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
@@ -52,7 +61,7 @@ function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
     at += value.length + delimiter.length
   }
   if (values.length === 0)
-    throw new ClientError(`${file} has no line that is not empty.`, { kind: 'badOption' })
+    throw new ClientError(`${file} contains no non-empty lines.`, { kind: 'badOption' })
   return values
 }
 
@@ -68,7 +77,7 @@ export function fill(values: readonly Buffer[], from: number, bytesMax: number):
   }
 }
 
-/** Returns batches of `batchBytes` after compression that go once through all values. */
+/** Packs all values into batches of about `batchBytes` after compression. */
 export function prepareBatches(
   values: readonly Buffer[],
   batchBytes: number,
@@ -92,7 +101,7 @@ export function prepareBatches(
   return batches
 }
 
-/** Returns the last batch of a load with a fixed number of records. It has fewer of them than the others. */
+/** Returns the final, partial batch of a test with a fixed number of records. */
 export const prepareRest = (
   values: readonly Buffer[],
   recordCount: number,

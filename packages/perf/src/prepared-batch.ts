@@ -1,7 +1,7 @@
 /**
- * A batch that is made once and sent again and again. An idempotent producer's batch differs from send to send in its
- * base sequence alone, and CRC-32C is linear: each bit of the sequence flips the same bits of the checksum in every
- * batch of that length. So a send costs 61 bytes and a few exclusive ors, not a checksum over the batch.
+ * A batch that is encoded once and sent repeatedly. Only its base sequence changes between sends,
+ * and CRC-32C is linear: each sequence bit flips the same checksum bits in every batch of that
+ * length. A send therefore costs a 61-byte header and a few XORs instead of a full checksum.
  */
 import {
   BATCH_OVERHEAD,
@@ -75,7 +75,7 @@ export class PreparedBatch {
     })
   }
 
-  /** Returns the same records from another producer; the body is not copied. */
+  /** Returns this batch with another producer id and epoch. The body is shared. */
   by(identity: ProducerIdentity): PreparedBatch {
     const bytes = new Uint8Array(this.sizeBytes)
     bytes.set(this.#head)
@@ -101,7 +101,7 @@ export class PreparedBatch {
   }
 }
 
-/** Returns what each bit of the sequence does to the checksum of a batch of this length. */
+/** Returns the checksum bits that each sequence bit flips, for a batch of this length. */
 function flipsOf(bytes: Uint8Array): Int32Array {
   const flips = new Int32Array(sequenceBits)
   setInt32(bytes, sequenceAt, 0)

@@ -1,6 +1,6 @@
 import { Writer, apis, decodeResponse, int16At, int32At, responseReader } from '@trimaran/protocol'
 
-/** Kafka serves this version since 2.4; earlier brokers have other headers. */
+/** The first flexible Produce version (Kafka 2.4). Earlier versions have different headers. */
 export const produceVersionMin = 9
 const topicIdVersion = 13
 const correlationIdAt = 8
@@ -19,7 +19,7 @@ const partitionBytesMax = 4 + 5 + 1
 /** The bytes of the partition count and the tags of topic and request. */
 const requestBytesMax = 5 + 2
 
-/** Writes the bytes of produce requests around their batches, and reads the responses. */
+/** Encodes the Produce request fields that surround the batches, and parses the responses. */
 export class ProduceFormat {
   readonly #version: number
   readonly #prefix: Uint8Array
@@ -45,7 +45,7 @@ export class ProduceFormat {
     this.#version = target.version
   }
 
-  /** Returns the size of a request with so many partitions, without the bodies of its batches. */
+  /** Returns the maximum size of a request with this many partitions, excluding batch bodies. */
   headBytesMax(partitions: number, batchHeadBytes: number): number {
     return this.#prefix.length + requestBytesMax + partitions * (partitionBytesMax + batchHeadBytes)
   }
@@ -66,7 +66,10 @@ export class ProduceFormat {
     return at + 1
   }
 
-  /** Writes the tags of topic and request, and the frame's size, to which the bodies outside of `into` belong. */
+  /**
+   * Writes the topic and request tags, and the frame size, which includes the batch bodies stored
+   * outside `into`.
+   */
   end(into: Buffer, at: number, bodyBytes: number): number {
     into[at] = 0
     into[at + 1] = 0
@@ -74,7 +77,10 @@ export class ProduceFormat {
     return at + 2
   }
 
-  /** Tells each partition's error code, and returns the throttle time. Only plain answers are read in place. */
+  /**
+   * Reports each partition's error code and returns the throttle time. Responses with the common
+   * fixed layout are parsed in place.
+   */
   readResponse(
     bytes: Buffer,
     at: number,
@@ -88,7 +94,8 @@ export class ProduceFormat {
       bytes[at + 4] === 0 &&
       bytes[at + 5] === 2 &&
       count < 127 &&
-      // A partition without record errors, message or tags has 33 bytes. Topic tags, throttle time and tags follow.
+      // A partition without record errors, message or tags has 33 bytes. Topic tags, throttle time
+      // and tags follow.
       partitionsAt + 1 + count * plainPartitionBytes + 6 === end
     if (!isPlain) return this.#decode(bytes.subarray(at, end), tell)
     for (let index = 0; index < count; index++) {
@@ -111,7 +118,10 @@ export class ProduceFormat {
   }
 }
 
-/** A plain partition has an index, an error code, three int64, and empty record errors, message and tags. */
+/**
+ * A plain partition has an index, an error code, three int64, and empty record errors, message and
+ * tags.
+ */
 const plainPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
 
 function writeUvarint(into: Buffer, start: number, value: number): number {

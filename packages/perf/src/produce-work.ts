@@ -9,16 +9,16 @@ import { ProduceFormat, produceVersionMin } from './produce-format.ts'
 import { Tally, type Beat } from './tally.ts'
 import { sharesOf, type Share, type Work, type WorkOutcome } from './work.ts'
 
-/** A broker that cannot get all replicas to answer says so after this time. */
+/** The Produce request's `timeout_ms`: how long the broker waits for replication. */
 const replicationTimeoutMs = 30_000
 
 export interface ProduceExtras {
   readonly recordOf?: (dueMs: number) => Buffer
-  /** Returns true if nothing else is expected in this thread, so that it may sleep. */
+  /** Returns true if this thread expects no other I/O, so that it may block. */
   readonly isQuiet?: () => boolean
 }
 
-/** The producers of one thread. They send as fast as they can, or by a schedule. */
+/** The producers of one worker thread, at a fixed or unlimited rate. */
 export class ProduceWork implements Work {
   readonly tally = new Tally()
   readonly cluster: LoadCluster
@@ -34,7 +34,7 @@ export class ProduceWork implements Work {
   #isClosed = false
   #pump: NodeJS.Timeout | null = null
   #stop: NodeJS.Timeout | null = null
-  /** No other thread has this memory, so waiting on it is a sleep. */
+  /** No other thread shares this memory, so `Atomics.wait` on it is a precise sleep. */
   readonly #sleeper = new Int32Array(new SharedArrayBuffer(4))
 
   constructor(options: CheckedProduce, share: Share, extras: ProduceExtras = {}) {
@@ -166,8 +166,8 @@ export class ProduceWork implements Work {
   }
 
   /**
-   * Timers are up to two milliseconds late, which would be most of a short latency. So the thread sleeps for the last
-   * part of the wait, unless it expects an answer meanwhile.
+   * Timers fire up to two milliseconds late, which would dominate short latencies. So the thread
+   * blocks for the last part of the wait, unless it expects a response.
    */
   #sleepUntil(nextMs: number): void {
     const leftMs = nextMs - performance.now()
@@ -184,7 +184,7 @@ export class ProduceWork implements Work {
     for (const source of this.#scheduled) source.advance(performance.now())
     for (const source of this.#sources) source.stop()
     if (this.#pump !== null) clearTimeout(this.#pump)
-    // Send what still waits for room or for the end of its linger.
+    // Send the records that are still waiting for a request slot or for their linger time.
     if (this.#scheduled.length > 0) this.#advance()
     else for (const producer of this.#producers) producer.fillAll()
   }
@@ -212,5 +212,5 @@ export class ProduceWork implements Work {
   }
 }
 
-/** The last part of a wait, which is slept: a timer may be this late. */
+/** The final part of a wait that blocks the thread, matching the worst timer delay. */
 const sleptMs = 2

@@ -38,7 +38,7 @@ const codecs = Object.fromEntries(compressions.map(codec => [codec, codec])) as 
   Compression
 >
 
-/** Kafka's producer properties that the load generator knows. */
+/** The Kafka producer properties that the load generator supports. */
 const properties: Readonly<Record<string, (key: string, value: string) => Properties>> = {
   acks: (key, value) => ({ acks: oneOf(key, value, { all: -1, '-1': -1, 0: 0, 1: 1 } as const) }),
   'batch.size': (key, value) => ({ batchBytes: whole(key, value) }),
@@ -58,8 +58,8 @@ const properties: Readonly<Record<string, (key: string, value: string) => Proper
 export const isProducerProperty = (key: string): boolean => Object.hasOwn(properties, key)
 
 /**
- * Reads lines of `key=value`, except those for `clientSecurityOf`. An unknown key is an error: a benchmark with a
- * setting that does nothing misleads.
+ * Parses `key=value` lines, skipping security properties. An unknown key is an error, because a
+ * silently ignored setting would make the benchmark misleading.
  */
 export function producerProperties(lines: readonly string[]): Properties {
   return Object.assign(
@@ -68,12 +68,12 @@ export function producerProperties(lines: readonly string[]): Properties {
       .filter(line => !isSecurityProperty(line))
       .map(line => {
         const at = line.indexOf('=')
-        if (at < 1) throw new UsageError(`"${line}" is not a property; it is written key=value.`)
+        if (at < 1) throw new UsageError(`"${line}" is not a property; expected key=value.`)
         const key = line.slice(0, at)
         const read = Object.hasOwn(properties, key) ? properties[key] : undefined
         if (read === undefined) {
           throw new UsageError(
-            `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? It knows ${Object.keys(properties).join(', ')}.`,
+            `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? Supported properties: ${Object.keys(properties).join(', ')}.`,
           )
         }
         return read(key, line.slice(at + 1))

@@ -3,12 +3,17 @@ import { ConnectionError, type ClientSecurity } from '@trimaran/client'
 import { Channel, type ChannelEvents } from '@trimaran/client/channel'
 import { responseBytesMax } from '@trimaran/protocol'
 
-/** Size of a read from the kernel. Larger reads gain nothing, smaller ones cost more system calls. */
+/**
+ * Size of a read from the kernel. Larger reads gain nothing, smaller ones cost more system calls.
+ */
 const receiveBytes = 256 * 1024
-/** Bytes are parsed before the next read, so all sockets of a thread share one buffer that stays in the cache. */
+/**
+ * Bytes are parsed before the next read, so all sockets of a thread share one buffer that stays in
+ * the cache.
+ */
 const readBuffer = Buffer.allocUnsafeSlow(receiveBytes)
 
-/** Says as whom a load connects. */
+/** The client id and security settings of a load test's connections. */
 export interface Caller {
   readonly clientId: string
   readonly security?: ClientSecurity | undefined
@@ -21,12 +26,12 @@ export const openChannel = (
 ): Promise<Channel> => Channel.open({ ...address, clientId, security, readBuffer }, events)
 
 /**
- * Cuts a stream into frames, and passes those that arrive whole on without a copy. The protocol's `FrameReader` cannot
- * serve here: it keeps the chunks that it is given, and every read of these channels overwrites the same buffer.
+ * Splits a stream into frames, without copying those that arrive in one chunk. The protocol's
+ * `FrameReader` is unsuitable because it retains chunks, and these channels reuse one read buffer.
  */
 export class FrameAssembler {
   readonly #onFrame: (bytes: Buffer, at: number, end: number) => void
-  /** The beginning of a frame whose end is still to come. */
+  /** The start of a frame that continues in the next chunk. */
   #partial: Buffer = Buffer.alloc(0)
   #partialBytes = 0
 

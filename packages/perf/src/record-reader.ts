@@ -10,7 +10,7 @@ import {
 import { topicKey, type FetchEvents } from './fetch-format.ts'
 import { FrameAssembler } from './raw-socket.ts'
 
-/** Reads whole answers to fetches, down to the values: for loads that look at what they read. */
+/** Parses complete Fetch responses down to the record values, for tests that inspect them. */
 export class RecordReader {
   readonly #frames: FrameAssembler
   readonly #version: number

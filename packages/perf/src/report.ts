@@ -4,9 +4,9 @@ import type { TallyData } from './tally.ts'
 /** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
 export const MEGABYTE = 1024 * 1024
 
-/** Records and bytes in the measured time. */
+/** Record and byte counts and rates within the measurement window. */
 export interface Moved {
-  /** These records were acknowledged, or read, in the measured time. */
+  /** Records acknowledged or consumed within the measurement window. */
   readonly records: number
   /** Bytes of the produced values, or of the stored batches that were read. */
   readonly bytes: number
@@ -15,43 +15,51 @@ export interface Moved {
   readonly megabytesPerSecond: number
 }
 
-/** What every load reports. */
+/** The results common to all load tests. */
 export interface LoadReport extends Moved {
-  /** This counts the whole run, the warm-up included. */
+  /** Covers the entire run, including the warm-up. */
   readonly totalRecords: number
   readonly totalBytes: number
   readonly requests: number
-  /** What went wrong and was tried again, by the error's name. */
+  /** The number of retried errors, by error name. */
   readonly errors: Readonly<Record<string, number>>
-  /** Brokers asked the client to wait this long because of quotas. */
+  /** The total time for which brokers throttled the client because of quotas. */
   readonly throttledMs: number
-  /** The load was ended by its signal. */
+  /** True if the test was stopped through its abort signal. */
   readonly aborted: boolean
-  /** Processor time of the threads that carried the load, over the whole run. Before Node 22.19, their busy time. */
+  /**
+   * The CPU time of the worker threads over the entire run. Before Node 22.19, their event loop
+   * active time.
+   */
   readonly cpuMs: number
 }
 
-/** The result of a load of producers. */
+/** The result of a producer load test. */
 export interface ProduceReport extends LoadReport {
-  /** Batches that were sent again. */
+  /** The number of batch retries. */
   readonly retries: number
-  /** The time from when a record was due, or else from when its batch was sent, to its acknowledgement. */
+  /**
+   * The time to acknowledgement, from a record's scheduled send time, or from the actual send at an
+   * unlimited rate.
+   */
   readonly latency: LatencySummary
 }
 
-/** The result of a load of consumers. */
+/** The result of a consumer load test. */
 export interface ConsumeReport extends LoadReport {
   /** The time from the first fetch to the first record; null if nothing was read. */
   readonly firstRecordMs: number | null
-  /** The time from the first join until every member had its partitions, or null if no group formed. */
+  /**
+   * The time from the first join until every member had its partitions, or null if no group formed.
+   */
   readonly groupFormedMs: number | null
 }
 
-/** The result of a load whose records were followed to the consumer. */
+/** The result of an end-to-end latency test. */
 export interface EndToEndReport extends LoadReport {
   readonly retries: number
   readonly acknowledged: LatencySummary
-  /** The time from when a record was due until it was read. */
+  /** The time from a record's scheduled send time until it was consumed. */
   readonly endToEnd: LatencySummary
 }
 
@@ -74,7 +82,10 @@ export function latencyOf(tallies: readonly TallyData[]): LatencySummary {
   return all.summary()
 }
 
-/** `fixedMs` is the measured time, if it is known beforehand; otherwise it lasts until the last record. */
+/**
+ * `fixedMs` is the length of the measurement window, if fixed. Otherwise the window ends with the
+ * last record.
+ */
 export function loadReport(
   tallies: readonly TallyData[],
   extra: { readonly cpuMs: number; readonly aborted: boolean },

@@ -23,8 +23,9 @@ const retriesOf = (tallies: readonly { readonly retries: number }[]): number =>
   tallies.reduce((total, { retries }) => total + retries, 0)
 
 /**
- * Produces to a topic of any Kafka cluster. Resolves with what was acknowledged, also if the load was aborted.
- * @throws ClientError if an option is wrong, the topic does not exist, or the cluster refuses for good
+ * Runs a producer load test against any Kafka cluster. An aborted test still resolves with its
+ * report.
+ * @throws ClientError on an invalid option, a missing topic or a non-retriable broker error
  */
 export async function runProduce(options: ProduceOptions): Promise<ProduceReport> {
   const checked = checkProduce(options)
@@ -33,7 +34,8 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
     shares(checked.workers).map(share => ({ kind: 'produce', share, options: checked })),
   ).run()
   const tallies = result.outcomes.map(({ tally }) => tally)
-  // With a schedule, the measured time lasts until the last record is acknowledged, however late that is.
+  // At a fixed rate, the measurement lasts until the last record is acknowledged, however late that
+  // is.
   const isFixed = checked.throughput === -1 && checked.numRecords === undefined && !result.aborted
   return {
     ...loadReport(
@@ -47,8 +49,9 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
 }
 
 /**
- * Reads topics of any Kafka cluster, alone or as a group; records are counted, not looked at.
- * @throws ClientError as `runProduce`
+ * Runs a consumer load test against any Kafka cluster, with or without a group. Records are counted
+ * but not decoded.
+ * @throws ClientError in the same cases as `runProduce`
  */
 export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport> {
   const checked = checkConsume(options)
@@ -73,8 +76,10 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
 }
 
 /**
- * Produces records by a schedule, reads them back, and reports both latencies.
- * @throws ClientError as `runProduce`; Error if an acknowledged record cannot be read
+ * Produces records at a fixed rate, consumes them, and reports the acknowledgement and end-to-end
+ * latencies.
+ * @throws ClientError in the same cases as `runProduce`; Error if an acknowledged record is not
+ * consumed
  */
 export async function runEndToEnd(options: EndToEndOptions): Promise<EndToEndReport> {
   const checked = checkEndToEnd(options)

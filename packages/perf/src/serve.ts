@@ -1,4 +1,4 @@
-/** A thread of a load opens connections, waits for the start, works, reports and ends. */
+/** The main loop of a worker thread: connect, wait for the start command, run, report and exit. */
 import type { MessagePort } from 'node:worker_threads'
 import { ClientError } from '@trimaran/client'
 import { ConsumeWork } from './consume-work.ts'
@@ -32,7 +32,9 @@ function workOf(assignment: Assignment, post: (message: WorkMessage) => void): W
   }
 }
 
-/** The processor time of this thread alone. Node before 22.19 tells only how long the thread was not idle. */
+/**
+ * The CPU time of this thread. Before Node 22.19, only the event loop's active time is available.
+ */
 const cpuMs = (): number => {
   if (typeof process.threadCpuUsage !== 'function') return performance.eventLoopUtilization().active
   const { user, system } = process.threadCpuUsage()

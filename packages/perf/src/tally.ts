@@ -1,6 +1,9 @@
 import { LatencyHistogram, type HistogramData } from './histogram.ts'
 
-/** What a thread reports once a second: totals so far, and the highest latency since the last report. */
+/**
+ * What a thread reports once a second: totals so far, and the highest latency since the last
+ * report.
+ */
 export interface Beat {
   readonly records: number
   readonly bytes: number
@@ -9,17 +12,17 @@ export interface Beat {
   readonly intervalMsMax: number
 }
 
-/** What a thread counts. The measured time is from `fromMs` to before `untilMs`. */
+/** A worker thread's counters. The measurement window is `[fromMs, untilMs)`. */
 export class Tally {
   readonly latency = new LatencyHistogram()
   fromMs = 0
   untilMs = Infinity
-  /** These four are about the measured time. */
+  /** These four cover the measurement window. */
   records = 0
   bytes = 0
   firstMs = Infinity
   lastMs = 0
-  /** The rest is about the whole run. */
+  /** The remaining counters cover the entire run. */
   totalRecords = 0
   totalBytes = 0
   requests = 0
@@ -40,7 +43,7 @@ export class Tally {
     this.lastMs = nowMs
   }
 
-  /** `atMs` decides whether the latency belongs to the measured time. */
+  /** Records a latency. `atMs` determines whether it falls in the measurement window. */
   delay(latencyMs: number, records: number, atMs: number): void {
     this.#latencySumMs += latencyMs * records
     this.#latencyCount += records
@@ -84,7 +87,10 @@ export class Tally {
   }
 }
 
-/** A tally as threads send it. Times count from 1970, since each thread's own clock begins elsewhere. */
+/**
+ * The serializable form of a `Tally`. Times are Unix times, since each thread's clock has its own
+ * origin.
+ */
 export interface TallyData {
   readonly records: number
   readonly bytes: number

@@ -8,10 +8,15 @@ import type { Work, WorkOutcome } from './work.ts'
 
 type Transactions = NonNullable<CheckedProduce['transactions']>
 
-/** A load that ends early has this long to abort its transaction. After that, the transaction times out. */
+/**
+ * How long a stopped test may take to abort its transaction. After that, it is left to time out.
+ */
 const abortMsMax = 2000
 
-/** One producer that writes to all partitions side by side, and commits whenever a transaction is old enough. */
+/**
+ * One transactional producer that writes to all partitions concurrently and commits at a fixed
+ * interval.
+ */
 export class TransactionWork implements Work {
   readonly #settle = Promise.withResolvers<void>()
   readonly done = this.#settle.promise
@@ -110,7 +115,10 @@ export class TransactionWork implements Work {
     return this.#tally.beat()
   }
 
-  /** An open transaction would hold readers back until its timeout, so it is aborted. */
+  /**
+   * Aborts the open transaction, which would otherwise block read_committed consumers until it
+   * times out.
+   */
   async close(): Promise<void> {
     this.stop()
     const aborted = this.#producer?.abort().catch(() => {})

@@ -1,18 +1,18 @@
 import type { ClientProblem } from '@trimaran/client'
 import type { TallyData, Beat } from './tally.ts'
 
-/** What a thread does. The orchestrator opens all of them, then starts them together. */
+/** The workload of one thread. `WorkerPool` opens all of them, then starts them together. */
 export interface Work {
   open(): Promise<void>
   start(): void
   /** Stops sending new requests. */
   stop(): void
-  /** This is called when every member of the group has its partitions. */
+  /** Called when every group member has its assignment. */
   formed(): void
-  /** This is called once a second, to look for requests that should have been answered. */
+  /** Called once a second to check for request timeouts. */
   tick(nowMs: number): void
   beat(): Beat
-  /** Resolves when all is done, rejects when it cannot be. */
+  /** Resolves when the work is complete, and rejects on a fatal error. */
   readonly done: Promise<void>
   close(): Promise<void>
   outcome(): WorkOutcome
@@ -20,7 +20,7 @@ export interface Work {
 
 export interface WorkOutcome {
   readonly tally: TallyData
-  /** End-to-end latencies and what was read; null if the load does not follow its records. */
+  /** The consumer-side counters of an end-to-end test, otherwise null. */
   readonly consumed: TallyData | null
 }
 
@@ -46,7 +46,7 @@ export type WorkMessage =
 
 export type WorkCommand = 'start' | 'beat' | 'formed' | 'stop' | 'abort'
 
-/** Says which of the work's equal shares a thread has. */
+/** Identifies a thread's share of the work: `index` out of `count`. */
 export interface Share {
   readonly index: number
   readonly count: number

@@ -16,7 +16,7 @@ const prefix = 'sasl.oauthbearer.'
 const urlKey = `${prefix}token.endpoint.url`
 const unsecuredLifetimeSeconds = 3600
 
-/** Reads the properties of OAUTHBEARER. `jaas` has the options of the login module. */
+/** Reads the OAUTHBEARER properties. `jaas` holds the options of the JAAS login module. */
 export async function bearerLoginOf(reader: PropertyReader, jaas: Options): Promise<BearerLogin> {
   const { settings } = reader
   refuseAssertions(settings)
@@ -31,7 +31,7 @@ export async function bearerLoginOf(reader: PropertyReader, jaas: Options): Prom
     if (/^[A-Za-z]+$/.test(name) && name !== 'auth' && /^[\x21-\x7e \t\r\n]+$/.test(value)) continue
     throw wrongProperty(
       `The SASL extension "${name}"`,
-      'a name has only letters and is not "auth", and a value is printable ASCII.',
+      'the name must contain only letters and must not be "auth", and the value must be printable ASCII.',
     )
   }
   const url = filled(settings(urlKey))?.value.trim()
@@ -53,7 +53,7 @@ function refuseAssertions(settings: Settings): void {
   if (other === undefined) return
   throw wrongProperty(
     other.key,
-    `this is not supported. A token comes from a client's id and secret, or from a file: URL in ${urlKey}.`,
+    `this is not supported. Use a client id and secret, or a file: URL in ${urlKey}.`,
   )
 }
 
@@ -86,7 +86,7 @@ async function endpointOf(
     if (value === undefined || value === '')
       throw wrongProperty(
         key,
-        `it is not set, nor is ${option} in sasl.jaas.config; ${urlKey} needs it.`,
+        `it is required by ${urlKey}. Set it, or set ${option} in sasl.jaas.config.`,
       )
     return isTrue(filled(settings(`${prefix}header.urlencode`)))
       ? new URLSearchParams({ v: value }).toString().slice(2)
@@ -104,7 +104,10 @@ async function endpointOf(
   }
 }
 
-/** The provider has authorities of its own: Java takes `ssl.*` from the login module, librdkafka has `https.ca.*`. */
+/**
+ * The identity provider has its own truststore: Java reads `ssl.*` from the JAAS options, and
+ * librdkafka uses `https.ca.*`.
+ */
 async function providerTlsOf(reader: PropertyReader, jaas: Options): Promise<ClientTls> {
   const { settings } = reader
   const ca = filled(settings('https.ca.pem')) ?? (await pemOf(settings('https.ca.location')))
@@ -117,7 +120,7 @@ async function providerTlsOf(reader: PropertyReader, jaas: Options): Promise<Cli
 
 function positive(key: string, text: string): number {
   if (/^\s*[1-9]\d{0,8}\s*$/.test(text)) return Number(text)
-  throw wrongProperty(key, `it must be a whole number above 0, not "${text}".`)
+  throw wrongProperty(key, `it must be a positive integer, not "${text}".`)
 }
 
 /** `config` has the pairs of librdkafka's `sasl.oauthbearer.config`. */
@@ -138,7 +141,7 @@ function unsecuredTokenOf(jaas: Options, config: Options): UnsecuredToken {
   if (claims[principalClaim] === undefined) {
     throw wrongProperty(
       urlKey,
-      `it is not set, and OAUTHBEARER needs it. An unsigned token for tests is made with unsecuredLoginStringClaim_${principalClaim}="NAME" in sasl.jaas.config.`,
+      `it is required for OAUTHBEARER. To use an unsigned token in tests, set unsecuredLoginStringClaim_${principalClaim}="NAME" in sasl.jaas.config.`,
     )
   }
   const lifetime = jaas.get('unsecuredLoginLifetimeSeconds') ?? config.get('lifeSeconds')

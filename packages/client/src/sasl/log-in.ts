@@ -8,20 +8,23 @@ import { scram } from './scram.ts'
 
 type Login = PasswordLogin | BearerLogin
 
-/** A broker's text is cut to this, so that the error stays a line. */
+/** The broker's error message is truncated to this length. */
 const reasonCharsMax = 300
 
 /**
- * Logs in, on a new connection or again. Returns the lifetime of the session in milliseconds, or 0 if it has no end.
- * @throws ClientError if the broker refuses; ConnectionError if it does not answer
+ * Authenticates or re-authenticates. Returns the session lifetime in milliseconds, or 0 if it is
+ * unlimited.
+ * @throws ClientError if authentication fails; ConnectionError if the broker does not respond
  */
 export async function logIn(greeting: Greeting, versions: Versions, login: Login): Promise<number> {
-  // A token is fetched before the handshake, since a broker gives a login only seconds.
+  // Fetch the token before the handshake, since brokers allow only seconds for authentication.
   const mechanism = await mechanismOf(login)
   const version = commonVersion(versions, apis.saslAuthenticate)
   await shakeHands(greeting, login.mechanism, version === null ? 0 : 1)
   if (version === null)
-    throw authenticationError(`${greeting.name} is older than Kafka 1.0, which a login needs.`)
+    throw authenticationError(
+      `${greeting.name} is older than Kafka 1.0, which this client requires for SASL.`,
+    )
   let lifetimeMs = 0
   try {
     await mechanism(async message => {
@@ -36,7 +39,7 @@ export async function logIn(greeting: Greeting, versions: Versions, login: Login
     if (!(error instanceof LoginFailure)) throw error
     const reason = printable(error.message.slice(0, reasonCharsMax)).replace(/\.$/, '')
     throw new SaslRejectedError(
-      `The login to ${greeting.name} has failed: ${reason}. ${advice(login)}`,
+      `SASL authentication with ${greeting.name} failed: ${reason}. ${advice(login)}`,
     )
   }
   return lifetimeMs
@@ -54,11 +57,11 @@ async function shakeHands(greeting: Greeting, mechanism: string, version: number
   if (errorCode === errorCodes.NONE) return
   if (errorCode === errorCodes.UNSUPPORTED_SASL_MECHANISM) {
     throw new SaslRejectedError(
-      `${greeting.name} does not take ${mechanism}. Set sasl.mechanism to one that it takes: ${printable(mechanisms.join(', '))}.`,
+      `${greeting.name} does not support ${mechanism}. Set sasl.mechanism to an enabled mechanism: ${printable(mechanisms.join(', '))}.`,
     )
   }
   throw protocolMismatch(
-    `${greeting.name} takes no login (${errorInfo(errorCode).name}). Use the port of a listener with SASL, or set security.protocol to PLAINTEXT or SSL.`,
+    `${greeting.name} does not use SASL (${errorInfo(errorCode).name}). Use the port of a SASL listener, or set security.protocol to PLAINTEXT or SSL.`,
   )
 }
 
@@ -67,5 +70,5 @@ function advice(login: Login): string {
     return "Check the token's issuer, audience and scope against the broker's sasl.oauthbearer settings."
   if (login.isDelegationToken === true)
     return 'Check the id and the HMAC of the delegation token, and that it has not expired.'
-  return `Check the password of "${printable(login.username)}", and that this user has one for ${login.mechanism}.`
+  return `Check the password of "${printable(login.username)}", and that this user has ${login.mechanism} credentials.`
 }

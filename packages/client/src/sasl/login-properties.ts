@@ -9,7 +9,10 @@ import { bearerLoginOf } from './bearer-properties.ts'
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
 const jaasFileKey = 'java.security.auth.login.config'
 
-/** Kafka's own modules and handlers do what this client does. Those of the time of Kafka 3 were in `secured`. */
+/**
+ * Kafka's built-in login modules and callback handlers, which this client reimplements. The pattern
+ * also covers the `secured` subpackage of Kafka 3.
+ */
 const ownClass = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./
 const classKeys = [
   'sasl.login.class',
@@ -46,7 +49,7 @@ export async function loginOf(reader: PropertyReader): Promise<PasswordLogin | B
     const module = mechanism === 'PLAIN' ? 'plain.Plain' : 'scram.Scram'
     throw wrongProperty(
       key,
-      `${mechanism} needs a name and a password. Set it to org.apache.kafka.common.security.${module}LoginModule required username="…" password="…"; or set sasl.username and sasl.password.`,
+      `${mechanism} requires a username and a password. Set it to org.apache.kafka.common.security.${module}LoginModule required username="…" password="…"; or set sasl.username and sasl.password.`,
     )
   }
   if (options.get('tokenauth')?.toLowerCase() !== 'true') return login
@@ -60,12 +63,18 @@ export async function loginOf(reader: PropertyReader): Promise<PasswordLogin | B
 
 function requireOwn(key: string, className: string | undefined): void {
   if (className === undefined || ownClass.test(className)) return
-  // A password stands where the class belongs if a quote is missing.
-  const name = /^(\w+\.){2,}\w+$/.test(className) ? className : 'what it names'
-  throw wrongProperty(key, `${name} is Java code that cannot run here; use Kafka's own classes.`)
+  // Print only what looks like a class name: after a missing quote, this could be a password.
+  const name = /^(\w+\.){2,}\w+$/.test(className) ? className : 'the configured class'
+  throw wrongProperty(
+    key,
+    `${name} is a custom Java class, which is not supported; use Kafka's built-in classes.`,
+  )
 }
 
-/** Returns the options of the login module, and where they stand. Properties count before the file of KAFKA_OPTS. */
+/**
+ * Returns the JAAS options and their source. Properties take precedence over the JAAS file in
+ * KAFKA_OPTS.
+ */
 async function jaasOf(
   { settings, systemProperties }: PropertyReader,
   hasOwnName: boolean,
@@ -87,7 +96,9 @@ async function jaasOf(
     : { key, options: module.options }
 }
 
-/** In a broker's container KAFKA_OPTS names a file that may have only the broker's section. */
+/**
+ * Returns undefined if there is no KafkaClient section, which is common in a broker's container.
+ */
 async function moduleOfFile(
   path: string,
   systemProperties: ReadonlyMap<string, string>,

@@ -1,8 +1,9 @@
 /**
- * The client's side of a SASL mechanism. `send` passes a message to the broker and returns its reply.
- * @throws LoginFailure if a reply shows that the login cannot succeed
+ * The client side of a SASL mechanism. `send` sends a message to the broker and returns its
+ * response.
+ * @throws SaslFailure if authentication fails
  */
 export type Mechanism = (send: (message: string) => Promise<string>) => Promise<void>
 
-/** The message is a sentence about the broker's reply. */
+/** A failed SASL exchange. The message is the reason, which the caller embeds in its own error. */
 export class LoginFailure extends Error {}

@@ -7,7 +7,10 @@ import { grantedToken } from './token-endpoint.ts'
 
 const separator = '\u0001'
 
-/** OAUTHBEARER of RFC 7628, with the extensions of KIP-342. @throws ClientError if there is no token to be had */
+/**
+ * SASL/OAUTHBEARER (RFC 7628) with extensions (KIP-342).
+ * @throws ClientError if no token can be obtained
+ */
 export async function oauthBearer({ token, extensions = {} }: BearerLogin): Promise<Mechanism> {
   const text =
     'url' in token
@@ -18,7 +21,7 @@ export async function oauthBearer({ token, extensions = {} }: BearerLogin): Prom
   const pairs = [`auth=Bearer ${text}`, ...Object.entries(extensions).map(pair => pair.join('='))]
   return async send => {
     const reply = await send(['n,,', ...pairs, '', ''].join(separator))
-    // A broker that refuses the token says why in this reply, and then closes the connection in any case.
+    // A non-empty response is the reason for rejecting the token. The broker then disconnects.
     if (reply === '') return
     await send(separator).catch(() => {})
     throw new LoginFailure(reply)
@@ -33,7 +36,7 @@ async function tokenOfFile(file: string): Promise<string> {
   })
   const text = textOfFile(bytes).trim()
   if (/^[\w.~+/-]+=*$/.test(text)) return text
-  throw authenticationError(`${file} must hold an access token and nothing else.`)
+  throw authenticationError(`${file} must contain only an access token.`)
 }
 
 function unsecuredToken({ claims, lifetimeSeconds }: UnsecuredToken): string {

@@ -1,14 +1,16 @@
-/** SCRAM of RFC 5802 as Kafka speaks it: without channel binding, and with names and passwords as they are. */
+/** SCRAM (RFC 5802) as Kafka implements it: no channel binding and no SASLprep normalization. */
 import { createHash, createHmac, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { PasswordLogin } from '../security.ts'
 import { LoginFailure, type Mechanism } from './mechanism.ts'
 
-/** With fewer, a false broker would get a proof from which the password is cheap to guess. */
+/**
+ * With fewer iterations, a malicious broker could cheaply brute-force the password from the proof.
+ */
 const iterationsMin = 4096
-/** Kafka takes 16,384 at most. This many keep a thread busy for about a second. */
+/** Kafka allows at most 16,384. This limit costs about one second of CPU time. */
 const iterationsMax = 1_000_000
-/** The brokers of a cluster name one salt for a user, and another for a moment when its password is set again. */
+/** A user has one salt per cluster, or briefly two during a password change. */
 const saltsKeptMax = 4
 
 const saltedPasswords = new WeakMap<PasswordLogin, Map<string, Promise<Buffer>>>()
@@ -40,23 +42,24 @@ export const scram =
     const expected = hmac(hmac(salted, 'Server Key'), signed)
     if (told.length !== expected.length || !timingSafeEqual(told, expected))
       throw new LoginFailure(
-        'its signature is wrong, so it does not know the password and may be an impostor',
+        'the server signature is invalid, so the broker does not know the password and may be an impostor',
       )
   }
 
 const hashOf = ({ mechanism }: PasswordLogin): string =>
   mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512'
 
-/** @throws LoginFailure if the text is no server-first-message for this nonce */
+/** @throws SaslFailure if the text is not a valid server-first-message for this nonce */
 export function parseChallenge(text: string, clientNonce: string): Challenge {
   const [, nonce, salt, digits] = /^r=([^,]+),s=([A-Za-z0-9+/]+=*),i=(\d+)(?:,|$)/.exec(text) ?? []
-  if (nonce === undefined || salt === undefined) throw new LoginFailure('its reply is not SCRAM')
+  if (nonce === undefined || salt === undefined)
+    throw new LoginFailure('the response is not a SCRAM message')
   if (!nonce.startsWith(clientNonce) || nonce.length === clientNonce.length)
-    throw new LoginFailure("its nonce does not continue the client's")
+    throw new LoginFailure('the server nonce does not extend the client nonce')
   const iterations = Number(digits)
   if (iterations < iterationsMin || iterations > iterationsMax)
     throw new LoginFailure(
-      `it asks for ${iterations} iterations, not ${iterationsMin} to ${iterationsMax}`,
+      `the broker requested ${iterations} iterations, outside the range ${iterationsMin} to ${iterationsMax}`,
     )
   return { nonce, salt, iterations }
 }

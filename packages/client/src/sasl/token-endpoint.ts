@@ -7,24 +7,27 @@ import type { TokenEndpoint } from '../security.ts'
 
 interface Grant {
   readonly token: string
-  /** These are times of `Date.now`, which goes on while a machine sleeps. */
+  /** `Date.now` times, because that clock keeps running while the machine is suspended. */
   readonly renewMs: number
   readonly expiryMs: number
 }
 
 const timeoutMs = 10_000
 const responseBytesMax = 1024 * 1024
-/** A provider that fails is asked again after these pauses. */
+/** The backoff before each retry. */
 const pausesMs = [100, 400]
-/** This is less than the share of a session that a channel uses, so a renewed login has a new token. */
+/** Lower than the fraction at which a channel re-authenticates, so that it gets a new token. */
 const lifetimeShareUsed = 0.7
-/** A token that does not tell its end is taken to last this long. */
+/** The assumed lifetime of a token without an expiry time. */
 const unknownLifetimeMs = 60_000
 
 const grants = new WeakMap<TokenEndpoint, Grant>()
 const asking = new WeakMap<TokenEndpoint, Promise<Grant>>()
 
-/** Returns the token that all connections share. While the provider fails, the last one serves until its end. */
+/**
+ * Returns the token shared by all connections. If a refresh fails, the previous token is used until
+ * it expires.
+ */
 export async function grantedToken(endpoint: TokenEndpoint): Promise<string> {
   const last = grants.get(endpoint)
   if (last !== undefined && Date.now() < last.renewMs) return last.token
@@ -41,7 +44,7 @@ export async function grantedToken(endpoint: TokenEndpoint): Promise<string> {
 }
 
 async function ask(endpoint: TokenEndpoint): Promise<Grant> {
-  // The rest of a URL may hold a secret.
+  // Other parts of the URL may contain secrets.
   const { origin, pathname } = new URL(endpoint.url)
   const name = `${origin}${pathname}`
   for (let attempt = 0; ; attempt++) {
@@ -53,7 +56,7 @@ async function ask(endpoint: TokenEndpoint): Promise<Grant> {
       const { message, code, name: kind } = error as NodeJS.ErrnoException
       if (pauseMs === undefined || kind === 'AbortError') {
         throw authenticationError(
-          `${name} gives no token (${kind === 'AbortError' ? 'no answer in time' : message || code}). Check sasl.oauthbearer.token.endpoint.url and, for https, the authorities that are trusted.`,
+          `Cannot get a token from ${name} (${kind === 'AbortError' ? 'timed out' : message || code}). Check sasl.oauthbearer.token.endpoint.url and, for https, the trusted CA certificates.`,
         )
       }
       await sleep(pauseMs)
@@ -66,7 +69,7 @@ interface Reply {
   readonly text: string
 }
 
-/** Follows no redirect, since the request carries the client's secret. */
+/** Does not follow redirects, since the request contains the client secret. */
 async function post(endpoint: TokenEndpoint): Promise<Reply> {
   const { url, clientId, clientSecret, scope, tls } = endpoint
   const { request } =
@@ -89,7 +92,7 @@ async function post(endpoint: TokenEndpoint): Promise<Reply> {
   let text = ''
   for await (const part of response.setEncoding('utf8')) {
     text += part as string
-    if (text.length > responseBytesMax) throw new Error('its answer is longer than 1 MiB')
+    if (text.length > responseBytesMax) throw new Error('the response is larger than 1 MiB')
   }
   return { status: response.statusCode ?? 0, text }
 }
@@ -101,13 +104,13 @@ function grantOf(name: string, { status, text }: Reply): Grant {
     // The description is left out: it may quote what was sent.
     const code = typeof fields['error'] === 'string' ? `, ${fields['error'].slice(0, 60)}` : ''
     throw authenticationError(
-      `${name} refuses a token (HTTP ${status}${printable(code)}). Check that address, and the client's id, secret and scope.`,
+      `${name} rejected the token request (HTTP ${status}${printable(code)}). Check the URL and the client id, secret and scope.`,
     )
   }
   const token = fields['access_token']
   if (typeof token !== 'string' || token === '') {
     throw authenticationError(
-      `The answer of ${name} has no access_token. Check sasl.oauthbearer.token.endpoint.url.`,
+      `The response from ${name} has no access_token. Check sasl.oauthbearer.token.endpoint.url.`,
     )
   }
   const nowMs = Date.now()

@@ -36,7 +36,7 @@ const internalTopics = array(
   }),
 )
 
-/** Keys and values of `__consumer_offsets` by the number that the key begins with, as of Kafka 4.3.1. */
+/** The key and value schemas of `__consumer_offsets` by record type, as of Kafka 4.3.1. */
 export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number, KeyedMessages>([
   [
     0,

@@ -20,7 +20,7 @@ export const valueMessage = (
   flexible: Message['flexible'] = '0+',
 ): Message => ({ name, versions, flexible, fields })
 
-/** Defines the messages `<name>Key` and `<name>Value` of a type of record that has only version 0. */
+/** Defines the `<name>Key` and `<name>Value` schemas of a record type that has only version 0. */
 export const keyed = (
   type: number,
   name: string,
@@ -31,6 +31,6 @@ export const keyed = (
   { key: keyMessage(`${name}Key`, key), value: valueMessage(`${name}Value`, value) },
 ]
 
-/** The messages of a type of record that Trimaran writes too. */
+/** Reuses the schemas of a record type that Trimaran also writes. */
 export const keyedOf = ({ type, name, key, value }: RecordSchema): [number, KeyedMessages] =>
   keyed(type, name, key.fields, value.fields)

@@ -25,7 +25,9 @@ const features = array(
   struct({ name: string, minSupportedVersion: int16, maxSupportedVersion: int16 }),
 )
 
-/** The records of `__cluster_metadata` by their numbers, in the order of Kafka 4.3.1. */
+/**
+ * The record schemas of `__cluster_metadata` by record type, with the field order of Kafka 4.3.1.
+ */
 export const metadataMessages: ReadonlyMap<number, Message> = new Map<number, Message>([
   [
     0,

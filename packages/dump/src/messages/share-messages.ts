@@ -1,7 +1,7 @@
 import { shareStateRecordSchemas } from '@trimaran/protocol'
 import { type KeyedMessages, keyedOf } from './keyed-messages.ts'
 
-/** Keys and values of `__share_group_state` by the number that the key begins with. */
+/** The key and value schemas of `__share_group_state` by record type. */
 export const shareMessages: ReadonlyMap<number, KeyedMessages> = new Map(
   shareStateRecordSchemas.map(keyedOf),
 )

@@ -1,4 +1,4 @@
-/** Reads which ACLs the options of kafka-acls.sh mean. */
+/** Converts the options of kafka-acls.sh to ACLs. */
 import { type AclResource, operationNamed } from '@trimaran/admin/acls'
 import { UsageError } from '@trimaran/common/tool'
 import {
@@ -20,7 +20,7 @@ export type AclEntry = Omit<Acl, keyof AclResource>
 
 export interface ResourceAcls {
   readonly resource: AclResource
-  /** There are none if no principal is named. */
+  /** Empty if no principal is given. */
   readonly entries: readonly AclEntry[]
   readonly operations: readonly number[]
 }
@@ -86,8 +86,8 @@ export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
 }
 
 /**
- * Returns what --remove takes of a resource. Without a principal Kafka's tool takes all its ACLs, whichever operations and
- * hosts are named. Here those count.
+ * Returns the filters that --remove applies to a resource. Without a principal, Kafka's tool
+ * removes all ACLs of the resource and ignores the operations and hosts. This script honors them.
  */
 export function removalsOf(
   options: ScriptOptions,
@@ -147,7 +147,7 @@ function namedOperations(options: ScriptOptions): number[] {
     const operation = operationNamed(name)
     if (operation !== undefined) return operation
     throw new UsageError(
-      `--operation is one of Read, Write, Create, Describe, All, …, not "${name}".`,
+      `--operation must be one of Read, Write, Create, Describe, All, …, not "${name}".`,
     )
   })
   return [...new Set(operations)]

@@ -41,7 +41,7 @@ const changeOptions = [
 ]
 
 export const acls: Script = {
-  purpose: 'Shows and changes access rules.',
+  purpose: 'Lists, adds and removes ACLs.',
   actions: {
     list: { takes: [...resourceOptions, 'principal'], ignores: ['operation', 'force'] },
     add: { takes: changeOptions, ignores: ['force'] },
@@ -50,29 +50,31 @@ export const acls: Script = {
   options: {
     ...clusterOptions,
     ...controllerOption,
-    list: flag('Show the ACLs of the resources that are named, or all.'),
+    list: flag('List the ACLs of the given resources, or all ACLs.'),
     add: flag('Add ACLs.'),
-    remove: flag('Remove ACLs: without a principal, all of the resources.'),
+    remove: flag('Remove ACLs. Without a principal, remove all ACLs of the resources.'),
     topic: many("A topic, or '*' for all."),
     group: many("A group, or '*' for all."),
     'transactional-id': many("A transactional id, or '*' for all."),
-    'delegation-token': many("The id of a token, or '*' for all."),
-    'user-principal': many('A user whose tokens are meant.'),
-    cluster: flag('The cluster as a whole.'),
-    'resource-pattern-type': one('literal or prefixed; to list and remove, also any and match.'),
-    'allow-principal': many("Who is allowed: User:alice, or User:'*'."),
-    'allow-host': many('From which address; by default any.'),
-    'deny-principal': many('Who is denied. This beats what is allowed.'),
-    'deny-host': many('From which address; by default any.'),
-    operation: many('Read, Write, Create, Delete, Alter, Describe, …; by default All.'),
+    'delegation-token': many("A delegation token id, or '*' for all."),
+    'user-principal': many('A user principal as the resource, for delegation token operations.'),
+    cluster: flag('The cluster resource.'),
+    'resource-pattern-type': one(
+      'literal or prefixed. --list and --remove also accept any and match.',
+    ),
+    'allow-principal': many("A principal to allow: User:alice, or User:'*'."),
+    'allow-host': many('A host address to allow (default: any).'),
+    'deny-principal': many('A principal to deny. Deny rules take precedence over allow rules.'),
+    'deny-host': many('A host address to deny (default: any).'),
+    operation: many('Read, Write, Create, Delete, Alter, Describe, … (default: All).'),
     producer: flag('The operations that a producer needs.'),
     consumer: flag('The operations that a consumer needs.'),
     idempotent: flag('With --producer: IdempotentWrite on the cluster, too.'),
     principal: many('With --list: only the ACLs of this principal.'),
-    force: flag('Remove without asking.'),
-    authorizer: noEffect(one('The brokers are asked.')),
-    'authorizer-properties': noEffect(many('The brokers are asked, and not ZooKeeper.')),
-    'zk-tls-config-file': noEffect(one('ZooKeeper is not asked.')),
+    force: flag('Remove without confirmation.'),
+    authorizer: noEffect(one('ACLs are managed through the brokers.')),
+    'authorizer-properties': noEffect(many('ACLs are managed through the brokers, not ZooKeeper.')),
+    'zk-tls-config-file': noEffect(one('ZooKeeper is not used.')),
   },
   run: async (options, context) => {
     const action = options.has('list') ? list : options.has('add') ? add : remove
@@ -82,7 +84,7 @@ export const acls: Script = {
     } catch (error) {
       if (!(error instanceof ResponseError)) throw error
       if (options.has('list') && error.status.errorCode === errorCodes.SECURITY_DISABLED) {
-        printNotice('The cluster has no authorizer: every client may do everything.')
+        printNotice('The cluster has no authorizer, so all clients have full access.')
         return 0
       }
       printLine(`Error while executing ACL command: ${exceptionText(error)}`)
@@ -91,7 +93,9 @@ export const acls: Script = {
   },
 }
 
-/** An action reads its options before it gets a client, so that a mistake does not wait for a broker. */
+/**
+ * An action parses its options before connecting, so that usage errors are reported immediately.
+ */
 type Action = (options: ScriptOptions) => (client: ClusterClient) => Promise<void>
 
 const resourceText = ({ resourceType, resourceName, patternType }: AclResource): string =>
@@ -160,7 +164,9 @@ const add: Action = options => {
 const remove: Action = options => {
   const unwanted = resourceAclsOf(options)
   if (!options.has('force') && process.stdin.isTTY !== true)
-    throw new CliError('There is no terminal to ask at. --force removes without asking.')
+    throw new CliError(
+      'Cannot ask for confirmation without a terminal. Use --force to remove without confirmation.',
+    )
   return async client => {
     for (const each of unwanted) {
       const { resource } = each

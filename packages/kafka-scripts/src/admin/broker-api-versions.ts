@@ -8,11 +8,11 @@ import type { Script } from '../script.ts'
 import { kafkaApis } from './kafka-apis.ts'
 
 /**
- * kafka-broker-api-versions.sh shows which requests every broker serves, in which versions. Many scripts call it to
- * learn whether a broker is up, so it does not wait for one.
+ * kafka-broker-api-versions.sh lists the API versions that each broker supports. It is commonly
+ * used as a health check, so it does not wait for a broker to start.
  */
 export const brokerApiVersions: Script = {
-  purpose: 'Shows which requests the brokers serve, in which versions.',
+  purpose: 'Lists the API versions that the brokers support.',
   options: clusterOptions,
   run: async (options, context) => {
     const cluster = await clusterFor(options, context)
@@ -80,7 +80,7 @@ interface Served {
   readonly maxVersion: number
 }
 
-/** Returns a line for each request that Kafka's clients or the broker know, in the order of the keys. */
+/** Returns one line per API known to Kafka's client or to the broker, sorted by API key. */
 function linesOf(served: readonly Served[]): string[] {
   const byKey = new Map(served.map(each => [each.apiKey, each]))
   const keys = new Set([...kafkaApis.keys(), ...byKey.keys()])

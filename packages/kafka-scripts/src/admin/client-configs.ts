@@ -1,4 +1,7 @@
-/** The part of kafka-configs.sh for users, client ids and addresses: their quotas, and the credentials of SCRAM. */
+/**
+ * The part of kafka-configs.sh for users, client ids and IP addresses: quotas and SCRAM
+ * credentials.
+ */
 import type { ConfigChange } from '@trimaran/admin/configs'
 import {
   alterQuotas,
@@ -29,7 +32,7 @@ import { type Entity, singular } from './config-entity.ts'
 
 const quotaTypes = { users: 'user', clients: 'client-id', ips: 'ip' } as const
 
-/** A user, a client id or an address. A user and a client id together are one entity of two parts. */
+/** A user, client id or IP address. A user and a client id can combine into one quota entity. */
 export type ClientPart = Entity & { readonly type: keyof typeof quotaTypes }
 
 export const isClientPart = (entity: Entity): entity is ClientPart => entity.type in quotaTypes
@@ -71,7 +74,7 @@ export async function alterClient(
   parts: readonly ClientPart[],
   changes: readonly ConfigChange[],
 ): Promise<void> {
-  const { type, name = '' } = must(parts[0], 'an entity has a part')
+  const { type, name = '' } = must(parts[0], 'an entity has at least one part')
   if (changes.some(([key]) => isScramMechanism(key))) await alterScram(client, parts, changes)
   else await alterQuotas(client, Object.fromEntries(filterOf(parts)), quotasOf(type, changes))
   printLine(
@@ -86,7 +89,7 @@ function quotasOf(type: ClientPart['type'], changes: readonly ConfigChange[]) {
   return changes.map(([key, text]) => {
     if (!keys.includes(key))
       throw new UsageError(
-        `Invalid config names: ${key}. The quotas of ${type} are ${keys.join(', ')}.`,
+        `Invalid config names: ${key}. Valid quotas for ${type} are ${keys.join(', ')}.`,
       )
     if (text === null) return [key, null] as const
     if (text !== '' && Number.isFinite(Number(text))) return [key, Number(text)] as const
@@ -100,7 +103,9 @@ async function alterScram(
   changes: readonly ConfigChange[],
 ): Promise<void> {
   if (user?.type !== 'users' || !user.name || other !== undefined)
-    throw new UsageError('SCRAM credentials belong to one user: --entity-type users --entity-name.')
+    throw new UsageError(
+      'SCRAM credentials require a single user: --entity-type users --entity-name.',
+    )
   const steps = changes.map(([key, text]) => {
     if (isScramMechanism(key)) return text === null ? key : credentialOf(key, text)
     throw new UsageError(
@@ -117,7 +122,7 @@ function credentialOf(mechanism: ScramMechanism, text: string): NewCredential {
   const [, count, password] = /^(?:iterations=(-?\d+),)?password=(.*)$/s.exec(text) ?? []
   if (password === undefined)
     throw new UsageError(
-      `Invalid credential property ${mechanism}. It is written ${mechanism}=[iterations=8192,password=…].`,
+      `Invalid credential property ${mechanism}. Expected ${mechanism}=[iterations=8192,password=…].`,
     )
   const iterations = count === undefined || count === '-1' ? scramIterations.min : Number(count)
   checkCredential({ mechanism, password, iterations })

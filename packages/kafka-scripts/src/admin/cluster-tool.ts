@@ -15,9 +15,9 @@ const commands = {
   'list-endpoints': { takes: ['include-fenced-brokers'] },
 }
 
-/** kafka-cluster.sh shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
+/** kafka-cluster.sh shows the cluster id and brokers, and unregisters decommissioned brokers. */
 export const clusterTool: Script = {
-  purpose: 'Shows the id and the brokers of the cluster, and forgets brokers that are gone.',
+  purpose: 'Shows the cluster id and brokers, and unregisters decommissioned brokers.',
   lastValueWins: true,
   commands,
   options: {
@@ -25,8 +25,8 @@ export const clusterTool: Script = {
     ...controllerOption,
     'bootstrap-server': { ...hosts('The brokers to connect to.'), letter: 'b' },
     'command-config': { ...one('A properties file for the client.'), alias: 'config', letter: 'c' },
-    id: { ...one('The broker that unregister forgets.'), letter: 'i' },
-    'include-fenced-brokers': flag('With list-endpoints: those that are down, too.'),
+    id: { ...one('With unregister: the broker id.'), letter: 'i' },
+    'include-fenced-brokers': flag('With list-endpoints: include fenced brokers.'),
   },
   run: async (options, context) => {
     const command = commandOf(options, commands)
@@ -40,7 +40,7 @@ export const clusterTool: Script = {
 
 async function unregister(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const brokerId = options.wholeNumber('id') ?? -1
-  if (brokerId < 0) throw new UsageError('--id is the id of a broker.')
+  if (brokerId < 0) throw new UsageError('--id must be a broker id.')
   const outcome = await client.request(apis.unregisterBroker, { brokerId })
   throwIfRefused(outcome)
   printLine(`Broker ${brokerId} is no longer registered.`)

@@ -2,11 +2,14 @@ import { printable } from '@trimaran/common/printable'
 
 const shown = (cell: string | number): string => printable(String(cell))
 
-/** One line of a table with columns of fixed widths, as Kafka's tools print them. Width 0 adds no padding. */
+/**
+ * One line of a table with columns of fixed widths, as Kafka's tools print them. Width 0 adds no
+ * padding.
+ */
 export const columns = (widths: readonly number[], cells: readonly (string | number)[]): string =>
   cells.map((cell, at) => shown(cell).padEnd(widths[at] ?? 0)).join(' ')
 
-/** Returns widths that hold every cell, and at least as many characters as given; 0 stays 0. */
+/** Widens the given minimum column widths to fit every cell. A width of 0 stays 0. */
 export const widthsFor = (
   least: readonly number[],
   rows: readonly (readonly (string | number)[])[],
@@ -25,11 +28,14 @@ export function paddedTable(least: readonly number[], rows: readonly Row[]): str
   return rows.map(row => columns(widths, row))
 }
 
-/** Leaves out the columns `extra`, such as those for --verbose only. */
+/** Omits the columns at the indexes `extra`, such as those for --verbose only. */
 export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
   rows.map(row => row.filter((_, at) => !extra.includes(at)))
 
-/** Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows it. */
+/**
+ * Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows
+ * it.
+ */
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
   const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)
   return rows

@@ -15,10 +15,13 @@ const shortForms = {
 export type EntityType = keyof typeof shortForms
 const types = Object.keys(shortForms) as EntityType[]
 
-/** Types with default settings, for entities that have none of their own. */
+/** The entity types that support --entity-default. */
 const withDefaults = ['brokers', 'users', 'clients', 'ips'] as const
 
-/** The entity whose settings are meant. No name means every entity of the type, and the empty name the defaults. */
+/**
+ * A config entity. An undefined name means all entities of the type, and an empty name means the
+ * default entity.
+ */
 export interface Entity {
   readonly type: EntityType
   readonly name: string | undefined
@@ -32,7 +35,10 @@ export const entityOptions = [
   ...withDefaults.map(type => `${shortForms[type]}-defaults`),
 ]
 
-/** Returns the entities that the options name. A change is for exactly one, or for a user with a client id. */
+/**
+ * Returns the entities selected by the options. --alter requires exactly one, or a user and client
+ * id pair.
+ */
 export function entitiesOf(options: ScriptOptions, args: readonly string[]): Entity[] {
   const short = shortEntities(options)
   const asked = [...options.all('entity-type').map(typeOf), ...short.map(({ type }) => type)]
@@ -50,7 +56,7 @@ export function entitiesOf(options: ScriptOptions, args: readonly string[]): Ent
   if (options.has('entity-default') && !withDefaults.some(each => each === type))
     throw new UsageError(`--entity-default must not be specified with ${type}`)
   const names = options.all('entity-name').map(name => checkedName('entity-name', name))
-  // A name belongs to the type at its place, so the order and the number of --entity-default count.
+  // Names pair with types by position, so the order and number of --entity-default options matter.
   const defaults = args.filter(arg => /^--?entity-d/.test(arg)).map(() => '')
   const isDefaultFirst = options.names.find(name => /^entity-[nd]/.test(name)) === 'entity-default'
   if (options.has('entity-default')) names.splice(isDefaultFirst ? 0 : Infinity, 0, ...defaults)
@@ -69,9 +75,12 @@ function typeOf(text: string): EntityType {
   )
 }
 
-/** An empty name, as from a variable that is not set, would stand for the defaults of all brokers. */
+/**
+ * Rejects an empty name, as from an unset shell variable, which would select the cluster-wide
+ * default.
+ */
 function checkedName(option: string, name: string): string {
-  if (name === '') throw new UsageError(`--${option} is empty; it takes a name.`)
+  if (name === '') throw new UsageError(`--${option} must not be empty.`)
   return name
 }
 

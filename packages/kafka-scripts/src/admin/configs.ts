@@ -28,8 +28,7 @@ import {
 } from '@trimaran/admin/configs'
 
 export const configs: Script = {
-  purpose:
-    'Shows and changes the settings of topics, brokers and groups, quotas, and the users of SCRAM.',
+  purpose: 'Describes and alters topic, broker and group configs, quotas and SCRAM credentials.',
   actions: {
     describe: { takes: [...entityOptions, 'all'], ignores: ['add-config-file'] },
     alter: {
@@ -40,29 +39,31 @@ export const configs: Script = {
   options: {
     ...clusterOptions,
     ...controllerOption,
-    describe: flag('Show settings.'),
-    alter: flag('Change settings.'),
-    all: flag('With --describe: those at their defaults, too.'),
-    'entity-type': many('topics, brokers, …'),
-    'entity-name': many('The topic, the group, or the id of the broker.'),
-    'entity-default': flag('What applies to all brokers.'),
+    describe: flag('Describe configs.'),
+    alter: flag('Alter configs.'),
+    all: flag('With --describe: include configs that have their default value.'),
+    'entity-type': many('The entity type: topics, brokers, groups, users, clients or ips.'),
+    'entity-name': many('The entity name, such as a topic, group or broker id.'),
+    'entity-default': flag(
+      'The default entity of the type, such as the cluster-wide broker defaults.',
+    ),
     topic: one('Short for --entity-type topics --entity-name.'),
     broker: one('Short for --entity-type brokers --entity-name.'),
     'broker-defaults': flag('Short for --entity-type brokers --entity-default.'),
     'broker-logger': one('The loggers of a broker.'),
     user: one('A user.'),
-    'user-defaults': flag('All users.'),
+    'user-defaults': flag('The defaults for all users.'),
     client: one('A client id.'),
-    'client-defaults': flag('All client ids.'),
-    ip: one('An address.'),
-    'ip-defaults': flag('All addresses.'),
+    'client-defaults': flag('The defaults for all client ids.'),
+    ip: one('An IP address.'),
+    'ip-defaults': flag('The defaults for all IP addresses.'),
     group: one('Short for --entity-type groups --entity-name.'),
-    'client-metrics': one('A subscription to metrics of clients.'),
-    'add-config': one('Settings to set: a=1,b=[x,y].'),
-    'add-config-file': one('A properties file with settings to set.'),
-    'delete-config': many('Settings that go back to their defaults: a,b.'),
-    force: noEffect(flag('Nothing is asked.')),
-    'zk-tls-config-file': noEffect(one('ZooKeeper is not asked.')),
+    'client-metrics': one('A client metrics subscription.'),
+    'add-config': one('The configs to set: a=1,b=[x,y].'),
+    'add-config-file': one('A properties file with the configs to set.'),
+    'delete-config': many('The configs to reset to their defaults: a,b.'),
+    force: noEffect(flag('This script never prompts for confirmation.')),
+    'zk-tls-config-file': noEffect(one('ZooKeeper is not used.')),
   },
   run: async (options, context) => {
     const entities = entitiesOf(options, context.args)
@@ -102,15 +103,15 @@ const resourceOf = (type: Entity['type'], name: string): Resource =>
       ? groupResource(name)
       : brokerResource(name)
 
-/** These texts say what to do instead where a type of entity has no settings. */
+/** The unsupported entity types, with the reason or alternative. */
 const unsupported: Partial<Record<Entity['type'], string>> = {
-  'broker-loggers': 'log levels are set when a node starts: log.level in its properties',
-  'client-metrics': 'clients are not asked for metrics',
+  'broker-loggers': "set log.level in the node's properties file and restart it",
+  'client-metrics': 'client metrics are not collected',
 }
 
 function checkSupported({ type }: Entity): void {
   const why = unsupported[type]
-  if (why !== undefined) throw new CliError(`Settings of ${type} are not supported: ${why}.`)
+  if (why !== undefined) throw new CliError(`Configs for ${type} are not supported: ${why}.`)
 }
 
 function changesOf(options: ScriptOptions): ConfigChange[] {
@@ -148,7 +149,7 @@ export function settingsOf(text: string | undefined): [string, string][] {
   })
 }
 
-/** Only the broker itself knows its own settings. */
+/** Per-broker config requests must go to that broker. */
 async function askedFor(client: ClusterClient, { type, name }: Entity): Promise<KafkaConnection> {
   if (type !== 'brokers' || name === undefined || name === '') return client.anyBroker()
   if (!/^\d+$/.test(name))
@@ -183,7 +184,7 @@ async function describe(
   options: ScriptOptions,
 ): Promise<void> {
   if (entity.type in unsupported) {
-    // Other entities of these types have no settings, and Kafka's tool then prints nothing.
+    // There are no client metrics subscriptions, and Kafka's tool prints nothing for an empty list.
     if (entity.type !== 'broker-loggers') return
     checkSupported(entity)
   }
@@ -192,7 +193,7 @@ async function describe(
   for (const name of names) await describeOne(client, { ...entity, name }, options)
 }
 
-/** A group counts if it exists or has settings. */
+/** Includes groups that exist or have dynamic configs. */
 async function describeGroups(
   client: ClusterClient,
   { type, name }: Entity,
@@ -205,7 +206,7 @@ async function describeGroups(
     ...listed.configResources.map(({ resourceName }) => resourceName),
     ...(await listGroups(client)).map(({ groupId }) => groupId),
   ])
-  // A client that may describe only its own group is not told which groups have settings.
+  // A client that may describe only its own group cannot list the groups that have configs.
   const isListed = listed.errorCode === errorCodes.NONE
   if (name !== undefined && isListed && !known.has(name) && !options.has('all')) {
     printLine(printable(`The group '${name}' doesn't exist and doesn't have dynamic config.`))

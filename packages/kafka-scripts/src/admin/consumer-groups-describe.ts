@@ -43,7 +43,7 @@ function printState({ groupId: name, state }: DescribedGroup): void {
     process.stderr.write(`\nWarning: Consumer group '${groupId}' is rebalancing.\n`)
 }
 
-/** The table is empty if the group has neither committed anything nor a member with partitions. */
+/** The table is empty if the group has no committed offsets and no assigned partitions. */
 async function offsetTable(
   client: ClusterClient,
   group: DescribedGroup,

@@ -18,10 +18,10 @@ import {
 } from './new-offsets.ts'
 import { csvLine } from './offsets-file.ts'
 
-/** The lines of a file for one group do not name it. */
+/** A CSV file for a single group has no group column. */
 const isOfOneGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
 
-/** Checks the options before a broker is asked, and returns how the new offsets are chosen. */
+/** Validates the options before connecting, and returns the reset strategy. */
 export function resetChoice(options: ScriptOptions): Choice {
   atMostOneOf(options, ['execute', 'dry-run'])
   const scenario = atMostOneOf(options, scenarios)
@@ -38,12 +38,12 @@ export function resetChoice(options: ScriptOptions): Choice {
   const choice = choiceOf(options, scenario)
   if (choice.kind === 'file' && choice.lines[0]?.groupId === null && !isOfOneGroup(options))
     throw new UsageError(
-      `${options.need('from-file')} names no groups. For several groups its lines are group,topic,partition,offset.`,
+      `${options.need('from-file')} has no group column. For multiple groups, each line must be group,topic,partition,offset.`,
     )
   return choice
 }
 
-/** Prints the new offsets of the groups, and sets them with --execute. Groups with members are left as they are. */
+/** Prints the new offsets, and commits them with --execute. Active groups are skipped. */
 export async function resetOffsets(
   client: ClusterClient,
   groupIds: readonly string[],
@@ -51,7 +51,7 @@ export async function resetOffsets(
 ): Promise<void> {
   if (!options.has('execute') && !options.has('dry-run'))
     process.stderr.write(
-      'WARN: No action will be performed as the --execute option is missing. Add --dry-run to say that this is meant.\n',
+      'WARN: No action will be performed as the --execute option is missing. Add --dry-run to suppress this warning.\n',
     )
   // With --export, stdout is a file that --from-file must be able to read.
   const remarks = options.has('export') ? process.stderr : process.stdout
@@ -79,7 +79,7 @@ export async function resetOffsets(
     remarks.write(fallbackWarnings(offsets))
     planned.set(groupId, offsets)
   }
-  // All groups are planned first, so that a wrong partition of the last one leaves the others as they are.
+  // Plan all groups first, so that an invalid partition in one leaves every group unchanged.
   if (options.has('execute'))
     for (const [groupId, offsets] of planned) await executeReset(client, groupId, offsets)
   const rows = [...planned].flatMap(([groupId, offsets]) =>
@@ -92,7 +92,7 @@ export async function resetOffsets(
   printLine(`\n${lines.map(row => columns(widths, row)).join('\n')}`)
 }
 
-/** A file gets the names as they are, since they are read again. */
+/** Names are escaped only for a terminal, since --from-file must be able to read the output. */
 function printCsv(rows: readonly (readonly string[])[]): void {
   const lines = rows.map(csvLine).map(line => (process.stdout.isTTY ? printable(line) : line))
   process.stdout.write(`${lines.map(line => `${line}\n`).join('')}\n`)

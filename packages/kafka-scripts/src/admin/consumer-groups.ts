@@ -21,7 +21,7 @@ import { scenarioOptions, scenarios } from './new-offsets.ts'
 const groupScope = ['group', 'all-groups']
 const ofReset = ['all-topics', ...scenarios, 'execute', 'export']
 
-/** Kafka's tool deletes in spite of --dry-run. Here that option means what it says. */
+/** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
   list: { takes: ['state', 'type', 'timeout'], ignores: ['all-groups', 'dry-run', ...ofReset] },
   describe: {
@@ -37,31 +37,33 @@ type Action = keyof typeof actions
 
 /** kafka-consumer-groups.sh shows and manages the members, lags and offsets of consumer groups. */
 export const consumerGroups: Script = {
-  purpose: 'Lists, describes and deletes consumer groups, and sets their offsets.',
+  purpose: 'Lists, describes and deletes consumer groups, and resets their offsets.',
   actions,
   options: {
     ...clusterOptions,
     list: flag('List the groups.'),
-    describe: flag('Show how far a group is in each partition.'),
+    describe: flag('Show the offsets and lag of a group per partition.'),
     delete: flag('Delete groups that have no members.'),
-    'reset-offsets': flag('Set where a group without members goes on.'),
-    'delete-offsets': flag('Forget the offsets of a topic.'),
-    'validate-regex': one('Say whether a regular expression is one of RE2, as brokers read it.'),
+    'reset-offsets': flag('Reset the offsets of an inactive group.'),
+    'delete-offsets': flag("Delete a group's offsets for a topic."),
+    'validate-regex': one(
+      'Check that a regular expression is valid RE2, the syntax that brokers use.',
+    ),
     group: many('The group; may be given several times.'),
     'all-groups': flag('Every consumer group.'),
     topic: many('A topic, or some of its partitions: orders:0,1.'),
-    'all-topics': flag('Every topic of which the group has offsets.'),
-    members: flag('With --describe: its members.'),
-    offsets: flag('With --describe: its offsets, which is the default.'),
-    state: optional('With --describe: its state. With --list: their states, or only these.'),
-    type: optional('With --list: their types, or only these.'),
+    'all-topics': flag('All topics for which the group has offsets.'),
+    members: flag('With --describe: show the members.'),
+    offsets: flag('With --describe: show the offsets (default).'),
+    state: optional('With --describe: show the state. With --list: show or filter by state.'),
+    type: optional('With --list: show or filter by group type.'),
     verbose: flag('With --describe: more columns.'),
     ...scenarioOptions,
-    execute: flag('Do it; without it, only say what would be done.'),
-    'dry-run': flag('Only say what would be done.'),
-    export: flag('As lines of topic,partition,offset.'),
+    execute: flag('Apply the reset. Without it, the new offsets are only printed.'),
+    'dry-run': flag('Show the changes without applying them.'),
+    export: flag('Print the offsets as CSV: topic,partition,offset.'),
     timeout: one('How long to wait for the cluster, in milliseconds.'),
-    'new-consumer': noEffect(flag('It is one of Kafka 1.x.')),
+    'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x.')),
   },
   run: async (options, context) => {
     const action = actionOf(options, actions)
@@ -78,7 +80,7 @@ export const consumerGroups: Script = {
     } catch (error) {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
-      // Kafka's tool ends with 0 here, and scripts that clean up count on it.
+      // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
       const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
       printLine(`\nError: Executing consumer group command failed due to ${printable(why)}`)
       if (error instanceof Refusal && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
@@ -90,7 +92,7 @@ export const consumerGroups: Script = {
   },
 }
 
-/** Checks the options before a broker is asked, and returns what is to be done with one. */
+/** Validates the options before connecting, and returns the operation to run. */
 function workOf(
   action: Exclude<Action, 'validate-regex'>,
   options: ScriptOptions,

@@ -12,7 +12,7 @@ import { columns } from './columns.ts'
 import { principalsOf } from './principals.ts'
 
 export const delegationTokens: Script = {
-  purpose: 'Makes, renews, ends and shows delegation tokens.',
+  purpose: 'Creates, renews, expires and describes delegation tokens.',
   actions: {
     create: { needs: ['max-life-time-period'], takes: ['owner-principal', 'renewer-principal'] },
     renew: { needs: ['hmac', 'renew-time-period'] },
@@ -21,16 +21,16 @@ export const delegationTokens: Script = {
   },
   options: {
     ...clusterOptions,
-    create: flag('Make a token.'),
-    renew: flag('Let a token live longer.'),
-    expire: flag('End a token.'),
+    create: flag('Create a token.'),
+    renew: flag('Renew a token.'),
+    expire: flag('Expire a token.'),
     describe: flag('Show the tokens that this user may see.'),
-    'owner-principal': many('Whose token it is, as User:alice; by default this user.'),
-    'renewer-principal': many('Who else may renew the token.'),
-    'max-life-time-period': one("Milliseconds; -1 for the brokers' setting."),
-    'renew-time-period': one("Milliseconds from now; -1 for the brokers' setting."),
-    'expiry-time-period': one('Milliseconds from now; -1 for at once.'),
-    hmac: one('The secret of the token, in base64.'),
+    'owner-principal': many('The token owner, such as User:alice (default: the current user).'),
+    'renewer-principal': many('Another principal that may renew the token.'),
+    'max-life-time-period': one('The maximum lifetime in milliseconds; -1 for the broker default.'),
+    'renew-time-period': one('The new expiry in milliseconds from now; -1 for the broker default.'),
+    'expiry-time-period': one('The expiry in milliseconds from now; -1 to expire immediately.'),
+    hmac: one('The HMAC of the token, in base64.'),
   },
   run: async (options, context) => {
     const [, action = describe] =
@@ -45,7 +45,7 @@ export const delegationTokens: Script = {
         (errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED &&
           !options.has('command-config'))
       if (!hasNone) throw new CliError(exceptionText(error))
-      const text = `${exceptionText(error)} Tokens need delegation.token.secret.key on the brokers, and a login in --command-config.`
+      const text = `${exceptionText(error)} Tokens require delegation.token.secret.key on the brokers, and credentials in --command-config.`
       if (action !== describe) throw new CliError(text)
       printNotice(text)
     }
@@ -84,7 +84,8 @@ function printTokens(tokens: readonly Token[]): void {
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const renewers = principalsOf(options, 'renewer-principal')
   const [owner, other] = principalsOf(options, 'owner-principal').map(principalOnWire)
-  if (other !== undefined) printNotice('A token has one owner: the first that is named.')
+  if (other !== undefined)
+    printNotice('A token can have only one owner; using the first --owner-principal.')
   const maxLifetimeMs = options.wholeNumber('max-life-time-period') ?? -1
   printLine(
     `Calling create token operation with renewers :${listText(renewers)} , max-life-time-period :${maxLifetimeMs}`,
@@ -109,7 +110,7 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
 function hmacOf(options: ScriptOptions): Uint8Array {
   const text = options.need('hmac')
   if (/^[A-Za-z0-9+/]+={0,2}$/.test(text)) return Buffer.from(text, 'base64')
-  throw new UsageError('--hmac is not base64. It takes the column HMAC of --describe.')
+  throw new UsageError('--hmac is not base64. Use the value in the HMAC column of --describe.')
 }
 
 async function renew(client: ClusterClient, options: ScriptOptions): Promise<void> {

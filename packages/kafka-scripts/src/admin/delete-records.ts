@@ -12,11 +12,11 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 
 /** kafka-delete-records.sh deletes the records before an offset. */
 export const deleteRecords: Script = {
-  purpose: 'Deletes the records of partitions that are older than an offset.',
+  purpose: 'Deletes the records before a given offset.',
   options: {
     ...clusterOptions,
     'offset-json-file': one(
-      '{"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}; −1 is the end.',
+      '{"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}; -1 is the high watermark.',
     ),
   },
   run: async (options, context) => {

@@ -1,4 +1,4 @@
-/** What the releases of Kafka say of features: the names of the levels of metadata.version, and what each brings. */
+/** Maps Kafka releases to metadata.version levels and default feature levels. */
 import { UsageError } from '@trimaran/common/tool'
 
 export const metadataVersion = 'metadata.version'
@@ -14,7 +14,7 @@ export const newestRelease = releases.at(-1) ?? ''
 
 export const releaseOf = (level: number): string | undefined => releases[level - firstLevel]
 
-/** A release without its `-IV` stands for its last level. */
+/** A release without an `-IV` suffix maps to its highest level. */
 export function levelOfRelease(release: string): number {
   const [major, minor] = release.split('.')
   const wanted = minor === undefined ? release : `${major}.${minor}`
@@ -30,7 +30,7 @@ interface KafkaFeature {
   readonly maxLevel: number
   /** From this release on, the highest level is the default. */
   readonly since: string
-  /** The levels above 0 need this release. */
+  /** The minimum metadata.version for levels above 0. */
   readonly needs?: string
 }
 
@@ -43,7 +43,7 @@ export const kafkaFeatures: readonly KafkaFeature[] = [
   { name: 'streams.version', maxLevel: 1, since: '4.2-IV1' },
 ]
 
-/** Returns the level that each feature but metadata.version has by default in a release. */
+/** Returns a release's default level of each feature except metadata.version. */
 export function levelsOfRelease(release: string): Map<string, number> {
   const level = levelOfRelease(release)
   return new Map(

@@ -35,7 +35,10 @@ const levelWidth = 17
 const updateTimeoutMs = 30_000
 const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 }
 
-/** kafka-features.sh shows the features of the cluster, and turns consumer groups and share groups on and off. */
+/**
+ * kafka-features.sh shows the features of the cluster, and turns consumer groups and share groups
+ * on and off.
+ */
 export const features: Script = {
   purpose:
     'Shows the features of the cluster, and turns group.version and share.version on and off.',
@@ -44,12 +47,12 @@ export const features: Script = {
   options: {
     ...clusterOptions,
     ...controllerOption,
-    'node-id': one('The broker to ask.'),
-    feature: many('A feature with its level: group.version=1.'),
-    metadata: one('A level of the metadata.'),
-    'release-version': one('A release with all its levels.'),
-    unsafe: flag('Even if metadata are lost.'),
-    'dry-run': flag('Only say what would be done.'),
+    'node-id': one('The broker to query.'),
+    feature: many('A feature and its level: group.version=1.'),
+    metadata: one('A metadata.version level.'),
+    'release-version': one('A Kafka release, which determines the level of every feature.'),
+    unsafe: flag('Downgrade even if metadata is lost.'),
+    'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {
     const command = commandOf(options, commands)
@@ -92,7 +95,7 @@ function levelsAskedFor(command: Change, options: ScriptOptions): Map<string, nu
   if (release !== undefined) {
     if (metadata !== undefined || named.length > 0)
       throw new UsageError('Can not specify `release-version` with other feature flags.')
-    // An upgrade to a release does not turn off what came after it.
+    // Upgrading to a release must not disable features introduced after it.
     const levels = [...levelsOfRelease(release)].filter(
       ([, level]) => command !== 'upgrade' || level > 0,
     )
@@ -142,7 +145,7 @@ async function change(
   if (!isDone) throw new CliError(`${levels.length} out of ${levels.length} operation(s) failed.`)
 }
 
-/** A release of Kafka has features that have no level here. */
+/** Drops the features of a Kafka release that this cluster does not support. */
 async function withoutAbsent(
   client: ClusterClient,
   levels: ReadonlyMap<string, number>,
@@ -150,7 +153,7 @@ async function withoutAbsent(
   const known = new Set((await featuresOf(client)).supportedFeatures.map(({ name }) => name))
   const absent = [...levels.keys()].filter(name => !known.has(name))
   if (absent.length > 0)
-    printNotice(`Left out, since the cluster has no level of them: ${absent.join(', ')}`)
+    printNotice(`Skipping features that the cluster does not support: ${absent.join(', ')}`)
   return [...levels].filter(([name]) => known.has(name))
 }
 

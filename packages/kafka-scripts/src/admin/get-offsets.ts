@@ -13,18 +13,21 @@ import type { Script } from '../script.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 
-/** kafka-get-offsets.sh (kafka.tools.GetOffsetShell before 3.x) prints lines of `topic:partition:offset`. */
+/**
+ * kafka-get-offsets.sh (kafka.tools.GetOffsetShell before 3.x) prints lines of
+ * `topic:partition:offset`.
+ */
 export const getOffsets: Script = {
-  purpose: 'Shows where partitions end, begin, or were at some time.',
+  purpose: 'Shows the latest or earliest offsets of partitions, or their offsets at a given time.',
   options: {
     ...clusterOptions,
-    topic: one('The topics, as a regular expression; all of them without it.'),
+    topic: one('The topics, as a regular expression (default: all topics).'),
     partitions: one('Only these partitions: 0,1.'),
     'topic-partitions': one('Topics with their partitions: orders:0,payments:2-5,.*:1-'),
     time: one('latest (-1), earliest (-2), max-timestamp (-3), or milliseconds since 1970.'),
-    'exclude-internal-topics': flag('Without topics such as __consumer_offsets.'),
+    'exclude-internal-topics': flag('Exclude internal topics such as __consumer_offsets.'),
     offsets: noEffect(one('One offset is shown for each partition.')),
-    'max-wait-ms': noEffect(one('It is one of Kafka 1.x and 2.x.')),
+    'max-wait-ms': noEffect(one('Accepted for compatibility with Kafka 1.x and 2.x.')),
   },
   run: async (options, context) => {
     if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
@@ -49,7 +52,7 @@ export const getOffsets: Script = {
           start: `${topic}:${partition}`,
         }))
         .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-        // Leave out partitions that have no leader, or no record that is young enough.
+        // Omit partitions that have no leader, or no record at or after the timestamp.
         .filter(({ name }) => (offsets.get(name) ?? -1) >= 0)
       for (const { name, start } of lines) printLine(`${start}:${offsets.get(name)}`)
     })
@@ -94,7 +97,9 @@ function filterOf(options: ScriptOptions): Filter {
     pattern.test(topic) && (partitions === null || partitions.includes(partition))
 }
 
-/** Parses `topic`, `topic:3`, `topic:3-`, `topic:-3` or `topic:0-3`. The end of a range is excluded. */
+/**
+ * Parses `topic`, `topic:3`, `topic:3-`, `topic:-3` or `topic:0-3`. The end of a range is excluded.
+ */
 function ruleOf(text: string): Filter {
   const match = /^([^:]*)(?::(\d*)(-?)(\d*))?$/.exec(text.trim())
   if (match === null) throw occurred(`Invalid rule specification: ${text}`)

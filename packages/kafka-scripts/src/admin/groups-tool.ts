@@ -10,18 +10,18 @@ import { listedGroups } from './groups.ts'
 const kinds = ['consumer', 'share', 'streams']
 const types = ['Classic', 'Consumer', 'Share', 'Streams']
 
-/** kafka-groups.sh lists the groups of every kind. */
+/** kafka-groups.sh lists groups of all types. */
 export const groupsTool: Script = {
-  purpose: 'Lists the groups of every kind.',
+  purpose: 'Lists groups of all types.',
   actions: { list: { takes: ['group-type', 'protocol', ...kinds] } },
   options: {
     ...clusterOptions,
     list: flag('List the groups.'),
-    'group-type': one('Only those of this type: classic, consumer, share or streams.'),
-    protocol: one('Only those of this protocol.'),
-    consumer: flag('Only those of consumers.'),
+    'group-type': one('Only groups of this type: classic, consumer, share or streams.'),
+    protocol: one('Only groups with this protocol.'),
+    consumer: flag('Only consumer groups.'),
     share: flag('Only share groups.'),
-    streams: flag('Only groups of Kafka Streams.'),
+    streams: flag('Only streams groups.'),
   },
   run: async (options, context) => {
     atMostOneOf(options, [...kinds, 'group-type'])
@@ -31,7 +31,8 @@ export const groupsTool: Script = {
       const groups = (await listedGroups(client)).filter(
         group => (wanted ?? group.type) === group.type && isWanted(group, options),
       )
-      // Kafka's tool makes every column as wide as the longest name, and its rows one longer than the head.
+      // Kafka's tool pads every column to the longest group id, and adds a trailing space to data
+      // rows.
       const width = Math.max(20, ...groups.map(({ groupId }) => groupId.length))
       const widths = [width, width, width]
       printLine(columns(widths, ['GROUP', 'TYPE', 'PROTOCOL']))

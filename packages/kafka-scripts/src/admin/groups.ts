@@ -22,7 +22,7 @@ export const listedGroups = async (client: ClusterClient): Promise<ListedGroup[]
     type: group.type.replace(/^./, first => first.toUpperCase()) || 'Unknown',
   }))
 
-/** Returns null if there is no such group, and throws for a group that is not one of consumers. */
+/** Returns null if the group does not exist, and throws if it is not a consumer group. */
 export async function consumerGroup(
   client: ClusterClient,
   groupId: string,
@@ -34,7 +34,7 @@ export async function consumerGroup(
   throw new Error(`GroupId ${groupId} is not a consumer group (${group.protocolType}).`)
 }
 
-/** Throws a refusal if there is no such topic. */
+/** @throws KafkaApiError if the topic does not exist */
 export async function knownTopic(client: ClusterClient, name: string): Promise<TopicMetadata> {
   const [topic] = (await client.metadata([name])).topics
   if (topic === undefined) throw new Refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
@@ -59,7 +59,10 @@ export async function partitionsNamed(
   return partitionsOfTopics([await knownTopic(client, topic)])
 }
 
-/** Returns the words of a filter in the spelling of `known`, or null if there is no filter. */
+/**
+ * Parses a comma-separated filter case-insensitively against `known`. Returns null if it is not
+ * set.
+ */
 export function filterOf(
   options: ScriptOptions,
   name: string,

@@ -2,8 +2,8 @@ const loadFactor = 0.75
 const smallestCapacity = 16
 
 /**
- * Sorts entries into the order in which a HashMap of Java returns them. Kafka's tools print the settings of a topic in
- * it, so scripts and tutorials know this order.
+ * Sorts entries in the iteration order of a Java HashMap. Kafka's tools print topic configs in this
+ * order, and scripts and tutorials depend on it.
  */
 export function inJavaOrder<T extends { readonly name: string }>(entries: readonly T[]): T[] {
   let capacity = smallestCapacity

@@ -4,7 +4,7 @@ interface KafkaApi {
   readonly maxVersion: number
 }
 
-/** The requests that clients of Kafka 4.3.1 know, by key: name, lowest and highest stable version. */
+/** The APIs known to Kafka 4.3.1 clients: key, name, and lowest and highest stable version. */
 const table = `
 0 Produce 3 13
 1 Fetch 4 18

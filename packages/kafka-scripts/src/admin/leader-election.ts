@@ -15,17 +15,17 @@ const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
 const configOption = { ...one('A properties file for the client.'), alias: 'admin.config' }
 const fileOption = one('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
 
-/** kafka-leader-election.sh makes the preferred replica lead again, or any live one at the cost of records. */
+/** kafka-leader-election.sh triggers preferred or unclean leader elections. */
 export const leaderElection: Script = {
-  purpose: 'Has the preferred replicas lead again, or any that live, at the cost of records.',
+  purpose: 'Triggers a preferred leader election, or an unclean election, which can lose records.',
   options: {
     ...clusterOptions,
     'command-config': configOption,
-    'election-type': one('preferred, or unclean where no replica in sync is left.'),
+    'election-type': one('preferred, or unclean for partitions with no in-sync replica available.'),
     'path-to-json-file': fileOption,
     topic: one('One topic, with --partition.'),
     partition: one('One partition, with --topic.'),
-    'all-topic-partitions': flag('Every partition that needs it.'),
+    'all-topic-partitions': flag('All eligible partitions.'),
   },
   run: async (options, context) => {
     const text = options.need('election-type')
@@ -46,7 +46,8 @@ export const leaderElection: Script = {
 
 /** kafka-preferred-replica-election.sh elected preferred replicas until Kafka 2.x. */
 export const preferredReplicaElection: Script = {
-  purpose: 'Has the preferred replicas lead again; kafka-leader-election.sh since 2.4.',
+  purpose:
+    'Triggers a preferred leader election. Replaced by kafka-leader-election.sh in Kafka 2.4.',
   options: {
     ...clusterOptions,
     'command-config': configOption,
@@ -67,7 +68,7 @@ export const preferredReplicaElection: Script = {
   },
 }
 
-/** Returns null to ask for every partition that needs an election. */
+/** Returns null for all eligible partitions. */
 function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] | null {
   const scope = atMostOneOf(options, ['topic', 'all-topic-partitions', 'path-to-json-file'])
   if (scope === undefined)

@@ -8,9 +8,9 @@ import { Refusal } from '../errors.ts'
 import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
 
-/** kafka-log-dirs.sh shows how large partitions are, as JSON on the last line. */
+/** kafka-log-dirs.sh prints partition sizes as JSON on the last line. */
 export const logDirs: Script = {
-  purpose: 'Shows how much room partitions take in the directories of the brokers.',
+  purpose: "Shows the disk usage of partitions in the brokers' log directories.",
   actions: { describe: { takes: ['topic-list', 'broker-list'] } },
   options: {
     ...clusterOptions,

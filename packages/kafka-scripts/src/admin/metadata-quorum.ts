@@ -15,7 +15,10 @@ const commands = {
   'remove-controller': { needs: ['controller-id'], takes: ['controller-directory-id', 'dry-run'] },
 }
 
-/** kafka-metadata-quorum.sh shows the leader, voters and observers of the metadata quorum, and changes its voters. */
+/**
+ * kafka-metadata-quorum.sh shows the leader, voters and observers of the metadata quorum, and
+ * changes its voters.
+ */
 export const metadataQuorum: Script = {
   purpose: 'Shows the metadata quorum, and changes its voters.',
   lastValueWins: true,
@@ -24,11 +27,11 @@ export const metadataQuorum: Script = {
     ...clusterOptions,
     ...controllerOption,
     status: flag('With describe: a summary.'),
-    replication: flag('With describe: how far every node is.'),
+    replication: flag('With describe: the replication progress of each node.'),
     'human-readable': flag('With --replication: times as “12 ms ago”.'),
-    'controller-id': { ...one('The controller that comes or goes.'), letter: 'i' },
-    'controller-directory-id': { ...one('The id of its directory.'), letter: 'd' },
-    'dry-run': flag('Only say what would be done.'),
+    'controller-id': { ...one('The controller to add or remove.'), letter: 'i' },
+    'controller-directory-id': { ...one('The directory id of the controller.'), letter: 'd' },
+    'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {
     const command = commandOf(options, commands)
@@ -62,7 +65,8 @@ async function printStatus(client: ClusterClient, quorum: Quorum): Promise<void>
   const { clusterId } = await client.metadata([])
   const { leaderId, leaderEpoch, highWatermark, observers } = quorum
   const voters = leaderFirst(quorum)
-  // The leader comes first here, so if no voter is behind, it is compared with itself and the lag in time is 0.
+  // The leader sorts first, so if no voter is behind, it is compared with itself and the time lag
+  // is 0.
   const [last] = voters.toSorted((a, b) => a.logEndOffset - b.logEndOffset)
   const [leader] = voters
   const lag = (leader?.logEndOffset ?? 0) - (last?.logEndOffset ?? 0)
@@ -84,7 +88,7 @@ const leaderFirst = ({ leaderId, voters }: Quorum): QuorumMember[] =>
   voters.toSorted((a, b) => Number(b.id === leaderId) - Number(a.id === leaderId))
 
 function memberText({ id, directoryId, address }: QuorumMember): string {
-  // In a cluster of Kafka, voters from a configuration file have no directory id.
+  // In Apache Kafka, statically configured voters have no directory id.
   const directory = directoryId === zeroUuid ? '' : `, "directoryId": "${directoryId}"`
   const endpoints =
     address === null ? '' : `, "endpoints": ["CONTROLLER://${address.host}:${address.port}"]`

@@ -7,7 +7,7 @@ export function momentMs(text: string): number {
   const timestampMs = text[10] === 'T' ? parseTimestamp(text, 'utc') : null
   if (timestampMs !== null) return timestampMs
   throw new UsageError(
-    `"${text}" is not a time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`,
+    `"${text}" is not a time; expected YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`,
   )
 }
 
@@ -22,7 +22,7 @@ const unitsMs = [86_400_000, 3_600_000, 60_000, 1000]
 export function durationMs(text: string): number {
   const [, sign, ...parts] = durationPattern.exec(text) ?? []
   if (!parts.some(part => part !== undefined))
-    throw new UsageError(`"${text}" is not a duration; it is written PnDTnHnMnS, as in PT2H.`)
+    throw new UsageError(`"${text}" is not a duration; expected PnDTnHnMnS, as in PT2H.`)
   const sum = parts.reduce((total, part, at) => total + Number(part ?? 0) * (unitsMs[at] ?? 0), 0)
   return sign === '-' ? -sum : sum
 }

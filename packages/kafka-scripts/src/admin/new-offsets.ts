@@ -1,4 +1,4 @@
-/** The options by which kafka-consumer-groups and kafka-streams-application-reset choose new offsets. */
+/** The offset reset options shared by kafka-consumer-groups and kafka-streams-application-reset. */
 import { earliest, latest, type ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { UsageError } from '@trimaran/common/tool'
@@ -15,14 +15,14 @@ import { durationMs, momentMs } from './moments.ts'
 import { parseOffsetsFile, type FiledOffset } from './offsets-file.ts'
 
 export const scenarioOptions = {
-  'to-offset': one('To this offset.'),
-  'to-earliest': flag('To the first record that is there.'),
-  'to-latest': flag('Behind the last record.'),
-  'to-current': flag('Where the group is.'),
-  'shift-by': one('So many records on, or back if it is negative.'),
-  'to-datetime': one('To the first record since YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
-  'by-duration': one('To the first record of the last PnDTnHnMnS.'),
-  'from-file': one('As a CSV file says: topic,partition,offset.'),
+  'to-offset': one('Reset to this offset.'),
+  'to-earliest': flag('Reset to the earliest offset.'),
+  'to-latest': flag('Reset to the latest offset.'),
+  'to-current': flag('Reset to the current offset.'),
+  'shift-by': one('Shift the current offset by this number, which may be negative.'),
+  'to-datetime': one('Reset to the first record at or after YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
+  'by-duration': one('Reset to the first record at or after this duration ago: PnDTnHnMnS.'),
+  'from-file': one('Reset to the offsets in a CSV file: topic,partition,offset.'),
 }
 export type Scenario = keyof typeof scenarioOptions
 export const scenarios = Object.keys(scenarioOptions) as Scenario[]
@@ -30,7 +30,10 @@ export const scenarios = Object.keys(scenarioOptions) as Scenario[]
 /** A file names the partitions as well as their offsets. */
 export type Choice = ResetTarget | { readonly kind: 'file'; readonly lines: readonly FiledOffset[] }
 
-/** Reads the value or the file of a scenario. It asks no broker, so a wrong one is refused before anything is done. */
+/**
+ * Parses the value or file of a reset scenario without connecting, so that invalid input fails
+ * early.
+ */
 export function choiceOf(options: ScriptOptions, scenario: Scenario): Choice {
   switch (scenario) {
     case 'to-earliest':
@@ -60,7 +63,7 @@ const since = (timestampMs: number): ResetTarget => ({
   timestampMs: Math.max(0, Math.round(timestampMs)),
 })
 
-/** Returns the partitions and offsets of the lines that are meant for a group. */
+/** Returns the partitions and offsets from the lines that apply to a group. */
 export function resetFromLines(
   lines: readonly FiledOffset[],
   groupId: string,
@@ -70,7 +73,10 @@ export function resetFromLines(
   return { partitions, target: { kind: 'listed', offsets } }
 }
 
-/** Plans a reset. Like Kafka's tools it waits for no leader, and refuses to shift what has no offset. */
+/**
+ * Plans a reset. Like Kafka's tools, it fails on leaderless partitions and on shifting a partition
+ * that has no committed offset.
+ */
 export async function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
   const unread = reset.partitions.map(nameOf).find(name => !reset.committed.has(name))
   if (reset.target.kind === 'shift' && unread !== undefined)

@@ -9,17 +9,22 @@ import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
 import { listedGroups } from './groups.ts'
 
-/** A tool for something that Trimaran does not have. Its lists are answered all the same: they are empty. */
+/**
+ * A tool for a feature that Trimaran does not support. Listing still succeeds, with an empty
+ * result.
+ */
 interface Absence {
   readonly purpose: string
-  /** The options or first words that ask for a list. */
+  /** The options or subcommands that request a listing. */
   readonly lists: readonly string[]
-  /** A cluster that serves this request may have such things, which only Kafka's own tool can list. */
+  /**
+   * If the cluster supports this API, it has the feature, and only Kafka's own tool can list it.
+   */
   readonly apiKey: number
   readonly why: string
 }
 
-/** A change must not pass for done because a list is asked for beside it. */
+/** A change must fail even if it is combined with a list option. */
 const isChange = (arg: string): boolean =>
   /^--(?:add|remove|create|renew|expire|alter|delete|delete-offsets|reset-offsets)$/.test(arg)
 
@@ -35,13 +40,13 @@ const absent = ({ purpose, lists, apiKey, why }: Absence): Script => ({
       const { apiKeys } = await client.request(apis.apiVersions, softwareOf(context.name))
       if (apiKeys.some(each => each.apiKey === apiKey))
         throw new CliError(
-          `This cluster is not Trimaran's; only Kafka's own ${context.name}.sh can list them.`,
+          `This is not a Trimaran cluster; use Apache Kafka's ${context.name}.sh for this listing.`,
         )
     })
   },
 })
 
-/** Reads the options that name the cluster, and ignores the others. */
+/** Parses only the connection options and ignores the rest. */
 function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
   const names = Object.keys(clusterOptions).map(name => `--${name}`)
   const known = args.flatMap((arg, at) => {
@@ -53,13 +58,13 @@ function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
 }
 
 export const clientMetrics = absent({
-  purpose: 'Shows and changes which metrics clients send.',
+  purpose: 'Describes and alters client metrics subscriptions.',
   lists: ['--list', '--describe'],
   apiKey: 71,
-  why: 'Metrics of clients are not collected. Those of the nodes are at /metrics of each.',
+  why: 'Client metrics are not collected. Each node serves its own metrics at /metrics.',
 })
 
-/** Trimaran has no such groups, but another Kafka cluster may, and any cluster can list them. */
+/** Trimaran has no streams groups, but listing them works against any Kafka cluster. */
 export const streamsGroups: Script = {
   purpose: 'Lists streams groups.',
   takesAnything: true,
@@ -68,7 +73,7 @@ export const streamsGroups: Script = {
     const { args } = context
     if (!args.includes('--list') || args.some(isChange))
       throw new CliError(
-        'Streams groups are not supported. Applications of Kafka Streams run as consumer groups: kafka-consumer-groups.sh.',
+        'Streams groups are not supported. Kafka Streams applications run as consumer groups; use kafka-consumer-groups.sh.',
       )
     await withCluster(placeIn(args), context, async client => {
       const groups = (await listedGroups(client)).filter(group => group.type === 'Streams')

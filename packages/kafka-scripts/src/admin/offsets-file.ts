@@ -3,12 +3,12 @@ import type { AssignedPartition } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 
 export interface FiledOffset extends AssignedPartition {
-  /** The group is null in a file for one group, whose lines do not name it. */
+  /** Null in a single-group file, which has no group column. */
   readonly groupId: string | null
   readonly offset: number
 }
 
-/** Returns a line of CSV, without its end. */
+/** Formats a CSV line without a line terminator. */
 export const csvLine = (fields: readonly string[]): string =>
   fields
     .map(field => (/[",;\t\r\n]|^\s|\s$/.test(field) ? `"${field.replaceAll('"', '""')}"` : field))
@@ -19,13 +19,15 @@ interface Row {
   readonly fields: readonly string[]
 }
 
-/** Spreadsheets write semicolons where the comma is the decimal sign, and tabs when cells are copied. */
+/**
+ * Spreadsheets write semicolons in locales with a decimal comma, and tabs when cells are copied.
+ */
 const separators = [',', ';', '\t']
 const titles = /^(?:group,)?topic,partition,(?:new-)?offset$/i
 
 /**
- * Reads lines of `topic,partition,offset`, or lines that all begin with a group. One wrong line refuses the file:
- * a part of a reset is worse than none.
+ * Parses lines of `topic,partition,offset`, or of `group,topic,partition,offset`. One invalid line
+ * rejects the file, because a partial reset is worse than none.
  */
 export function parseOffsetsFile(text: string, file: string): FiledOffset[] {
   const readings = separators.map(separator => rowsOf(text, separator))
@@ -38,25 +40,26 @@ export function parseOffsetsFile(text: string, file: string): FiledOffset[] {
     const bad = (why: string): Error => new UsageError(`${file}, line ${line}: ${why}.`)
     if (fields.length !== (hasGroups ? 4 : 3)) {
       const form = `${hasGroups ? 'group,' : ''}topic,partition,offset`
-      const like = line === first?.line ? '' : `, as line ${first?.line} is`
+      const like = line === first?.line ? '' : ` (the format of line ${first?.line})`
       throw bad(`"${fields.join(',')}" is not ${form}${like}`)
     }
     const [topic = '', partition, offset] = fields.slice(-3)
     const numberOf = (what: string, digits = ''): number => {
       if (/^-?\d+$/.test(digits)) return Number(digits)
-      throw bad(`the ${what} "${digits}" is not a whole number; write it with digits only`)
+      throw bad(`the ${what} "${digits}" is not an integer; use digits only`)
     }
     if (topic === '') throw bad('the topic is missing')
     const groupId = hasGroups ? (fields[0] ?? '') : null
     const place = { groupId, topic, partition: numberOf('partition', partition) }
     const key = JSON.stringify(place)
-    if (lines.has(key)) throw bad(`${topic}-${place.partition} is in line ${lines.get(key)} too`)
+    if (lines.has(key))
+      throw bad(`${topic}-${place.partition} already appears in line ${lines.get(key)}`)
     lines.set(key, line)
     return { ...place, offset: numberOf('offset', offset) }
   })
 }
 
-/** Splits CSV as RFC 4180 has it, with any line ends. Empty rows, and empty cells at the end of a row, are left out. */
+/** Parses RFC 4180 CSV with any line endings. Empty rows and trailing empty cells are dropped. */
 function rowsOf(text: string, separator: string): Row[] {
   const cell = new RegExp(
     `(?: *"((?:[^"]|"")*)" *|([^${separator}\\r\\n]*))(${separator}|\\r\\n?|\\n|$)`,

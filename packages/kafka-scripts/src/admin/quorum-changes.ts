@@ -17,14 +17,14 @@ export async function changeVoters(
   const named = options.one('controller-directory-id')
   if (named !== undefined && !/^[\w-]{22}$/.test(named))
     throw new UsageError(
-      `Failed to parse --controller-directory-id: "${named}" is not an id. describe --replication shows them.`,
+      `Failed to parse --controller-directory-id: "${named}" is not an id. Run describe --replication to list the directory ids.`,
     )
   const { voters } = await describedQuorum(client)
   const directoryId = named ?? voters.find(each => each.id === id)?.directoryId
   if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
   if (!isDryRun) await removeVoter(client, id, directoryId)
   const verb = isDryRun ? 'DRY RUN of removing' : 'Removed'
-  // Kafka's tool prints two blanks here, too.
+  // Kafka's tool also prints two spaces here.
   printLine(`${verb}  KRaft controller ${id} with directory id ${directoryId}`)
 }
 
@@ -43,7 +43,7 @@ async function add(client: ClusterClient, id: number, isDryRun: boolean): Promis
   const observer = observers.find(each => each.id === id)
   if (observer?.address === undefined || observer.address === null)
     throw new CliError(
-      `Node ${id} does not fetch the metadata log. Start it first; it is added when it has caught up.`,
+      `Node ${id} is not fetching the metadata log. Start it first; it can be added once it has caught up.`,
     )
   if (!isDryRun) await addVoter(client, { ...observer, address: observer.address }, adminTimeoutMs)
   const { host, port } = observer.address

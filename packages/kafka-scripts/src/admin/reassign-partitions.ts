@@ -38,32 +38,34 @@ const actions = {
 }
 type Action = keyof typeof actions
 
-/** kafka-reassign-partitions.sh moves replicas from broker to broker. */
+/** kafka-reassign-partitions.sh moves replicas between brokers. */
 export const reassignPartitions: Script = {
-  purpose: 'Moves the replicas of partitions to other brokers.',
+  purpose: 'Reassigns partition replicas to other brokers.',
   actions,
   options: {
     ...clusterOptions,
     ...controllerOption,
-    generate: flag('Propose where the partitions of topics could go.'),
-    execute: flag('Begin to move them.'),
-    verify: flag('Say how far it is.'),
-    cancel: flag('Call it off.'),
-    list: flag('Show what is being moved.'),
+    generate: flag('Propose a reassignment plan for the given topics.'),
+    execute: flag('Start the reassignment.'),
+    verify: flag('Show the status of the reassignment.'),
+    cancel: flag('Cancel the reassignment.'),
+    list: flag('List active reassignments.'),
     [planOption]: one('The plan, as --generate prints it.'),
     'topics-to-move-json-file': one('{"topics":[{"topic":"a"}],"version":1}'),
-    'broker-list': one('With --generate: the brokers that may have them: 1,2,3.'),
-    'disable-rack-aware': flag('With --generate: as if the brokers had no racks.'),
+    'broker-list': one('With --generate: the target brokers: 1,2,3.'),
+    'disable-rack-aware': flag('With --generate: ignore broker racks.'),
     'disallow-replication-factor-change': flag(
-      'Refuse a plan that changes how many copies there are.',
+      'Reject a plan that changes the replication factor.',
     ),
-    additional: flag('Although something else is being moved.'),
+    additional: flag('Execute even if other reassignments are in progress.'),
     throttle: one(
-      'With --execute: bytes per second that each broker sends, and fetches, for the moves.',
+      'With --execute: the reassignment throttle per broker and direction, in bytes per second.',
     ),
-    'replica-alter-log-dirs-throttle': noEffect(one('A broker has one directory.')),
-    'preserve-throttles': flag('Leave the settings of throttles as they are.'),
-    timeout: noEffect(one('It is for moves between directories, and a broker has one.')),
+    'replica-alter-log-dirs-throttle': noEffect(one('A broker has only one log directory.')),
+    'preserve-throttles': flag('Do not remove the throttles.'),
+    timeout: noEffect(
+      one('It applies to moves between log directories, and a broker has only one.'),
+    ),
   },
   run: async (options, context) => {
     const action = actionOf(options, actions)
@@ -90,7 +92,7 @@ function executeAction(
   const text = readText(file)
   const plan = parsePlan(text, file).toSorted(byPartition)
   if (action === 'execute' && namesDirectories(text))
-    printNotice(`The log_dirs of ${file} have no effect. A broker has one directory.`)
+    printNotice(`The log_dirs of ${file} have no effect. A broker has only one log directory.`)
   return { execute, verify, cancel }[action](client, plan, options)
 }
 
@@ -139,7 +141,7 @@ async function topicOf(client: ClusterClient, name: string): ReturnType<typeof k
   }
 }
 
-/** Returns the current replicas of the partitions in a plan. Partitions that do not exist are missing. */
+/** Returns the current replicas of the partitions in a plan, omitting those that do not exist. */
 async function replicasNow(
   client: ClusterClient,
   plan: readonly Move[],

@@ -20,7 +20,7 @@ const groupScope = ['group', 'all-groups']
 const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const
 const ofReset = ['all-topics', ...scenarios, 'execute']
 
-/** Kafka's tool deletes in spite of --dry-run. Here that option means what it says. */
+/** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
   list: { takes: ['state', 'timeout'], ignores: ['all-groups', 'dry-run', ...ofReset] },
   describe: {
@@ -35,26 +35,26 @@ type Work = (client: ClusterClient) => Promise<void>
 
 /** kafka-share-groups.sh shows and manages the members and offsets of share groups. */
 export const shareGroups: Script = {
-  purpose: 'Lists, describes and deletes share groups, and sets their offsets.',
+  purpose: 'Lists, describes and deletes share groups, and resets their offsets.',
   actions,
   options: {
     ...clusterOptions,
     list: flag('List the share groups.'),
-    describe: flag('Show how far a group is in each partition.'),
+    describe: flag('Show the start offsets and lag of a group per partition.'),
     delete: flag('Delete groups that have no members.'),
-    'reset-offsets': flag('Set where a group without members goes on.'),
-    'delete-offsets': flag('Forget how far a group is in a topic.'),
+    'reset-offsets': flag('Reset the offsets of an inactive group.'),
+    'delete-offsets': flag("Delete a group's offsets for a topic."),
     group: many('The group; --describe and --delete take several.'),
     'all-groups': flag('Every share group.'),
     topic: many('A topic; with --reset-offsets also some of its partitions: jobs:0,1.'),
-    'all-topics': flag('Every topic of which the group has offsets.'),
-    members: flag('With --describe: its members.'),
-    offsets: flag('With --describe: its offsets, which is the default.'),
-    state: optional('With --describe: its state. With --list: their states, or only these.'),
+    'all-topics': flag('All topics for which the group has offsets.'),
+    members: flag('With --describe: show the members.'),
+    offsets: flag('With --describe: show the offsets (default).'),
+    state: optional('With --describe: show the state. With --list: show or filter by state.'),
     verbose: flag('With --describe: more columns.'),
     ...Object.fromEntries(scenarios.map(name => [name, scenarioOptions[name]])),
-    execute: flag('Do it.'),
-    'dry-run': flag('Only say what would be done.'),
+    execute: flag('Apply the reset.'),
+    'dry-run': flag('Show the changes without applying them.'),
     timeout: one('How long to wait for the cluster, in milliseconds.'),
   },
   run: async (options, context) => {
@@ -66,7 +66,7 @@ export const shareGroups: Script = {
     } catch (error) {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
-      // Kafka's tool ends with 0 here, and scripts that clean up count on it.
+      // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
       const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
       printLine(`\nError: Executing share group command failed due to ${printable(why)}`)
     }
@@ -77,7 +77,7 @@ export const shareGroups: Script = {
 const listedShareGroups = async (client: ClusterClient) =>
   (await listedGroups(client)).filter(({ type }) => type === 'Share')
 
-/** Checks the options before a broker is asked, and returns what is to be done with one. */
+/** Validates the options before connecting, and returns the operation to run. */
 function workOf(action: keyof typeof actions, options: ScriptOptions): Work {
   if (action === 'list') return listing(options)
   if (action === 'reset-offsets' || action === 'delete-offsets') {
@@ -114,7 +114,7 @@ function listing(options: ScriptOptions): Work {
   }
 }
 
-/** Returns null if there is no such group, and throws for one of another type. */
+/** Returns null if the group does not exist, and throws if it is not a share group. */
 async function shareGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup | null> {
   const group = await describeGroup(client, groupId)
   if (group === null || group.type === 'share') return group
@@ -194,7 +194,7 @@ function stateTable(group: DescribedGroup): Table {
   }
 }
 
-/** DeleteGroups takes groups of every type, so the type is looked at first. */
+/** DeleteGroups deletes groups of any type, so check the type first. */
 async function remove(
   client: ClusterClient,
   groupIds: readonly string[],

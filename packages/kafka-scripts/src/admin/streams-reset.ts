@@ -30,23 +30,25 @@ import {
   type Choice,
 } from './new-offsets.ts'
 
-/** kafka-streams-application-reset.sh makes an application of Kafka Streams read its input anew. */
+/** kafka-streams-application-reset.sh makes a Kafka Streams application reprocess its input. */
 export const streamsReset: Script = {
-  purpose: 'Sets an application of Kafka Streams back, and deletes the topics that it made.',
+  purpose: 'Resets the offsets of a Kafka Streams application and deletes its internal topics.',
   options: {
     ...clusterOptions,
     'bootstrap-server': { ...hosts('The brokers to connect to.'), alias: 'bootstrap-servers' },
     'command-config': { ...one('A properties file for the client.'), alias: 'config-file' },
-    zookeeper: optional('Accepted for the tools of 0.x and later, with a value or without one.'),
+    zookeeper: optional(
+      'Accepted for compatibility with Kafka 0.x and later. The value is optional.',
+    ),
     'application-id': one('The application.id.'),
-    'input-topics': many('What it reads: a,b.'),
-    'intermediate-topics': many('What it writes and reads; it goes on at their ends.'),
-    'internal-topics': many('Delete only these of its own topics.'),
+    'input-topics': many('The input topics, whose offsets are reset: a,b.'),
+    'intermediate-topics': many('The intermediate topics, whose offsets are moved to the end.'),
+    'internal-topics': many('Delete only these internal topics.'),
     ...scenarioOptions,
-    'to-earliest': flag('To the first record, which is the default.'),
-    'dry-run': flag('Only say what would be done.'),
-    execute: noEffect(flag('Everything is done unless --dry-run is given.')),
-    force: flag('Remove members that are left.'),
+    'to-earliest': flag('Reset to the earliest offset (default).'),
+    'dry-run': flag('Show the changes without applying them.'),
+    execute: noEffect(flag('The reset is applied unless --dry-run is given.')),
+    force: flag('Remove remaining members from the consumer group.'),
   },
   run: async (options, context) => {
     const groupId = options.need('application-id')
@@ -55,10 +57,10 @@ export const streamsReset: Script = {
     const choice = choiceOf(options, scenario ?? 'to-earliest')
     if (scenario !== undefined && !options.has('input-topics'))
       printNotice(`--${scenario} has no effect without --input-topics.`)
-    // An empty --internal-topics, as from a variable that is not set, must not mean all of them.
+    // An empty --internal-topics, as from an unset shell variable, must not select all topics.
     for (const name of ['input-topics', 'intermediate-topics', 'internal-topics'])
       if (options.has(name) && options.list(name).length === 0)
-        throw new UsageError(`--${name} names no topic.`)
+        throw new UsageError(`--${name} must list at least one topic.`)
     return withCluster(options, context, async client => {
       const { topics } = await client.metadata(null)
       const known = topics.map(({ name }) => name ?? '').toSorted()
@@ -153,18 +155,21 @@ async function offsetsOfTopics(
   }
   const lines = choice.lines.filter(({ topic }) => topics.includes(topic))
   if (lines.length < choice.lines.length)
-    printNotice('The lines of --from-file for other topics than the input topics have no effect.')
+    printNotice('Lines in --from-file for topics other than the input topics have no effect.')
   const reset = resetFromLines(lines, groupId)
   if (reset.partitions.length === 0)
     throw new CliError(`ERROR: --from-file has no line for the input topics of ${groupId}.`)
   return newOffsets(client, { ...reset, committed })
 }
 
-/** Kafka Streams gives its internal topics such names, after the id of the application. */
+/** The suffixes of Kafka Streams internal topics, whose names start with the application id. */
 const internalPattern =
   /-(?:changelog|repartition|subscription-registration-topic|subscription-response-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
 
-/** Returns the topics to delete. What the application is said to read is not its own, whatever its name (KAFKA-7930). */
+/**
+ * Returns the topics to delete. Input and intermediate topics are never internal, whatever their
+ * names (KAFKA-7930).
+ */
 function internalTopics({ groupId, options, known }: Application): string[] {
   const read = [...options.list('input-topics'), ...options.list('intermediate-topics')]
   const inferred = known.filter(

@@ -1,6 +1,7 @@
 /**
- * Reads a list of topics as Kafka's tools do: `a,b` is `a|b`, and quotes around it are not part of it. It is a regular
- * expression of Java. What has no counterpart here is refused, since another meaning would match other topics.
+ * Parses a topic list as Kafka's tools do: it is a Java regular expression, `a,b` means `a|b`, and
+ * surrounding quotes are stripped. Syntax that cannot be translated is rejected, since it could
+ * match the wrong topics.
  */
 export function topicPattern(text: string): RegExp {
   const expression = text
@@ -10,7 +11,7 @@ export function topicPattern(text: string): RegExp {
     .replaceAll(/^["']+|["']+$/g, '')
   const flags = expression.startsWith('(?i)') ? 'i' : ''
   try {
-    // It is compiled by itself first: `a)|(b` would be valid within the parentheses.
+    // Compile it unwrapped first, because `a)|(b` would be valid inside the parentheses.
     const { source } = new RegExp(translated(expression.replace(/^\(\?i\)/, ''), flags))
     return new RegExp(`^(?:${source})$`, flags)
   } catch (error) {
@@ -18,10 +19,10 @@ export function topicPattern(text: string): RegExp {
   }
 }
 
-/** A topic's name has no other characters, so each class of characters can be written out. */
+/** Topic names contain only these characters, so every character class can be enumerated. */
 const alphabet = [...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-']
 
-/** The POSIX classes of Java, within that alphabet. */
+/** Java's POSIX character classes, restricted to that alphabet. */
 const posixClasses: Readonly<Record<string, string>> = {
   Lower: 'a-z',
   Upper: 'A-Z',
@@ -50,10 +51,11 @@ const tokenPattern = /\\Q(.*?)(?:\\E|$)|\\[pP](?:\{\w*\}|\w)|\\.|\{\d+\}|./gs
 const quoted = (text: string): string => text.replaceAll(/[^\w]/g, String.raw`\$&`)
 
 function translated(expression: string, flags: string): string {
-  // The first entry is the expression, and each further one a class that is open.
+  // A stack: the expression itself, followed by the character classes that are still open.
   const open = ['']
   const add = (text: string): void => void open.push((open.pop() ?? '') + text)
-  // `\s` matches nothing in a name. It keeps a dash beside a nested class from forming a range.
+  // `\s` never matches in a topic name. It stops a dash next to a nested class from forming a
+  // range.
   const addClass = (members: readonly string[]): void =>
     add(open.length > 1 ? `\\s${quoted(members.join(''))}\\s` : `[${quoted(members.join(''))}]`)
   for (const [token, literal] of expression.matchAll(tokenPattern)) {
@@ -63,14 +65,14 @@ function translated(expression: string, flags: string): string {
     else if (/^\\p./i.test(token)) addClass(membersOfProperty(token, flags))
     else if (Object.hasOwn(otherEscapes, token)) add(otherEscapes[token] ?? '')
     else if (/^\\(?![bBdDsSwWxutnrfk])[a-zA-Z]/.test(token) || (token === '{' && open.length === 1))
-      throw new Error(`${token} is not understood here.`)
+      throw new Error(`${token} is not supported.`)
     else add(token)
   }
   if (open.length > 1) throw new Error('A [ is not closed.')
   return open[0] ?? ''
 }
 
-/** Returns the members of what stands between brackets, where `&&` is Java's intersection. */
+/** Expands the body of a character class, including Java's `&&` intersection. */
 function membersOf(body: string, flags: string): string[] {
   const parts = body.replace(/^\^/, '').split('&&')
   const classes = parts.map(part => new RegExp(`[\\s${part}]`, flags))

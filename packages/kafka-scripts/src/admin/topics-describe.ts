@@ -47,7 +47,10 @@ async function configsOf(
   )
 }
 
-/** Prints a line for each topic and for each of its partitions, in the form that scripts read with grep and awk. */
+/**
+ * Prints a line for each topic and for each of its partitions, in the form that scripts read with
+ * grep and awk.
+ */
 export async function describeTopics(
   client: ClusterClient,
   found: readonly TopicMetadata[],
@@ -79,12 +82,17 @@ export async function describeTopics(
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
 
-/** As with Kafka's tool, a user who may not describe the cluster sees a topic without its reassignments. */
+/**
+ * As with Kafka's tool, a user who may not describe the cluster sees a topic without its
+ * reassignments.
+ */
 function throwUnlessDenied(status: ResponseStatus): void {
   if (status.errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED) throwIfRefused(status)
 }
 
-/** Looks up what a Metadata response does not tell, as far as the brokers serve the requests. */
+/**
+ * Fetches ELR and reassignment details, which Metadata lacks, if the brokers support those APIs.
+ */
 async function partitionDetails(client: ClusterClient, names: readonly string[]) {
   const broker = await client.anyBroker()
   const canDescribe = names.length > 0 && broker.versionOf(apis.describeTopicPartitions) !== null
@@ -97,13 +105,13 @@ async function partitionDetails(client: ClusterClient, names: readonly string[])
 }
 
 interface Row {
-  /** These two are null if the brokers are too old to know them. */
+  /** Both are null if the brokers do not support eligible leader replicas. */
   readonly eligible: readonly number[] | null
   readonly lastEligible: readonly number[] | null
   readonly move: Moving | null
   readonly topic: string
   readonly partition: Partition
-  /** The factor does not count replicas that a reassignment adds. */
+  /** Excludes replicas that a reassignment is adding. */
   readonly replicationFactor: number
 }
 

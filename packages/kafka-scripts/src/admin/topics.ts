@@ -46,7 +46,7 @@ const actions = {
 }
 type Action = keyof typeof actions
 
-/** kafka-topics.sh shows and manages the topics of a cluster, in the words of Kafka's own tool. */
+/** kafka-topics.sh shows and manages topics, with the same output as Kafka's tool. */
 export const topics: Script = {
   purpose: 'Creates, deletes, describes and changes topics.',
   actions,
@@ -57,23 +57,27 @@ export const topics: Script = {
     create: flag('Create a topic.'),
     alter: flag('Change the number of partitions.'),
     delete: flag('Delete a topic.'),
-    topic: one('The topic; a regular expression unless it is created.'),
+    topic: one('The topic. Except with --create, a regular expression.'),
     'topic-id': one('The topic to describe, by its id.'),
-    partitions: one('How many partitions; the default of the cluster without it.'),
-    'replication-factor': one('Copies of each partition; the default of the cluster without it.'),
+    partitions: one('The number of partitions (default: the cluster default).'),
+    'replication-factor': one(
+      'The number of replicas per partition (default: the cluster default).',
+    ),
     'replica-assignment': one('The brokers of each partition: 1:2,2:3.'),
-    config: many('A setting of the new topic: name=value.'),
-    'delete-config': many('A setting that goes back to its default (Kafka 1.x and 2.x).'),
-    'if-exists': flag('No error if the topic is not there.'),
-    'if-not-exists': flag('No error if the topic is there.'),
-    'exclude-internal': flag('Without topics such as __consumer_offsets.'),
+    config: many('A config for the new topic: name=value.'),
+    'delete-config': many('A config to reset to its default (Kafka 1.x and 2.x).'),
+    'if-exists': flag('Do not fail if the topic does not exist.'),
+    'if-not-exists': flag('Do not fail if the topic already exists.'),
+    'exclude-internal': flag('Exclude internal topics such as __consumer_offsets.'),
     'under-replicated-partitions': flag('Only partitions with a replica out of the ISR.'),
     'unavailable-partitions': flag('Only partitions without a live leader.'),
-    'under-min-isr-partitions': flag('Only partitions that refuse records with acks=all.'),
-    'at-min-isr-partitions': flag('Only partitions that would after one more failure.'),
-    'topics-with-overrides': flag('Only topics with settings of their own.'),
-    [pageSize]: noEffect(one('All partitions are shown, whatever the size of a response.')),
-    force: noEffect(flag('Nothing is asked.')),
+    'under-min-isr-partitions': flag(
+      'Only partitions whose ISR is smaller than min.insync.replicas.',
+    ),
+    'at-min-isr-partitions': flag('Only partitions whose ISR size equals min.insync.replicas.'),
+    'topics-with-overrides': flag('Only topics with config overrides.'),
+    [pageSize]: noEffect(one('All partitions are shown, regardless of the response size.')),
+    force: noEffect(flag('This script never prompts for confirmation.')),
     'disable-rack-aware': noEffect(flag('The controller places the replicas.')),
   },
   run: async (options, context) => {
@@ -98,7 +102,9 @@ function checkDescribe(options: ScriptOptions): void {
   options.wholeNumber(pageSize)
   const id = options.one('topic-id')
   if (id !== undefined && !/^[\w-]{22}$/.test(id))
-    throw new UsageError(`--topic-id is 22 characters, as --describe shows them, not "${id}".`)
+    throw new UsageError(
+      `--topic-id must be a 22-character id as shown by --describe, not "${id}".`,
+    )
   if (options.has('if-exists') && !options.has('topic') && !options.has('topic-id'))
     throw new UsageError('--topic or --topic-id is required to describe a topic with --if-exists.')
   if (options.has('topic') && options.has('topic-id'))
@@ -106,7 +112,7 @@ function checkDescribe(options: ScriptOptions): void {
 }
 
 function checkAlter(options: ScriptOptions): void {
-  // Kafka's tool has changed settings only through ZooKeeper.
+  // Kafka's tool could alter configs only through ZooKeeper.
   if (options.has('config') && options.has('bootstrap-server') && !options.has('zookeeper'))
     throw new UsageError(
       `Option combination "[[config], [bootstrap-server]]" can't be used with option "[alter]". To alter topic configurations: kafka-configs.sh --alter --topic NAME --add-config KEY=VALUE`,
@@ -135,7 +141,10 @@ async function execute(
   return action === 'alter' ? alter(client, found, options) : remove(client, found)
 }
 
-/** Returns the topics of --topic or --topic-id, sorted. --topic lists names, or expressions that match whole names. */
+/**
+ * Returns the topics of --topic or --topic-id, sorted. --topic lists names, or expressions that
+ * match whole names.
+ */
 async function matchingTopics(
   client: ClusterClient,
   options: ScriptOptions,
@@ -166,7 +175,8 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
       "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.\n",
     )
   }
-  // Wait until a broker can take replicas. A new one answers a moment earlier, and start scripts create topics at once.
+  // Wait until a broker can host replicas. A new broker accepts connections slightly earlier, and
+  // startup scripts create topics immediately.
   await client.metadata([])
   const configs = options.all('config').map(settingOf)
   const wanted = { name, partitions, replicationFactor, assignments, configs }
@@ -194,7 +204,10 @@ function settingOf(text: string): [key: string, value: string] {
   return [text.slice(0, at).trim(), text.slice(at + 1).trim()]
 }
 
-/** Until Kafka 2.x this action also changed the settings of a topic, as kafka-configs does. Both ways work here. */
+/**
+ * Until Kafka 2.x, --alter also changed topic configs, as kafka-configs does. Both forms are
+ * supported.
+ */
 async function alter(
   client: ClusterClient,
   found: readonly TopicMetadata[],

@@ -18,13 +18,16 @@ import { tabbedTable } from './columns.ts'
 const minuteMs = 60_000
 /** This is the default of transaction.max.timeout.ms. */
 const timeoutMinutesMax = 15
-/** InitProducerId needs a timeout, although no transaction follows it. Kafka's tool gives that of its request. */
+/**
+ * InitProducerId requires a timeout even though no transaction follows. Kafka's tool uses its
+ * request timeout.
+ */
 const fenceTimeoutMs = 30_000
 
 const ofPartition = ['topic', 'partition']
 const ofProducer = ['producer-id', 'producer-epoch', 'coordinator-epoch']
 const commands = {
-  // Kafka's tool reads --transactional-id here as the beginning of --transactional-id-pattern.
+  // Kafka's tool accepts --transactional-id here as an abbreviation of --transactional-id-pattern.
   list: { run: list, takes: ['duration-filter', 'transactional-id-pattern', 'transactional-id'] },
   describe: { run: describe, needs: ['transactional-id'] },
   'describe-producers': { run: producers, needs: ofPartition, takes: ['broker-id'] },
@@ -36,26 +39,31 @@ const commands = {
   forceTerminateTransaction: { run: terminate, needs: ['transactional-id'] },
 }
 
-/** kafka-transactions.sh shows transactions and producers, and finds and aborts hanging transactions. */
+/**
+ * kafka-transactions.sh shows transactions and producers, and finds and aborts hanging
+ * transactions.
+ */
 export const transactions: Script = {
-  purpose: 'Shows transactions and producers, and ends transactions that hang.',
+  purpose: 'Describes transactions and producers, and aborts hanging transactions.',
   lastValueWins: true,
   commands,
   options: {
     ...clusterOptions,
     'transactional-id': { ...one('The id to describe or to fence.'), alias: 'transactionalId' },
-    'duration-filter': one('List only transactions that have run for more milliseconds.'),
-    'transactional-id-pattern': one('List only ids that match this regular expression.'),
-    topic: one('The topic to look at.'),
-    partition: one('Its partition.'),
-    'broker-id': one('Ask the replicas on this broker, not the leaders.'),
-    'max-transaction-timeout': one(
-      'Find only transactions without a write for so many minutes; 15 by default.',
+    'duration-filter': one(
+      'List only transactions that have been running longer than this, in milliseconds.',
     ),
-    'start-offset': one('Abort the transaction that begins there.'),
+    'transactional-id-pattern': one('List only ids that match this regular expression.'),
+    topic: one('The topic to inspect.'),
+    partition: one('The partition to inspect.'),
+    'broker-id': one('Query the replicas on this broker instead of the leaders.'),
+    'max-transaction-timeout': one(
+      'Find only transactions that have been idle for this many minutes (default: 15).',
+    ),
+    'start-offset': one('Abort the transaction that starts at this offset.'),
     'producer-id': one('Instead of --start-offset: abort the transaction of this producer.'),
     'producer-epoch': one('The epoch of that producer.'),
-    'coordinator-epoch': one('The epoch in its last marker.'),
+    'coordinator-epoch': one("The coordinator epoch of that producer's last transaction marker."),
   },
   run: (options, context) => {
     const command = commands[commandOf(options, commands)]
@@ -150,7 +158,10 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
   )
 }
 
-/** Like Kafka's tool, this does not ask whether the transaction hangs. `trimaran transactions abort` does. */
+/**
+ * Like Kafka's tool, this does not verify that the transaction is hanging.
+ * `trimaran transactions abort` does.
+ */
 async function abort(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const place = partitionIn(options)
   const startOffset = options.wholeNumber('start-offset')

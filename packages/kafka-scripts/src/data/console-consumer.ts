@@ -14,16 +14,16 @@ import { messageOf } from '@trimaran/terminal/output'
 
 const files = ['consumer.config', 'command-config'] as const
 const lines = ['consumer-property', 'command-property'] as const
-/** Brokers hold a fetch back for this long while there are no new records. */
+/** The maximum time that a fetch waits for new records. */
 const fetchWaitMs = 500
 
 export const formatterOptions: OptionTable = {
-  formatter: one('What prints the records: the name of one of the classes of Kafka.'),
-  'formatter-property': many('A setting of the formatter: print.key=true, key.separator=: …'),
-  property: many('What --formatter-property was called until 4.x.'),
+  formatter: one("The class name of one of Kafka's built-in formatters."),
+  'formatter-property': many('A formatter property: print.key=true, key.separator=: …'),
+  property: many('The name of --formatter-property before Kafka 4.x.'),
   'formatter-config': one('A properties file for the formatter.'),
-  'key-deserializer': one('How keys are read: the name of one of the classes of Kafka.'),
-  'value-deserializer': one('How values are read.'),
+  'key-deserializer': one("The class name of one of Kafka's built-in deserializers, for keys."),
+  'value-deserializer': one("The class name of one of Kafka's built-in deserializers, for values."),
 }
 
 /** kafka-console-consumer.sh prints the records of topics. */
@@ -32,26 +32,36 @@ export const consoleConsumer: Script = {
   options: {
     ...clusterOptions,
     topic: one('The topic to read.'),
-    include: one('A regular expression: all topics that it matches.'),
-    whitelist: one('What --include was called until 3.x.'),
-    blacklist: one('A regular expression: all topics but those (Kafka 1.x).'),
-    partition: one('One partition alone.'),
-    offset: one('Where to begin in it: earliest, latest or a number.'),
-    'from-beginning': flag('Begin with the oldest record, unless the group has been there.'),
+    include: one('Consume all topics that match this regular expression.'),
+    whitelist: one('The name of --include before Kafka 3.x.'),
+    blacklist: one(
+      'Consume all topics except those that match this regular expression (Kafka 1.x).',
+    ),
+    partition: one('Consume only this partition.'),
+    offset: one('With --partition: the start offset, as earliest, latest or a number.'),
+    'from-beginning': flag(
+      'Start at the earliest offset, unless the group has a committed offset.',
+    ),
     group: one('The consumer group; its offsets are committed.'),
-    'max-messages': one('End after so many records.'),
-    'timeout-ms': one('End when nothing has come for so long.'),
-    'isolation-level': one('read_committed leaves out what transactions have not committed.'),
-    'skip-message-on-error': flag('Go on after a record that cannot be printed.'),
+    'max-messages': one('Exit after this many records.'),
+    'timeout-ms': one('Exit if no record arrives for this many milliseconds.'),
+    'isolation-level': one(
+      'read_uncommitted, or read_committed to skip open and aborted transactions.',
+    ),
+    'skip-message-on-error': flag('Skip records that cannot be formatted instead of exiting.'),
     ...formatterOptions,
-    'consumer-property': many('A setting of the consumer: auto.offset.reset=earliest …'),
-    'command-property': many('The same.'),
+    'consumer-property': many('A consumer property: auto.offset.reset=earliest …'),
+    'command-property': many('Same as --consumer-property.'),
     'consumer.config': one('A properties file for the consumer.'),
-    'enable-systest-events': flag('Also print when the consumer has ended.'),
-    'new-consumer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
-    'delete-consumer-offsets': noEffect(flag('It is one of the tools of 1.x and earlier.')),
-    'csv-reporter-enabled': noEffect(flag('It is one of the tools of 1.x and earlier.')),
-    'metrics-dir': noEffect(one('It is one of the tools of 1.x and earlier.')),
+    'enable-systest-events': flag('Print shutdown_complete when the consumer exits.'),
+    'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'delete-consumer-offsets': noEffect(
+      flag('Accepted for compatibility with Kafka 1.x and earlier.'),
+    ),
+    'csv-reporter-enabled': noEffect(
+      flag('Accepted for compatibility with Kafka 1.x and earlier.'),
+    ),
+    'metrics-dir': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
     const settings = settingsOf(options, { files, lines })
@@ -118,9 +128,10 @@ export async function printAll<Polled>(
   stop: StopSignal,
   limits: { readonly messages: number; readonly timeoutMs: number },
 ): Promise<void> {
-  // --timeout-ms counts from the end of the first poll, since joining a group may take longer than that.
+  // --timeout-ms counts from the end of the first poll, since joining a group may take longer than
+  // that.
   let lastMs: number | null = null
-  // With 0, records that are there come at once, also while other partitions have none.
+  // Start with no wait, so that idle partitions do not delay records that are already available.
   let waitMs = 0
   for (let left = limits.messages; left > 0;) {
     const polled = await pollPatiently(() => source.poll(waitMs), stop)

@@ -10,7 +10,7 @@ import { maxBlockMsOf, RecordSink } from './record-sink.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal, untilStopped, type StopSignal } from '@trimaran/terminal/stop-signal'
 
-/** Options that are another name for a setting of the producer. */
+/** Options that are aliases for producer properties. */
 const settingOptions: Readonly<Record<string, string>> = {
   'request-required-acks': 'acks',
   'batch-size': 'batch.size',
@@ -18,37 +18,39 @@ const settingOptions: Readonly<Record<string, string>> = {
   'max-block-ms': 'max.block.ms',
 }
 
-/** kafka-console-producer.sh each line of standard input becomes a record. */
+/** kafka-console-producer.sh produces each line of standard input as a record. */
 export const consoleProducer: Script = {
   purpose: 'Reads lines from standard input and writes each to a topic.',
   options: {
     ...clusterOptions,
-    topic: one('The topic to write to. It is created if the brokers may do that.'),
-    'reader-property': many('How lines are read: parse.key=true, key.separator=: …'),
-    property: many('What --reader-property was called until 4.x.'),
-    'reader-config': one('A properties file with the same.'),
-    'line-reader': one('Only the LineMessageReader of Kafka.'),
-    'producer-property': many('A setting of the producer: acks=all, compression.type=gzip …'),
-    'command-property': many('The same.'),
+    topic: one('The topic to write to. It is created if the brokers allow auto-creation.'),
+    'reader-property': many('A line reader property: parse.key=true, key.separator=: …'),
+    property: many('The name of --reader-property before Kafka 4.x.'),
+    'reader-config': one('A properties file for the line reader.'),
+    'line-reader': one("The line reader class. Only Kafka's LineMessageReader is supported."),
+    'producer-property': many('A producer property: acks=all, compression.type=gzip …'),
+    'command-property': many('Same as --producer-property.'),
     'producer.config': one('A properties file for the producer.'),
-    'request-required-acks': one('Who must have a record: all (-1), 1 or 0.'),
-    'compression-codec': optional('none, gzip (also without a value), snappy, lz4 or zstd.'),
-    sync: flag('One record at a time.'),
-    'batch-size': one('Bytes of a batch.'),
-    'max-partition-memory-bytes': one('The same.'),
-    'max-block-ms': one('How long the topic is waited for.'),
+    'request-required-acks': one('The required acknowledgements: all (-1), 1 or 0.'),
+    'compression-codec': optional('none, gzip (if no value is given), snappy, lz4 or zstd.'),
+    sync: flag('Send one record at a time and wait for its acknowledgement.'),
+    'batch-size': one('The batch size in bytes.'),
+    'max-partition-memory-bytes': one('Same as --batch-size.'),
+    'max-block-ms': one('How long to wait for the brokers and topic metadata, in milliseconds.'),
     timeout: noEffect(one('Records are sent as soon as the input pauses.')),
-    'message-send-max-retries': noEffect(one('A record is tried until it is stored or too late.')),
-    'retry-backoff-ms': noEffect(one('It tunes the Java client.')),
-    'request-timeout-ms': noEffect(one('It tunes the Java client.')),
-    'metadata-expiry-ms': noEffect(one('It tunes the Java client.')),
-    'max-memory-bytes': noEffect(one('It tunes the Java client.')),
-    'socket-buffer-size': noEffect(one('It tunes the Java client.')),
-    'queue-size': noEffect(one('It is one of the tools of 1.x and earlier.')),
-    'queue-enqueuetimeout-ms': noEffect(one('It is one of the tools of 1.x and earlier.')),
-    'key-serializer': noEffect(one('It is one of the tools of 1.x and earlier.')),
-    'value-serializer': noEffect(one('It is one of the tools of 1.x and earlier.')),
-    'old-producer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
+    'message-send-max-retries': noEffect(one('Records are retried until the delivery timeout.')),
+    'retry-backoff-ms': noEffect(one('It applies only to the Java client.')),
+    'request-timeout-ms': noEffect(one('It applies only to the Java client.')),
+    'metadata-expiry-ms': noEffect(one('It applies only to the Java client.')),
+    'max-memory-bytes': noEffect(one('It applies only to the Java client.')),
+    'socket-buffer-size': noEffect(one('It applies only to the Java client.')),
+    'queue-size': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'queue-enqueuetimeout-ms': noEffect(
+      one('Accepted for compatibility with Kafka 1.x and earlier.'),
+    ),
+    'key-serializer': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'value-serializer': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'old-producer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
     const topic = options.need('topic')
@@ -67,7 +69,8 @@ export const consoleProducer: Script = {
     const stop = stopSignal()
     const afterEach = async (): Promise<void> => {
       if (options.has('sync')) await sink.flush()
-      if (options.has('sync') && hasFailed) throw new Error(`${topic} did not take the record.`)
+      if (options.has('sync') && hasFailed)
+        throw new Error(`Failed to produce the record to ${topic}.`)
     }
     try {
       await sendLines(async (line, number) => sink.send(read(line, number)).then(afterEach), stop)
@@ -110,7 +113,7 @@ function readerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
   const className = options.one('line-reader')
   if (className !== undefined && !/(^|[.$])LineMessageReader$/.test(className)) {
     throw new UsageError(
-      `The line reader ${className} is a class of Java, which cannot be loaded here; there is only LineMessageReader.`,
+      `The line reader ${className} is a Java class and cannot be loaded. Only LineMessageReader is supported.`,
     )
   }
   return settingsOf(options, {

@@ -31,17 +31,17 @@ export const consoleShareConsumer: Script = {
   options: {
     ...clusterOptions,
     topic: one('The topic to read.'),
-    group: one(`The share group; by default ${defaultName}.`),
-    'max-messages': one('End after so many records.'),
-    'timeout-ms': one('End when nothing has come for so long.'),
+    group: one(`The share group (default: ${defaultName}).`),
+    'max-messages': one('Exit after this many records.'),
+    'timeout-ms': one('Exit if no record arrives for this many milliseconds.'),
     release: flag('Release each record after printing it, so that it is delivered again.'),
     reject: flag('Reject each record after printing it.'),
-    'reject-message-on-error': flag('Reject a record that cannot be printed, and go on.'),
+    'reject-message-on-error': flag('Reject records that cannot be formatted instead of exiting.'),
     ...formatterOptions,
-    'command-property': many('A setting of the consumer: max.poll.records=1 …'),
-    'consumer-property': many('The same.'),
+    'command-property': many('A consumer property: max.poll.records=1 …'),
+    'consumer-property': many('Same as --command-property.'),
     'consumer-config': one('A properties file for the consumer.'),
-    'enable-systest-events': flag('Also print when the consumer has ended.'),
+    'enable-systest-events': flag('Print shutdown_complete when the consumer exits.'),
   },
   run: async (options, context) => {
     const topic = options.need('topic')
@@ -79,7 +79,7 @@ export const consoleShareConsumer: Script = {
   },
 }
 
-/** These settings of other consumers belong to the group in a queue. */
+/** Consumer properties that are group configs for a share group, and their names there. */
 const groupKeys = {
   'auto.offset.reset': 'share.auto.offset.reset',
   'isolation.level': 'share.isolation.level',
@@ -98,7 +98,10 @@ function checkSettings(settings: ReadonlyMap<string, string>, groupId: string): 
   warnOfOthers(settings, ['client.id', 'group.id', 'max.poll.records'])
 }
 
-/** A record that is locked and never printed has used up one of its deliveries, so no more are taken than are wanted. */
+/**
+ * Acquires no more records than will be printed, since each acquisition counts as a delivery
+ * attempt.
+ */
 function maxRecordsOf(settings: ReadonlyMap<string, string>, messages: number): number | undefined {
   const set = wholeSetting(settings, 'max.poll.records')
   if (set === 0) throw new UsageError('max.poll.records must be at least 1.')
@@ -147,6 +150,6 @@ class QueuePrinter {
 function warnOf(failures: readonly AcknowledgeFailure[]): void {
   for (const { topic, partition, reason } of failures) {
     const name = partitionName(topic, partition)
-    logLine('WARN', `Records of ${name} were not acknowledged, and may come again: ${reason}`)
+    logLine('WARN', `Records of ${name} were not acknowledged and may be redelivered: ${reason}`)
   }
 }

@@ -12,30 +12,30 @@ import { matchingTopics, namedTopics } from './topic-search.ts'
 
 const timeoutMs = 10_000
 
-/** kafka-consumer-perf-test.sh measures how fast topics are read. */
+/** kafka-consumer-perf-test.sh measures consumer throughput. */
 export const consumerPerfTest: Script = {
-  purpose: 'Reads many records and says how long they took.',
+  purpose: 'Measures consumer throughput.',
   options: {
     ...clusterOptions,
     topic: one('The topic to read.'),
-    include: one('A regular expression: all topics that it matches.'),
-    'num-records': one('How many records.'),
-    messages: one('What --num-records was called until 4.x.'),
-    group: one('The consumer group; without it, one consumer reads everything by itself.'),
-    'from-latest': flag('Begin at the end, unless the group has been there.'),
-    timeout: optional('End when nothing has come for so many milliseconds (10000).'),
-    'fetch-size': one('Bytes of one partition in one fetch.'),
+    include: one('Consume all topics that match this regular expression.'),
+    'num-records': one('The number of records to consume.'),
+    messages: one('The name of --num-records before Kafka 4.x.'),
+    group: one('The consumer group. Without it, a single consumer reads all partitions.'),
+    'from-latest': flag('Start at the latest offset, unless the group has a committed offset.'),
+    timeout: optional('Exit if no record arrives for this many milliseconds (default: 10000).'),
+    'fetch-size': one('The maximum bytes per partition in one fetch.'),
     'show-detailed-stats': flag('Print a line for every interval instead of one at the end.'),
-    'reporting-interval': one('Milliseconds between two of these lines.'),
-    'hide-header': flag('Without the names of the columns.'),
-    'date-format': one('How times are written (yyyy-MM-dd HH:mm:ss:SSS).'),
-    'print-metrics': flag('Print the counters of the client at the end.'),
+    'reporting-interval': one('The interval for --show-detailed-stats, in milliseconds.'),
+    'hide-header': flag('Do not print the column headers.'),
+    'date-format': one('The date format (default: yyyy-MM-dd HH:mm:ss:SSS).'),
+    'print-metrics': flag('Print client metrics at the end.'),
     'consumer.config': one('A properties file for the consumer.'),
-    'command-property': many('A setting of the consumer.'),
-    'socket-buffer-size': noEffect(one('It tunes the Java client.')),
-    threads: noEffect(one('It is one of the tools of 2.x and earlier.')),
-    'num-fetch-threads': noEffect(one('It is one of the tools of 2.x and earlier.')),
-    'new-consumer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
+    'command-property': many('A consumer property.'),
+    'socket-buffer-size': noEffect(one('It applies only to the Java client.')),
+    threads: noEffect(one('Accepted for compatibility with Kafka 2.x and earlier.')),
+    'num-fetch-threads': noEffect(one('Accepted for compatibility with Kafka 2.x and earlier.')),
+    'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
     const settings = settingsOf(options, {
@@ -131,7 +131,9 @@ function printHeader(options: ScriptOptions): void {
   )
 }
 
-/** Writes a time in a date pattern of Java, with the letters that tools use. */
+/**
+ * Formats a time with a Java date pattern. Only the letters y, M, d, H, m, s and S are supported.
+ */
 export function dateText(atMs: number, format = 'yyyy-MM-dd HH:mm:ss:SSS'): string {
   const date = new Date(atMs)
   const parts: Readonly<Record<string, number>> = {
@@ -168,7 +170,10 @@ function detailsPrinter(options: ScriptOptions): (progress: Progress) => void {
 
 const fixed = (value: number): string => value.toFixed(4)
 
-/** `elapsedMs` runs from the first fetch. Kafka's tool also counts the time for joining the group, so it is added. */
+/**
+ * `elapsedMs` runs from the first fetch. Kafka's tool also counts the time for joining the group,
+ * so it is added.
+ */
 function printReport(options: ScriptOptions, report: ConsumeReport): void {
   const joinMs = Math.round(report.groupFormedMs ?? 0)
   const fetchMs = Math.round(report.elapsedMs)

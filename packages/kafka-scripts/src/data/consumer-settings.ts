@@ -6,7 +6,7 @@ import { durationMs } from '../admin/moments.ts'
 import { logLine } from './log.ts'
 import { wholeSetting } from './settings.ts'
 
-/** The settings of Kafka's consumer that every script which reads in a group carries out. */
+/** The consumer properties that all group-based scripts support. */
 export const groupSettings = [
   'auto.offset.reset',
   'group.protocol',
@@ -25,7 +25,7 @@ export function startAtOf(policy: string): StartAt {
   const agoMs = duration === undefined ? -1 : durationMs(duration)
   if (agoMs >= 0) return { agoMs }
   throw new UsageError(
-    `auto.offset.reset is earliest, latest, none or by_duration:PT1H, not "${policy}".`,
+    `auto.offset.reset must be earliest, latest, none or by_duration:PT1H, not "${policy}".`,
   )
 }
 
@@ -40,11 +40,11 @@ function assignorOf(className: string): AssignorName {
   const name = className.trim().replace('org.apache.kafka.clients.consumer.', '')
   if (Object.hasOwn(assignorByClass, name)) return assignorByClass[name] as AssignorName
   throw new UsageError(
-    `The assignor "${className}" cannot be loaded here; there are ${Object.keys(assignorByClass).join(', ')}, in org.apache.kafka.clients.consumer.`,
+    `The assignor "${className}" cannot be loaded. Supported classes in org.apache.kafka.clients.consumer: ${Object.keys(assignorByClass).join(', ')}.`,
   )
 }
 
-/** Each protocol leaves the settings of the other one aside. */
+/** The properties that each group protocol ignores. */
 const foreignSettings = {
   classic: ['group.remote.assignor'],
   consumer: ['partition.assignment.strategy', 'session.timeout.ms'],
@@ -54,15 +54,15 @@ export function memberTermsOf(settings: ReadonlyMap<string, string>): GroupTerms
   const typed = settings.get('group.protocol') ?? 'classic'
   const protocol = typed.trim().toLowerCase()
   if (protocol !== 'classic' && protocol !== 'consumer')
-    throw new UsageError(`group.protocol is classic or consumer, not "${typed}".`)
+    throw new UsageError(`group.protocol must be classic or consumer, not "${typed}".`)
   const foreign = foreignSettings[protocol].filter(name => settings.has(name))
   if (foreign.length > 0)
-    logLine('WARN', `Without effect with group.protocol=${protocol}: ${foreign.join(', ')}.`)
+    logLine('WARN', `Ignored with group.protocol=${protocol}: ${foreign.join(', ')}.`)
   return {
     protocol,
     assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorOf),
     sessionTimeoutMs: wholeSetting(settings, 'session.timeout.ms'),
     remoteAssignor: settings.get('group.remote.assignor')?.trim(),
-    onUnsupported: reason => logLine('WARN', `${reason} The member is a classic one.`),
+    onUnsupported: reason => logLine('WARN', `${reason} Falling back to the classic protocol.`),
   }
 }

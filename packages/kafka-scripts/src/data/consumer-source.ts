@@ -19,7 +19,7 @@ import { matchingTopics, namedTopics } from './topic-search.ts'
 
 export interface RecordSource {
   poll(waitMs: number): Promise<readonly ConsumedRecord[]>
-  /** Marks a record as read, so that the group need not read it again. */
+  /** Marks a record as processed, so that its offset can be committed. */
   done(record: ConsumedRecord): void
   close(): Promise<void>
 }
@@ -35,7 +35,10 @@ const ownSettings = [
   'group.id',
 ]
 
-/** Reads one partition, or topics with or without a group, as the options of kafka-console-consumer say. */
+/**
+ * Creates the source that the kafka-console-consumer options select: one partition, or topics with
+ * or without a group.
+ */
 export function recordSource(
   client: ClusterClient,
   clientOptions: ClientOptions,
@@ -176,7 +179,9 @@ class OnePartition implements RecordSource {
     const { topic, partition, start, readCommitted } = this.#wanted
     const { partitions } = await this.#client.topic(topic, true)
     if (!partitions.some(({ partitionIndex }) => partitionIndex === partition))
-      throw new UsageError(`${topic} has ${partitions.length} partitions, and no ${partition}.`)
+      throw new UsageError(
+        `Partition ${partition} does not exist: ${topic} has ${partitions.length} partitions.`,
+      )
     const nextOffset =
       start >= 0
         ? start

@@ -14,7 +14,7 @@ const number =
     return Buffer.from(read(viewOf(bytes)))
   }
 
-/** Writes a float with the fewest digits that tell it from any other float. */
+/** Formats a 32-bit float with the fewest digits that round-trip. */
 function floatText(value: number): string {
   for (let digits = 1; digits < 9; digits++) {
     const text = value.toPrecision(digits)
@@ -39,7 +39,7 @@ const escaped: Deserializer = bytes =>
 const deserializers: Readonly<Record<string, Deserializer>> = {
   StringDeserializer: asTheyAre,
   UUIDDeserializer: asTheyAre,
-  // Java would print the addresses of these objects, which are of no use to anybody.
+  // Java would print only the object identity of these, so print the raw bytes instead.
   ByteArrayDeserializer: asTheyAre,
   ByteBufferDeserializer: asTheyAre,
   BytesDeserializer: escaped,

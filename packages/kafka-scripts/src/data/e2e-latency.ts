@@ -15,18 +15,18 @@ const names = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'rec
 
 /** kafka-e2e-latency.sh sends a record, waits until it is read, and sends the next one. */
 export const e2eLatency: Script = {
-  purpose: 'Measures the time from sending a record to reading it, one after the other.',
+  purpose: 'Measures end-to-end latency, one record at a time.',
   takesWords: true,
   options: {
     ...clusterOptions,
     topic: one('The topic; its first partition is used.'),
-    'num-records': one('How many records.'),
+    'num-records': one('The number of records to send.'),
     'producer-acks': one('1 or all.'),
-    'record-size': one('Bytes of each record.'),
-    'record-key-size': noEffect(one('Records have a value only.')),
-    'num-headers': noEffect(one('Records have a value only.')),
-    'record-header-key-size': noEffect(one('Records have a value only.')),
-    'record-header-size': noEffect(one('Records have a value only.')),
+    'record-size': one('The record size in bytes.'),
+    'record-key-size': noEffect(one('Records have no key or headers.')),
+    'num-headers': noEffect(one('Records have no key or headers.')),
+    'record-header-key-size': noEffect(one('Records have no key or headers.')),
+    'record-header-size': noEffect(one('Records have no key or headers.')),
   },
   run: async options => {
     const wanted = argumentsOf(options)
@@ -53,7 +53,7 @@ export const e2eLatency: Script = {
   },
 }
 
-/** Kafka's tool creates the topic itself, also if the brokers do not create topics. */
+/** Kafka's tool creates the topic explicitly, even if auto-creation is disabled. */
 async function ensureTopic(client: ClusterClient, name: string): Promise<void> {
   const { topics } = await client.metadata([name])
   if (topics[0]?.errorCode === errorCodes.NONE) return
@@ -69,7 +69,7 @@ type Arguments = Readonly<Record<(typeof names)[number], string>> & {
   readonly settings: ReadonlyMap<string, string>
 }
 
-/** Reads the arguments by position, as until Kafka 4.1, or by name, as since then. */
+/** Accepts positional arguments (until Kafka 4.1) or named options (later releases). */
 function argumentsOf(options: ScriptOptions): Arguments {
   const { rest } = options
   const values = names.map((name, at) => options.one(name) ?? rest[at])

@@ -19,7 +19,10 @@ function loggingFormatter(settings: Settings): Formatter {
   }
 }
 
-/** Kafka's formatters by class name. The package is left out, since it changed from release to release. */
+/**
+ * Kafka's formatters by class name. The package is left out, since it changed from release to
+ * release.
+ */
 const formatters: Readonly<Record<string, (settings: Settings) => Promise<Formatter>>> = {
   DefaultMessageFormatter: async settings => messageFormatter(settings),
   LoggingMessageFormatter: async settings => loggingFormatter(settings),
@@ -40,11 +43,12 @@ const internal = (): Promise<typeof import('./internal-formatters.ts')> =>
 
 /** @throws UsageError for a class that is not one of Kafka's */
 export async function formatterFor(className: string, settings: Settings): Promise<Formatter> {
-  // Tutorials protect the dollar sign with a backslash, also where the shell leaves it in place.
+  // Tutorials escape the dollar sign with a backslash, even inside quotes, where the shell keeps
+  // it.
   const name = className.replaceAll('\\', '').split('.').at(-1) ?? ''
   const make = Object.hasOwn(formatters, name) ? formatters[name] : undefined
   if (make !== undefined) return make(settings)
   throw new UsageError(
-    `There is no formatter ${className} here, and classes of Java cannot be loaded. There are: ${Object.keys(formatters).join(', ')}.`,
+    `Unknown formatter ${className}; Java classes cannot be loaded. Supported formatters: ${Object.keys(formatters).join(', ')}.`,
   )
 }

@@ -3,7 +3,7 @@ import type { Formatter } from './message-formatter.ts'
 
 const none = new Uint8Array()
 
-/** The formatters since Kafka 3.9, which print JSON without anything between two records. */
+/** The formatters of Kafka 3.9 and later, which print JSON with no separator between records. */
 export const jsonFormatter =
   (kind: RecordKind): Formatter =>
   record => {
@@ -53,7 +53,7 @@ function groupText(groupId: string, fields: GroupFields): string {
   return `GroupMetadata(groupId=${groupId}, generation=${generation}, protocolType=Some(${protocolType}), currentState=${state}, members=HashMap(${texts.join(', ')}))`
 }
 
-/** The formatters until Kafka 3.x, which print a line for each record in the notation of Scala. */
+/** The older formatters, which print one line per record in Scala's `toString` notation. */
 export const textFormatter =
   (kind: 'offsets' | 'groups'): Formatter =>
   record => {

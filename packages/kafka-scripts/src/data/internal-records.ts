@@ -5,7 +5,7 @@ import { transactionMessages } from '@trimaran/dump/messages/transaction-message
 
 export type RecordKind = 'offsets' | 'groups' | 'transactions'
 
-/** The kinds of records, with the numbers that their keys begin with. */
+/** The kinds of internal records, with the type ids that their keys start with. */
 const kinds = {
   offsets: { messages: groupMessages, types: [0, 1] },
   groups: { messages: groupMessages, types: [2] },
@@ -18,7 +18,10 @@ interface Part {
   readonly data: string
 }
 
-/** Returns null for a record of another kind: topics hold several. A value of null deletes what the key names. */
+/**
+ * Decodes an internal record. Returns null for other record kinds in the same topic. A null value
+ * is a tombstone.
+ */
 export function internalRecord(
   kind: RecordKind,
   key: Uint8Array | null,

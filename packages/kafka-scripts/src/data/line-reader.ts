@@ -4,7 +4,7 @@ import { isOn, warnOfOthers } from './settings.ts'
 
 export type LineReader = (line: Buffer, lineNumber: number) => OutgoingRecord
 
-/** Pairs of settings that may not be equal, or a line could be read in two ways. */
+/** Pairs of properties that must differ, or lines would be ambiguous. */
 const different = [
   ['headers.delimiter', 'headers.separator'],
   ['headers.delimiter', 'headers.key.separator'],
@@ -24,8 +24,8 @@ const defaults = {
 } as const
 
 /**
- * Reads as Kafka's LineMessageReader does: `headers⇥key⇥value`, where headers and key are there only if parse.headers
- * and parse.key say so. Bytes stay as they are, whatever their encoding.
+ * Parses lines like Kafka's LineMessageReader: `headers⇥key⇥value`, where the headers and key are
+ * present only with parse.headers and parse.key. Bytes pass through without decoding.
  */
 export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
   warnOfOthers(settings, [...switches, 'null.marker', ...Object.keys(defaults)])

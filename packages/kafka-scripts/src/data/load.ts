@@ -3,10 +3,10 @@ import type { ScriptOptions } from '../options.ts'
 import type { StopSignal } from '@trimaran/terminal/stop-signal'
 
 const reportingIntervalMs = 5000
-/** A load reports its progress once a second. After a late report the next interval is a little shorter. */
+/** Tolerance for timer jitter in the load generator's once-per-second progress reports. */
 const slackMs = 100
 
-/** Adds up the progress of a load, and passes the sum on at the interval of --reporting-interval. */
+/** Aggregates progress reports and emits one per --reporting-interval. */
 export function everyInterval(
   options: ScriptOptions,
   report: (window: Progress) => void,
@@ -35,7 +35,7 @@ export function everyInterval(
   }
 }
 
-/** Runs a load, and ends it early when the signal comes. */
+/** Runs a load test and aborts it on a stop signal. */
 export async function untilSignal<T>(
   stop: StopSignal,
   run: (controller: AbortController) => Promise<T>,
@@ -46,7 +46,7 @@ export async function untilSignal<T>(
   return running
 }
 
-/** Kafka's tools print all counters of their client. These are the ones that this client has, too. */
+/** Prints the subset of the Java client's metrics that this client has. */
 export function printMetrics(clientId: string, metrics: Readonly<Record<string, number>>): void {
   const rows = Object.entries(metrics).map(
     ([name, value]) => [`${name}:{client-id=${clientId}}`, value.toFixed(3)] as const,

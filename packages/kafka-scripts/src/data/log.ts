@@ -5,7 +5,7 @@ export function timeText(): string {
   return local.toISOString().slice(0, -1).replace('T', ' ').replace('.', ',')
 }
 
-/** Writes a line to stderr in the form of Kafka's tools, since scripts search their log. */
+/** Logs to stderr in the format of Kafka's tools, since scripts grep for it. */
 export function logLine(level: 'INFO' | 'WARN' | 'ERROR', text: string): void {
   process.stderr.write(`[${timeText()}] ${level} ${text}\n`)
 }

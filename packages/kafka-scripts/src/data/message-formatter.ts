@@ -22,7 +22,7 @@ function deserializerFor(
   if (wanted === undefined || wanted === '') return undefined
   const found = deserializerOf(wanted)
   if (found === undefined)
-    logLine('ERROR', `There is no deserializer ${wanted} here; the bytes are printed as they are.`)
+    logLine('ERROR', `Unknown deserializer ${wanted}; printing the raw bytes.`)
   return found
 }
 
@@ -32,7 +32,10 @@ const textSettings = [
   ...['key', 'value', 'headers'].map(part => `${part}.deserializer`),
 ]
 
-/** Prints as Kafka's DefaultMessageFormatter does: the wanted parts, always in this order, with tabs between them. */
+/**
+ * Formats like Kafka's DefaultMessageFormatter: the enabled fields in a fixed order, separated by
+ * tabs.
+ */
 export function messageFormatter(settings: ReadonlyMap<string, string>): Formatter {
   const bytesOf = (name: string, otherwise: string): Buffer =>
     Buffer.from(settings.get(name) ?? otherwise)

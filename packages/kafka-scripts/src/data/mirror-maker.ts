@@ -14,7 +14,7 @@ import { matchingTopics } from './topic-search.ts'
 
 const commitIntervalMs = 60_000
 const notCopied =
-  'Only records are copied: not the partitions and settings of topics, empty topics, or the offsets of groups. connect-mirror-maker.sh copies these, too.'
+  'Only records are copied, not partition counts, topic configs, empty topics or group offsets. Use connect-mirror-maker.sh to copy those too.'
 
 /** kafka-mirror-maker.sh copies topics from one cluster to another. Kafka had it until 3.x. */
 export const mirrorMaker: Script = {
@@ -23,11 +23,13 @@ export const mirrorMaker: Script = {
     'consumer.config': one('A properties file: bootstrap.servers of the source, and group.id.'),
     'producer.config': one('A properties file: bootstrap.servers of the target.'),
     include: one('A regular expression: the topics to copy.'),
-    whitelist: one('What --include was called until 2.x.'),
-    'abort.on.send.failure': one('false goes on after records that the target refuses.'),
-    'offset.commit.interval.ms': one('How often the position is committed (60000).'),
-    'num.streams': one('Accepted; one stream copies everything.'),
-    'new.consumer': flag('Accepted.'),
+    whitelist: one('The name of --include until Kafka 2.x.'),
+    'abort.on.send.failure': one('Set to false to continue when the target rejects records.'),
+    'offset.commit.interval.ms': one(
+      'How often offsets are committed, in milliseconds (default: 60000).',
+    ),
+    'num.streams': one('Ignored. A single stream copies everything.'),
+    'new.consumer': flag('Ignored.'),
     'message.handler': one('Not supported.'),
     'message.handler.args': one('Not supported.'),
     'consumer.rebalance.listener': one('Not supported.'),
@@ -36,7 +38,7 @@ export const mirrorMaker: Script = {
   run: async options => {
     for (const name of ['message.handler', 'consumer.rebalance.listener']) {
       if (options.has(name))
-        throw new UsageError(`--${name} names a class of Java, which cannot be loaded here.`)
+        throw new UsageError(`--${name} is not supported, because Java classes cannot be loaded.`)
     }
     const from = settingsOf(options, { files: ['consumer.config'], lines: [] })
     const to = settingsOf(options, { files: ['producer.config'], lines: [] })
@@ -66,21 +68,21 @@ export const mirrorMaker: Script = {
   },
 }
 
-/** The defaults are Kafka's. They suit a mirror that runs all the time, and spoil a move to another cluster. */
+/** Kafka's defaults suit continuous mirroring, but produce an incorrect copy in a migration. */
 function warnOfLosses(from: ReadonlyMap<string, string>): void {
   logLine('WARN', notCopied)
   const advice = (text: string, setting: string): void =>
     logLine('WARN', `${text}, unless --consumer.config has ${setting}.`)
   if (!isReadCommitted(from.get('isolation.level')))
-    advice('Aborted records arrive as ordinary ones', 'isolation.level=read_committed')
+    advice('Aborted records are copied as regular records', 'isolation.level=read_committed')
   if (!from.has('auto.offset.reset'))
-    advice('A new group leaves out the records that are there', 'auto.offset.reset=earliest')
+    advice('A new group skips existing records', 'auto.offset.reset=earliest')
 }
 
 function includedBy(options: ScriptOptions): string {
   const expression = options.one('include') ?? options.one('whitelist')
   if (expression === undefined)
-    throw new UsageError('--include names the topics to copy; .* is all of them.')
+    throw new UsageError('--include is required. Use .* to copy all topics.')
   return expression
 }
 
@@ -90,7 +92,7 @@ async function clientOf(
 ): Promise<ClusterClient> {
   const servers = settings.get('bootstrap.servers')
   if (servers === undefined)
-    throw new UsageError(`--${option} is a file that has to say bootstrap.servers.`)
+    throw new UsageError(`--${option} must be a properties file that sets bootstrap.servers.`)
   return new ClusterClient({
     ...(await clusterAt(servers, settings)),
     clientId: settings.get('client.id') ?? 'mirror-maker',
@@ -98,7 +100,7 @@ async function clientOf(
   })
 }
 
-/** Refuses to copy a cluster to itself: its topics would grow for ever. */
+/** Mirroring a cluster to itself would grow its topics without bound. */
 async function refuseItself(source: ClusterClient, target: ClusterClient): Promise<void> {
   const [from, to] = await Promise.all([source.metadata([]), target.metadata([])])
   if (from.clusterId !== null && from.clusterId === to.clusterId)

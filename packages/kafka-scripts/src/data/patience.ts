@@ -4,13 +4,13 @@ import { messageOf } from '@trimaran/terminal/output'
 import { logLine } from './log.ts'
 import type { StopSignal } from '@trimaran/terminal/stop-signal'
 
-/** Returns true if the cluster may be there again in a moment. */
+/** Returns true for errors that indicate a temporary outage. */
 const isOutage = (error: unknown): boolean =>
   error instanceof ConnectionError ||
   (error instanceof RetriableError && error.retriable) ||
   (error instanceof CliError && error.exitCode === exitCodes.unreachable)
 
-/** Polls once, and returns nothing during an outage: a consumer waits for its cluster, however long that takes. */
+/** Polls once, and returns no records during an outage, so that consumers retry indefinitely. */
 export async function pollPatiently<T>(
   poll: () => Promise<readonly T[]>,
   stop: StopSignal,

@@ -13,33 +13,35 @@ import { everyInterval, printMetrics, untilSignal } from './load.ts'
 import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
-/** --payload-monotonic starts again after so many numbers. They fit into what the load generator keeps of a file. */
+/**
+ * --payload-monotonic wraps around here, to stay within the load generator's payload file limit.
+ */
 const monotonicMax = 1_000_000
 const transactionDurationMs = 3000
 
-/** kafka-producer-perf-test.sh measures how fast a topic takes records. */
+/** kafka-producer-perf-test.sh measures producer throughput and latency. */
 export const producerPerfTest: Script = {
-  purpose: 'Writes many records to a topic and says how long they took.',
+  purpose: 'Measures producer throughput and latency.',
   lastValueWins: true,
   takesWords: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to write to.'),
-    'num-records': one('How many records.'),
-    throughput: one('Records per second at most; -1 as fast as possible.'),
-    'record-size': one('Bytes of each record.'),
+    'num-records': one('The number of records to produce.'),
+    throughput: one('The maximum records per second; -1 for unlimited.'),
+    'record-size': one('The record size in bytes.'),
     'payload-file': one('A file with a value on each line, instead of --record-size.'),
-    'payload-delimiter': one('What stands between its values, if not the end of a line.'),
-    'payload-monotonic': flag('The values are the numbers from 0 on.'),
-    'producer-props': many('Settings of the producer: acks=1 batch.size=32768 …'),
-    'command-property': many('The same.'),
-    'producer.config': one('A properties file with the same.'),
-    'warmup-records': one('So many are written first and not measured.'),
-    'reporting-interval': one('Milliseconds between two lines of progress.'),
-    'print-metrics': flag('Print the counters of the client at the end.'),
-    'transactional-id': one('Write in transactions, under this id.'),
+    'payload-delimiter': one('The delimiter between values in --payload-file (default: newline).'),
+    'payload-monotonic': flag('Use increasing integers from 0 as values.'),
+    'producer-props': many('Producer properties: acks=1 batch.size=32768 …'),
+    'command-property': many('Same as --producer-props.'),
+    'producer.config': one('A properties file for the producer.'),
+    'warmup-records': one('The number of initial records to exclude from the measurement.'),
+    'reporting-interval': one('The interval between progress lines, in milliseconds.'),
+    'print-metrics': flag('Print client metrics at the end.'),
+    'transactional-id': one('Use transactions with this transactional id.'),
     'transaction-duration-ms': one(
-      'Commit a transaction after so many milliseconds; 3000 by default.',
+      'Commit each transaction after this many milliseconds (default: 3000).',
     ),
   },
   run: async (options, context) => {
@@ -50,7 +52,7 @@ export const producerPerfTest: Script = {
     const warmUp = options.wholeNumber('warmup-records') ?? 0
     const numRecords = (load.numRecords ?? 0) - warmUp
     if (numRecords <= 0)
-      throw new UsageError('--num-records must be greater than 0 and than --warmup-records.')
+      throw new UsageError('--num-records must be positive and greater than --warmup-records.')
     try {
       if (warmUp > 0) {
         process.stdout.write(`Warmup first ${warmUp} records.\n`)
@@ -80,7 +82,8 @@ async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<P
     files: ['producer.config', 'command-config'],
     lines: ['producer-props', 'command-property'],
   })
-  // `--producer-props acks=1 linger.ms=5` has several values, and the parser takes only the first one for the option.
+  // `--producer-props acks=1 linger.ms=5` has several values, and the parser takes only the first
+  // one for the option.
   for (const text of [
     ...options.all('producer-props'),
     ...options.all('command-property'),
@@ -110,7 +113,10 @@ async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<P
   }
 }
 
-/** Takes the settings of transactions out of `settings`. As with Kafka, an id or a duration turns transactions on. */
+/**
+ * Removes the transaction properties from `settings` and returns them. As in Kafka, an id or a
+ * duration enables transactions.
+ */
 function takeTransactions(
   options: ScriptOptions,
   settings: Map<string, string>,
@@ -132,7 +138,7 @@ function takeTransactions(
   }
 }
 
-/** Waits for the topic. Brokers create it if they may, as for every producer of Kafka's. */
+/** Waits for the topic, auto-creating it if the brokers allow that. */
 async function ensureTopic({ bootstrapServers, security, topic }: ProduceOptions): Promise<void> {
   const client = new ClusterClient({ bootstrapServers, security })
   try {

@@ -8,22 +8,25 @@ const acksByName = { all: -1, '-1': -1, '1': 1, '0': 0 } as const
 function acksOf(text: string): -1 | 0 | 1 {
   const name = text.trim().toLowerCase()
   if (Object.hasOwn(acksByName, name)) return acksByName[name as keyof typeof acksByName]
-  throw new UsageError(`acks is all, -1, 0 or 1, and not "${text}".`)
+  throw new UsageError(`acks must be all, -1, 0 or 1, not "${text}".`)
 }
 
 function compressionOf(text: string): Compression {
   const found = compressions.find(name => name === text.trim().toLowerCase())
   if (found !== undefined) return found
-  throw new UsageError(`Unknown compression name: ${text}; there are ${compressions.join(', ')}.`)
+  throw new UsageError(`Unknown compression name: ${text}. Supported: ${compressions.join(', ')}.`)
 }
 
-/** @throws UsageError for a partitioner that is not one of Kafka's, since keys would go to other partitions */
+/**
+ * @throws UsageError for a partitioner that is not one of Kafka's, since keys would go to other
+ * partitions
+ */
 export function isRoundRobin(settings: ReadonlyMap<string, string>): boolean {
   const className = settings.get('partitioner.class')?.trim() ?? ''
   if (className.endsWith('RoundRobinPartitioner')) return true
   if (className === '' || className.endsWith('.DefaultPartitioner')) return false
   throw new UsageError(
-    `The partitioner ${className} cannot be loaded here; there are the default one and RoundRobinPartitioner.`,
+    `The partitioner ${className} cannot be loaded. Only the default partitioner and RoundRobinPartitioner are supported.`,
   )
 }
 

@@ -5,9 +5,9 @@ import { writeOut, messageOf } from '@trimaran/terminal/output'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 
-/** A pipe holds this many unread bytes. */
+/** The capacity of a pipe buffer. */
 const pipeBytes = 64 * 1024
-/** `head` needs this long to end. */
+/** How long to give `head` to exit. */
 const headMs = 20
 
 /** Prints records, and counts them whether or not that succeeds. */
@@ -21,7 +21,10 @@ export class RecordPrinter {
     this.#skipsErrors = skipsErrors
   }
 
-  /** Calls `done` for each record, also for one that cannot be printed: the group would never get past it. */
+  /**
+   * Calls `done` for every record, even one that cannot be formatted, so that the group does not
+   * get stuck on it.
+   */
   async print(
     records: readonly ConsumedRecord[],
     done: (record: ConsumedRecord) => void,
@@ -46,8 +49,8 @@ export class RecordPrinter {
 }
 
 /**
- * Only a write shows that a pipe has lost its reader, and the next record may be long in coming. So the last record is
- * written a moment after the others, and `| head -1` ends the consumer.
+ * A closed pipe is detected only by writing to it, and the next record may not arrive soon. The
+ * last record is therefore written after a short delay, so that `| head -1` stops the consumer.
  */
 async function writeAll(texts: readonly Uint8Array[]): Promise<void> {
   const last = texts.at(-1)

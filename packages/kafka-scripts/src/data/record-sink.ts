@@ -11,7 +11,7 @@ export const maxBlockMsOf = (settings: ReadonlyMap<string, string>): number =>
 /** A record waits at most this long for others in its batch. */
 const lingerMs = 5
 
-/** Writes records to a topic, which is looked up, or created, for the first record. */
+/** Produces records to a topic. The topic is looked up, or auto-created, on the first record. */
 export class RecordSink {
   readonly #client: ClusterClient
   readonly #topic: string
@@ -19,7 +19,7 @@ export class RecordSink {
   readonly #onDelivery: (delivery: Delivery) => void
   #producer: Producer | null = null
   #linger: NodeJS.Timeout | null = null
-  /** The number of partitions if they get records in turn; otherwise null. */
+  /** The partition count with round-robin partitioning, otherwise null. */
   #partitions: number | null = null
   #sent = 0
 
@@ -29,7 +29,7 @@ export class RecordSink {
     settings: ReadonlyMap<string, string>,
     onDelivery: (delivery: Delivery) => void,
   ) {
-    // A wrong setting is told before the first line is typed.
+    // Validate the properties now, before the user types the first line.
     producerOptionsOf(settings)
     isRoundRobin(settings)
     warnOfOthers(settings, [...producerSettings, 'client.id', 'max.block.ms', 'partitioner.class'])

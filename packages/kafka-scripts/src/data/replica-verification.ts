@@ -15,7 +15,7 @@ import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics } from './topic-search.ts'
 import { messageOf } from '@trimaran/terminal/output'
 
-/** With this replica id, a broker answers whether or not it leads. */
+/** With this replica id, followers also serve the fetch. */
 const debuggingReplicaId = -2
 const reportIntervalMs = 30_000
 const fetchBytes = 1024 * 1024
@@ -24,15 +24,15 @@ const pauseMs = 1000
 
 /** kafka-replica-verification.sh checks whether all replicas of the partitions are the same. */
 export const replicaVerification: Script = {
-  purpose: 'Compares the replicas of topics, batch by batch, and says how far they lag.',
+  purpose: 'Compares the replicas of topics batch by batch, and reports their lag.',
   options: {
     ...clusterOptions,
-    'topics-include': one('A regular expression: the topics to compare (.*).'),
-    'topic-white-list': one('What --topics-include was called until 2.x.'),
-    time: one('Where to begin: a timestamp, -1 at the end (the default), -2 at the beginning.'),
-    'report-interval-ms': one('Milliseconds between two reports (30000).'),
-    'fetch-size': one('Bytes of a partition in one fetch.'),
-    'max-wait-ms': noEffect(one('It tunes the Java client.')),
+    'topics-include': one('The topics to compare, as a regular expression (default: .*).'),
+    'topic-white-list': one('The name of --topics-include until Kafka 2.x.'),
+    time: one('Where to start: a timestamp, -1 for latest (default) or -2 for earliest.'),
+    'report-interval-ms': one('The reporting interval in milliseconds (default: 30000).'),
+    'fetch-size': one('The maximum bytes per partition in one fetch.'),
+    'max-wait-ms': noEffect(one('It applies only to the Java client.')),
   },
   run: (options, context) =>
     withCluster(options, context, async client => {
@@ -151,7 +151,8 @@ function printDifference(
 }
 
 /**
- * Returns the replicas on one broker, or none if it does not answer. Their partitions are then not verified further.
+ * Fetches from the replicas on one broker. Returns none if the broker does not respond, which
+ * pauses the verification of those partitions.
  */
 async function copiesOf(
   client: ClusterClient,
@@ -195,7 +196,7 @@ async function copiesOf(
       }
     }
   } catch (error) {
-    logLine('WARN', `Broker ${replica} cannot be read: ${messageOf(error)}`)
+    logLine('WARN', `Cannot fetch from broker ${replica}: ${messageOf(error)}`)
   }
   return found
 }

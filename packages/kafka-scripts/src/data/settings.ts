@@ -4,14 +4,17 @@ import { clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 import { logLine } from './log.ts'
 
-/** Parses `name=value` as it was typed: blanks and further equals signs belong to the value. */
+/** Parses `name=value` verbatim: whitespace and further equals signs are part of the value. */
 function settingOf(text: string): readonly [name: string, value: string] {
   const at = text.indexOf('=')
-  if (at === 0) throw new UsageError(`"${text}" is not a property; it is written name=value.`)
+  if (at === 0) throw new UsageError(`"${text}" is not a property; expected name=value.`)
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)]
 }
 
-/** Collects properties from files and from the command line, which wins. Each release names the options differently. */
+/**
+ * Collects properties from files and from the command line, which wins. Each release names the
+ * options differently.
+ */
 export function settingsOf(
   options: ScriptOptions,
   names: { readonly files: readonly string[]; readonly lines: readonly string[] },
@@ -21,23 +24,23 @@ export function settingsOf(
   return new Map([...fromFiles, ...typed])
 }
 
-/** Names the settings that the script does not carry out. Most of them only tune the Java client. */
+/** Warns about unsupported properties. Most of them apply only to the Java client. */
 export function warnOfOthers(settings: ReadonlyMap<string, string>, read: readonly string[]): void {
   const others = [...settings.keys()].filter(
     name => !read.includes(name) && !isConnectionProperty(name),
   )
-  if (others.length > 0) logLine('WARN', `Without effect here: ${keysText(others)}.`)
+  if (others.length > 0) logLine('WARN', `Ignoring unsupported properties: ${keysText(others)}.`)
 }
 
-/** A switch of a formatter or a reader. Kafka takes every other word than true for false. */
+/** Reads a boolean formatter or reader property. As in Kafka, anything but "true" is false. */
 export function isOn(settings: ReadonlyMap<string, string>, name: string, unset = false): boolean {
   const word = settings.get(name)?.trim().toLowerCase() ?? String(unset)
   if (word !== 'true' && word !== 'false')
-    logLine('WARN', `${name} is true or false; "${word}" counts as false.`)
+    logLine('WARN', `${name} should be true or false; treating "${word}" as false.`)
   return word === 'true'
 }
 
-/** @throws UsageError if the setting is there and is neither true nor false */
+/** @throws UsageError if the property is set to anything but true or false */
 export function booleanSetting(
   settings: ReadonlyMap<string, string>,
   name: string,
@@ -48,7 +51,7 @@ export function booleanSetting(
   throw new UsageError(`${name} must be true or false, not "${word}".`)
 }
 
-/** @throws UsageError if the setting is there and is not a whole number */
+/** @throws UsageError if the property is set to anything but a non-negative integer */
 export function wholeSetting(
   settings: ReadonlyMap<string, string>,
   name: string,
@@ -59,9 +62,13 @@ export function wholeSetting(
   throw new UsageError(`${name} must be a whole number, not "${text}".`)
 }
 
-/** @throws UsageError for an unknown isolation level, since a typing error must not show aborted records */
+/**
+ * @throws UsageError for an unknown isolation level, so that a typo cannot expose aborted records
+ */
 export function isReadCommitted(level = 'read_uncommitted'): boolean {
   const name = level.trim().toLowerCase()
   if (name === 'read_committed' || name === 'read_uncommitted') return name === 'read_committed'
-  throw new UsageError(`isolation.level is read_committed or read_uncommitted, not "${level}".`)
+  throw new UsageError(
+    `isolation.level must be read_committed or read_uncommitted, not "${level}".`,
+  )
 }

@@ -1,14 +1,14 @@
 import { CliError } from '@trimaran/common/tool'
 import type { Script } from '../script.ts'
 
-/** Kafka's tools that test and measure share groups. Refusing them needs none of their options. */
+/** A stub for Kafka's share group test and performance tools. It fails without parsing options. */
 export const shareTestTool: Script = {
-  purpose: "This tool is not here; Apache Kafka's own works with the cluster.",
+  purpose: "This tool is not supported. Apache Kafka's version works with Trimaran.",
   takesAnything: true,
   options: {},
   run: async (_, { name }) => {
     throw new CliError(
-      `${name} is not supported here; Apache Kafka's own works with the cluster. kafka-console-share-consumer reads a queue.`,
+      `${name} is not supported. Use Apache Kafka's version, which works with Trimaran, or kafka-console-share-consumer.`,
     )
   },
 }

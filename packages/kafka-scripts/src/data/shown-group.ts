@@ -9,15 +9,18 @@ import { ConsumerMember } from '@trimaran/client/consumer-member'
 import type { GroupTerms } from '@trimaran/client/subscription'
 import type { RecordSource } from './consumer-source.ts'
 
-/** Nobody looks for the group of a consumer that ends sooner than this. */
+/** Short-lived consumers do not join a group, since nobody would have time to list it. */
 const joinAfterMs = 1000
-/** Leaving is cut short after this time: a broker may hold a join back for seconds, and drops silent members anyway. */
+/**
+ * The timeout for leaving. A broker can block a join for seconds, and the session timeout removes
+ * the member anyway.
+ */
 const farewellMs = 500
 
 /**
- * A console consumer without --group reads alone, since that begins at once. Kafka's consumer joins a group of its own
- * all the same, and people look for it in the output of kafka-consumer-groups. So this one also joins a group, beside
- * its reading.
+ * Without --group, the console consumer reads by direct assignment, which starts faster. Kafka's
+ * consumer joins a generated group, and users expect to see it in kafka-consumer-groups. So this
+ * joins such a group in the background, only to be listed.
  */
 export function withShownGroup(
   source: RecordSource,
@@ -41,7 +44,7 @@ export function withShownGroup(
   const timer = setInterval(() => {
     if (joining !== null || member?.needsRejoin === false) return
     joining = join()
-      // Reading does not depend on the group, and the next turn tries again.
+      // Consuming does not depend on the group, and the next interval retries.
       .catch(() => {})
       .finally(() => (joining = null))
   }, joinAfterMs)

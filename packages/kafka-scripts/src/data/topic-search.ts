@@ -7,10 +7,12 @@ import { logLine } from './log.ts'
 const isThere = ({ errorCode, partitions }: TopicMetadata): boolean =>
   errorCode === errorCodes.NONE && partitions.length > 0
 
-/** Brokers that create topics have done so by then, so a topic that is still missing is reported. */
+/** Auto-creation finishes within this time, so warn about a topic that is still missing. */
 const reportMissingMs = 2000
 
-/** Finds existing topics by name. Brokers create the others if they may, as for every consumer of Kafka's. */
+/**
+ * Returns a function that looks up topics by name, auto-creating them if the brokers allow that.
+ */
 export function namedTopics(
   client: ClusterClient,
   names: readonly string[],
@@ -26,14 +28,14 @@ export function namedTopics(
       reportAtMs = Infinity
       logLine(
         'WARN',
-        `{${name}=${errorInfo(errorCode).name}}: waiting until there is such a topic.`,
+        `{${name}=${errorInfo(errorCode).name}}: waiting for the topic to be created.`,
       )
     }
     return topics.filter(isThere)
   }
 }
 
-/** Returns the topics whose whole name fits the expression. */
+/** Returns a function that finds the topics whose full name matches the expression. */
 export function matchingTopics(
   client: ClusterClient,
   expression: string,

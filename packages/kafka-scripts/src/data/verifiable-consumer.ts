@@ -17,7 +17,7 @@ import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { namedTopics } from './topic-search.ts'
 
 const autoCommitMs = 5000
-/** Options that are another name for a setting of the consumer. */
+/** Options that are aliases for consumer properties. */
 const settingOptions = {
   'reset-policy': 'auto.offset.reset',
   'group-protocol': 'group.protocol',
@@ -26,26 +26,24 @@ const settingOptions = {
   'assignment-strategy': 'partition.assignment.strategy',
 }
 
-/** kafka-verifiable-consumer.sh reads as a member of a group, and reports everything that happens to it. */
+/** kafka-verifiable-consumer.sh consumes in a group and prints every event as JSON. */
 export const verifiableConsumer: Script = {
-  purpose: 'Reads a topic as a member of a group and prints a line of JSON for whatever happens.',
+  purpose: 'Consumes a topic in a group and prints one line of JSON per event.',
   lastValueWins: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to read.'),
     'group-id': one('The consumer group.'),
-    'max-messages': one('End after so many; without it, on Ctrl-C.'),
+    'max-messages': one('Exit after this many records (default: run until interrupted).'),
     verbose: flag('Print every record.'),
-    'enable-autocommit': flag('Commit every five seconds, and not after each fetch.'),
-    'reset-policy': one(
-      'Where a group begins that is new: earliest (the default), latest or none.',
-    ),
+    'enable-autocommit': flag('Commit every five seconds instead of after each fetch.'),
+    'reset-policy': one('The offset reset policy: earliest (default), latest or none.'),
     'consumer.config': one('A properties file for the consumer.'),
-    'group-instance-id': noEffect(one('The member is a dynamic one.')),
+    'group-instance-id': noEffect(one('Static membership is not supported.')),
     'group-protocol': one('classic (the default) or consumer.'),
-    'group-remote-assignor': one('With the protocol consumer: uniform or range.'),
-    'session-timeout': one('Milliseconds after which the group drops a silent member.'),
-    'assignment-strategy': one('The class of one of the assignors of Kafka.'),
+    'group-remote-assignor': one('With --group-protocol consumer: uniform or range.'),
+    'session-timeout': one('The session timeout in milliseconds.'),
+    'assignment-strategy': one("The class name of one of Kafka's built-in assignors."),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

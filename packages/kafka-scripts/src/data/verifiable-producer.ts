@@ -8,23 +8,23 @@ import { maxBlockMsOf, RecordSink } from './record-sink.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 
-/** The event loop gets a turn after so many records, or the answers of the brokers would never be read. */
+/** Yield to the event loop after this many records, so that broker responses are processed. */
 const recordsPerTurn = 500
 
-/** kafka-verifiable-producer.sh writes the numbers from 0 on, and reports for each whether it is stored. */
+/** kafka-verifiable-producer.sh produces increasing integers and prints each result as JSON. */
 export const verifiableProducer: Script = {
   purpose: 'Writes increasing numbers to a topic and prints a line of JSON for each.',
   lastValueWins: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to write to.'),
-    'max-messages': one('End after so many; without it, on Ctrl-C.'),
-    throughput: one('Records per second; without it, as fast as possible.'),
-    acks: one('Who must have a record: -1, 1 or 0.'),
+    'max-messages': one('Exit after this many records (default: run until interrupted).'),
+    throughput: one('The maximum records per second (default: unlimited).'),
+    acks: one('The required acknowledgements: -1, 1 or 0.'),
     'producer.config': one('A properties file for the producer.'),
     'message-create-time': one('The timestamp of the first record, in milliseconds.'),
-    'value-prefix': one('A number before every value, with a dot after it.'),
-    'repeating-keys': one('Keys from 0 up to this number, over and over.'),
+    'value-prefix': one('A number to prefix to every value, followed by a dot.'),
+    'repeating-keys': one('Use keys that cycle from 0 up to this number, exclusive.'),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

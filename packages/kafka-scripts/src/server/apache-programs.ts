@@ -1,4 +1,4 @@
-/** These scripts start Apache's own programs, which are clients of a cluster like any other. */
+/** Scripts that launch Apache Kafka's Java programs, which are ordinary clients of the cluster. */
 import { CliError } from '@trimaran/common/tool'
 import type { Script } from '../script.ts'
 import { launch, type JavaProgram } from './java.ts'
@@ -32,7 +32,7 @@ const distributed = worker(
 )
 const mirror = worker('MirrorMaker 2', 'mirrorMaker', 'connect-mirror', 'mirror.MirrorMaker')
 const pluginPath: JavaProgram = {
-  title: "Connect's tool for plugins",
+  title: 'The Connect plugin path tool',
   name: 'connectPluginPath',
   artifact: 'kafka-tools',
   mainClass: 'org.apache.kafka.tools.ConnectPluginPath',

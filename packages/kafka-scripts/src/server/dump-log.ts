@@ -3,30 +3,30 @@ import { dumpLogScript } from '@trimaran/dump'
 import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
 
-/** kafka-dump-log.sh prints the files of a log. It only reads them, so the node may run meanwhile. */
+/** kafka-dump-log.sh prints log files. It only reads, so it is safe on a running node. */
 export const dumpLog: Script = {
   purpose: 'Prints the segments, indexes and snapshots of a log.',
   options: {
-    files: one('The files, with commas between them.'),
-    'print-data-log': flag('With the records.'),
-    'deep-iteration': flag('Batch by batch and record by record.'),
-    'verify-index-only': flag('Only whether the index fits its log.'),
-    'index-sanity-check': flag('Only whether the index can be read.'),
-    'skip-record-metadata': flag('Records without their offsets and times.'),
-    'max-message-size': one('The largest batch that is believed.'),
-    'max-bytes': one('How much of each file is read.'),
-    'key-decoder-class': one('A decoder of Kafka for keys: string, integer or long.'),
-    'value-decoder-class': one('A decoder of Kafka for values.'),
-    'offsets-decoder': flag('For segments of __consumer_offsets.'),
-    'transaction-log-decoder': flag('For segments of __transaction_state.'),
-    'cluster-metadata-decoder': flag('For a metadata log.'),
-    'share-group-state-decoder': flag('For segments of __share_group_state.'),
-    'remote-log-metadata-decoder': flag('Not supported: nothing is stored remotely.'),
+    files: one('A comma-separated list of files.'),
+    'print-data-log': flag('Print the record contents.'),
+    'deep-iteration': flag('Print the individual records of each batch.'),
+    'verify-index-only': flag('Only verify that the index matches its log.'),
+    'index-sanity-check': flag('Only run the index sanity check.'),
+    'skip-record-metadata': flag('Omit record metadata such as offsets and timestamps.'),
+    'max-message-size': one('The maximum batch size in bytes when verifying an index.'),
+    'max-bytes': one('The maximum number of bytes to read from each file.'),
+    'key-decoder-class': one("Kafka's string, integer or long decoder class, for keys."),
+    'value-decoder-class': one("Kafka's string, integer or long decoder class, for values."),
+    'offsets-decoder': flag('Decode segments of __consumer_offsets.'),
+    'transaction-log-decoder': flag('Decode segments of __transaction_state.'),
+    'cluster-metadata-decoder': flag('Decode a KRaft metadata log.'),
+    'share-group-state-decoder': flag('Decode segments of __share_group_state.'),
+    'remote-log-metadata-decoder': flag('Not supported: Trimaran has no tiered storage.'),
   },
   run: options => {
     if (options.has('remote-log-metadata-decoder'))
       throw new CliError(
-        '--remote-log-metadata-decoder is not supported: nothing is stored remotely.',
+        '--remote-log-metadata-decoder is not supported: Trimaran has no tiered storage.',
       )
     const numbers = { maxMessageSize: 'max-message-size', maxBytes: 'max-bytes' } as const
     const limits = Object.entries(numbers).flatMap(([key, name]) => {

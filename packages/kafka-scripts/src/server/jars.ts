@@ -10,7 +10,10 @@ import { besideBin } from './folders.ts'
 export const kafkaVersion = '4.3.1'
 const log4jVersion = '2.24.3'
 
-/** All programs share one folder, so Maven resolves their jars together: a library is there in one version. */
+/**
+ * All programs share one directory, so Maven resolves them together to get one version of each
+ * library.
+ */
 const artifacts = [
   ...['connect-runtime', 'connect-file', 'connect-mirror', 'kafka-tools', 'trogdor'].map(name => [
     'org.apache.kafka',
@@ -42,7 +45,9 @@ ${dependencies.join('\n')}
 </project>
 `
 
-/** Returns the entries of CLASSPATH, and then the jars in `libs`, in the order of Kafka's scripts. */
+/**
+ * Returns the entries of CLASSPATH, and then the jars in `libs`, in the order of Kafka's scripts.
+ */
 export function classPathOf(context: ScriptContext): string[] {
   const given = (context.environment['CLASSPATH'] ?? '').split(delimiter)
   return [...given.filter(entry => entry !== ''), join(besideBin(context, 'libs'), '*')]
@@ -56,7 +61,7 @@ function namesIn(directory: string): string[] {
   }
 }
 
-/** Returns the names of the jars and folders that a class path stands for. */
+/** Expands a class path to the names of its jars and directories. */
 export const namesOn = (classPath: readonly string[]): string[] =>
   classPath.flatMap(entry =>
     basename(entry) === '*'
@@ -64,11 +69,13 @@ export const namesOn = (classPath: readonly string[]): string[] =>
       : [basename(entry)],
   )
 
-/** Any release will do, so that the `libs` of a Kafka that is there can be used. */
+/** Accepts any version, so that the `libs` of an existing Kafka installation can be used. */
 export const hasJar = (classPath: readonly string[], artifact: string): boolean =>
   namesOn(classPath).some(name => new RegExp(`^${artifact}-\\d.*\\.jar$`).test(name))
 
-/** Returns the command that fetches the jars into `libs`. Maven takes their list only from a file, which is written here. */
+/**
+ * Writes a POM that lists the jars, and returns the Maven command that downloads them into `libs`.
+ */
 export function fetchCommand(libs: string): string {
   const file = join(libs, `apache-kafka-${kafkaVersion}.pom`)
   try {
@@ -76,9 +83,9 @@ export function fetchCommand(libs: string): string {
     writeFileSync(file, pom)
   } catch (error) {
     throw new CliError(
-      `The jars of Apache Kafka are not in ${libs}, and cannot be put there (${messageOf(error)}). Name them in CLASSPATH, or write the scripts into a folder of your own: trimaran scripts kafka/bin`,
+      `The Apache Kafka jars are not in ${libs}, which is not writable (${messageOf(error)}). Add them to CLASSPATH, or install the scripts in a writable directory: trimaran scripts kafka/bin`,
     )
   }
-  // Maven takes the directory as relative to the file.
+  // Maven resolves the output directory relative to the POM.
   return `mvn -q -f ${shellWord(file)} dependency:copy-dependencies -DoutputDirectory=.`
 }

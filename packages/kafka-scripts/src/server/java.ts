@@ -13,19 +13,19 @@ import { classPathOf, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
 
 type Environment = ScriptContext['environment']
 
-/** A program in Java, which is started as Kafka's `kafka-run-class.sh` would start it. */
+/** A Java program, launched the same way as by Kafka's `kafka-run-class.sh`. */
 export interface JavaProgram {
-  /** What messages call the program. */
+  /** The program's name in messages. */
   readonly title: string
   readonly mainClass: string
-  /** The artifact of Apache Kafka that has the class, or null for a class of the user's. */
+  /** The Apache Kafka artifact that contains the class, or null for a user's class. */
   readonly artifact: string | null
   /** A daemon writes to `logs/NAME.out`. */
   readonly name: string
   readonly heap: string
-  /** The level of the log on the console, unless a file says otherwise. */
+  /** The console log level, unless a Log4j config file exists. */
   readonly logLevel: 'INFO' | 'WARN'
-  /** The settings for Log4j in `config`. */
+  /** The name of the Log4j config file in `config`. */
   readonly logSettings?: string
 }
 
@@ -34,7 +34,7 @@ export interface Launch {
   readonly isDaemon: boolean
 }
 
-/** Runs the program in the place of this process, or as a daemon. Resolves to the exit code. */
+/** Replaces this process with the program, or starts it as a daemon. Resolves to the exit code. */
 export async function launch(
   program: JavaProgram,
   { args, isDaemon }: Launch,
@@ -54,18 +54,23 @@ export async function launch(
   closeSync(out)
   await once(child, 'spawn')
   child.unref()
-  process.stderr.write(`${program.title} starts as process ${child.pid}, and logs to ${outFile}.\n`)
+  process.stderr.write(
+    `${program.title} is starting as process ${child.pid} and logs to ${outFile}.\n`,
+  )
   return 0
 }
 
-/** The JVM keeps this process's id, so every signal reaches it, even SIGKILL. Windows has no such call. */
+/**
+ * With execve the JVM keeps this pid and receives every signal, even SIGKILL. Windows has no
+ * execve.
+ */
 function runInPlace(java: string, args: readonly string[]): Promise<number> {
   if (process.platform === 'win32') return runAsChild(java, args)
   const before = isUnderNohup() ? ['/bin/sh', '-c', 'trap "" HUP; exec "$0" "$@"'] : []
   const [file = java, ...rest] = [...before, java, ...args]
   if (process.execve === undefined || !canUsePrivateApi('stdio-blocking'))
     return runAsChild(file, rest)
-  // Node has made its pipes non-blocking, and Java would drop what a slow reader does not take at once.
+  // Node makes its pipes non-blocking, so Java would lose output when the reader is slow.
   for (const stream of [process.stdout, process.stderr])
     (stream as { _handle?: { setBlocking?(blocks: boolean): void } })['_handle']?.setBlocking?.(
       true,
@@ -131,7 +136,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/** What installs Java, and what installs Maven with a Java, by the package manager that a machine has. */
+/** The commands that install Java, or Java and Maven, by package manager. */
 const installers: Readonly<Record<string, { java: string; maven: string }>> = {
   'apt-get': {
     java: 'sudo apt-get update && sudo apt-get install -y default-jre-headless',
@@ -151,7 +156,7 @@ const installers: Readonly<Record<string, { java: string; maven: string }>> = {
   },
 }
 
-/** Says what is missing, and ends with the one command that brings all of it. */
+/** Lists the missing dependencies, followed by one command that installs them all. */
 function missingText(
   { title }: JavaProgram,
   { hasJava, hasJars }: { readonly hasJava: boolean; readonly hasJars: boolean },
@@ -161,13 +166,13 @@ function missingText(
   const needsMaven = !hasJars && findProgram('mvn', path) === null
   const programs = [...(hasJava ? [] : ['Java 17 or later']), ...(needsMaven ? ['Maven'] : [])]
   const libs = besideBin(context, 'libs')
-  const jars = `the jars of Apache Kafka ${kafkaVersion}, in ${shellWord(libs)} or in CLASSPATH`
+  const jars = `the Apache Kafka ${kafkaVersion} jars, in ${shellWord(libs)} or in CLASSPATH`
   const needs = [...programs, ...(hasJars ? [] : [jars])].join('; ')
-  const text = `${title} is a program in Java. It needs what is not here: ${needs}.`
+  const text = `${title} is a Java program. Missing dependencies: ${needs}.`
   const fetch = hasJars ? [] : [fetchCommand(libs)]
   const withCommand = (words: string, steps: readonly string[]): string =>
     `${text}\n${words}\n\n  ${steps.join(' && ')}\n`
-  if (programs.length === 0) return withCommand('This command fetches them:', fetch)
+  if (programs.length === 0) return withCommand('To download them, run:', fetch)
   const [, installer] = Object.entries(installers).find(([name]) => findProgram(name, path)) ?? []
   if (installer === undefined) {
     const install = `Install ${programs.join(' and ')}`
@@ -175,5 +180,5 @@ function missingText(
   }
   const install = installer[needsMaven ? 'maven' : 'java']
   const own = process.getuid?.() === 0 ? install.replaceAll('sudo ', '') : install
-  return withCommand('This command brings it:', [own, ...fetch])
+  return withCommand('To install them, run:', [own, ...fetch])
 }

@@ -1,8 +1,8 @@
 import type { Script } from '../script.ts'
 
-/** These scripts of Kafka's `bin` have nothing to do here, and say so. */
+/** Stubs for Kafka scripts that do not apply to Trimaran. They only print an explanation. */
 
-/** The exit code is 0, so that a tutorial that calls the script goes on. */
+/** Exits with 0, so that a tutorial or startup script that calls it continues. */
 const needless = (purpose: string, text: string): Script => ({
   purpose,
   options: {},
@@ -14,23 +14,21 @@ const needless = (purpose: string, text: string): Script => ({
 
 export const zookeeperStart = needless(
   'There is no ZooKeeper to start.',
-  'there is no ZooKeeper to start: the nodes keep the metadata themselves. Go on with kafka-server-start.sh.',
+  'there is no ZooKeeper to start: the nodes store the metadata themselves. Continue with kafka-server-start.sh.',
 )
 
 export const zookeeperStop = needless(
   'There is no ZooKeeper to stop.',
-  'there is no ZooKeeper to stop: the nodes keep the metadata themselves.',
+  'there is no ZooKeeper to stop: the nodes store the metadata themselves.',
 )
 
-/** Programs in Java that look into a broker of Kafka, which a node is not. */
+/** A stub for a Java tool that inspects the internals of an Apache Kafka broker. */
 const isElsewhere = (name: string, advice: string): Script => ({
   purpose: `${name} is not part of Trimaran.`,
   options: {},
   takesAnything: true,
   run: async () => {
-    process.stderr.write(
-      `${name} is a program of its own, in Java, and not part of Trimaran. ${advice}\n`,
-    )
+    process.stderr.write(`${name} is a separate Java program and not part of Trimaran. ${advice}\n`)
     return 1
   },
 })

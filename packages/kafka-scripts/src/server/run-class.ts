@@ -4,7 +4,10 @@ import { apachePrograms } from './apache-programs.ts'
 import { classPathOf, namesOn } from './jars.ts'
 import { launch, type JavaProgram } from './java.ts'
 
-/** The scripts by class name. The packages changed from release to release, the class names hardly did. */
+/**
+ * The scripts by class name. The packages changed from release to release, the class names hardly
+ * did.
+ */
 const scriptOfClass: Readonly<Record<string, string>> = {
   AclCommand: 'kafka-acls',
   BrokerApiVersionsCommand: 'kafka-broker-api-versions',
@@ -46,7 +49,7 @@ const scriptOfClass: Readonly<Record<string, string>> = {
 
 const usage = 'USAGE: kafka-run-class.sh [-daemon] [-name NAME] [-loggc] CLASS [options]'
 
-/** A class of the user's may have the same last name as one of Kafka's. */
+/** Checks the package too, since a user's class may have the same simple name as one of Kafka's. */
 function scriptFor(className: string): string | undefined {
   const [, last = ''] =
     /^(?:(?:kafka|org\.apache\.(?:kafka|zookeeper))\.(?:\w+\.)*)?(\w+)$/.exec(className) ?? []
@@ -64,14 +67,14 @@ function parse(all: readonly string[]) {
     else if (arg.startsWith('-')) throw new CliError(`${arg} is not an option. ${usage}`)
     else return { className: arg, args, isDaemon, name }
   }
-  throw new CliError(`No class is named. ${usage}`)
+  throw new CliError(`No class was specified. ${usage}`)
 }
 
 function programOf(className: string, context: ScriptContext): JavaProgram {
   if (namesOn(classPathOf(context)).length === 0) {
     const known = Object.keys(scriptOfClass).join(', ')
     throw new CliError(
-      `${className} is Java, and neither libs nor CLASSPATH has a jar. These classes need none: ${known}.`,
+      `Cannot run ${className}: there are no jars in libs or CLASSPATH. These classes are built in: ${known}.`,
     )
   }
   return {
@@ -84,10 +87,12 @@ function programOf(className: string, context: ScriptContext): JavaProgram {
   }
 }
 
-/** kafka-run-class.sh runs the script that does what a class of Kafka's does, and any other class in Java. */
+/**
+ * kafka-run-class.sh maps Kafka's tool classes to the equivalent scripts, and runs any other class
+ * in Java.
+ */
 export const runClass: Script = {
-  purpose:
-    'Runs the tool that a class of Kafka stands for: kafka-run-class.sh kafka.tools.GetOffsetShell …',
+  purpose: 'Runs a Kafka tool by its class name: kafka-run-class.sh kafka.tools.GetOffsetShell …',
   takesAnything: true,
   options: {},
   run: async (_, context) => {
@@ -96,7 +101,7 @@ export const runClass: Script = {
       return 0
     }
     const { className, args, isDaemon, name } = parse(context.args)
-    // These come first, since MirrorMaker 2 has the last name of the old MirrorMaker.
+    // Check these first, since MirrorMaker 2 has the same simple name as the old MirrorMaker.
     const apache = apachePrograms.find(({ mainClass }) => mainClass === className)
     const script = apache === undefined ? scriptFor(className) : undefined
     if (script !== undefined)

@@ -19,22 +19,27 @@ import { formatArgumentsOf } from '@trimaran/config/format-arguments'
 import { meetsAtZookeeper, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 
-/** How long the command waits for a daemon. A node with a large log needs longer, and goes on starting without it. */
+/**
+ * How long to wait for a daemon. A node with a large log takes longer and keeps starting in the
+ * background.
+ */
 const startedWithinMs = 10_000
 const pollEveryMs = 20
-/** A node that has all it needs serves clients within this time. */
+/** How long a node that has a quorum may take to serve clients. */
 const servesWithinMs = 5_000
 
-/** kafka-server-start.sh starts a node from a server.properties, in the foreground or as a daemon. */
+/**
+ * kafka-server-start.sh starts a node from a server.properties, in the foreground or as a daemon.
+ */
 export const serverStart: Script = {
   purpose:
     'Starts a node: kafka-server-start.sh [-daemon] server.properties [--override key=value]*',
   takesWords: true,
   options: {
-    daemon: flag('Return when the node serves, and leave it running.'),
-    override: many('A setting that wins over the file: key=value.'),
-    name: one('Accepted, as the JVM is told it.'),
-    loggc: flag('Accepted, as the JVM is told it.'),
+    daemon: flag('Run the node in the background, and return once it has started.'),
+    override: many('A setting that overrides the file: key=value.'),
+    name: one('Ignored. It applies only to the JVM.'),
+    loggc: flag('Ignored. It applies only to the JVM.'),
   },
   run: async (options, context) => {
     const [file, ...others] = options.rest
@@ -42,7 +47,8 @@ export const serverStart: Script = {
       throw new UsageError(
         'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*',
       )
-    // Read the file before a daemon starts: an error belongs at the terminal, not in the daemon's log.
+    // Read the file before a daemon starts: an error belongs at the terminal, not in the daemon's
+    // log.
     const inFile = parseProperties(readText(file))
     const overrides = Object.fromEntries(parseOverrides(options.all('override')))
     const given = new StaticResolver(
@@ -79,31 +85,32 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
       return 0
     }
     if (performance.now() > deadlineMs) {
-      process.stderr.write(`The node is still starting; ${outFile} says how far it is.\n`)
+      process.stderr.write(`The node is still starting; see ${outFile} for progress.\n`)
       return 0
     }
     await sleep(pollEveryMs)
   }
   const last = readFileSync(outFile, 'utf8').trimEnd().split('\n').at(-1) ?? ''
-  process.stderr.write(`The node has ended: ${wordsOf(last)}\n${outFile} has all of its log.\n`)
+  process.stderr.write(`The node exited: ${wordsOf(last)}\nSee ${outFile} for the full log.\n`)
   return 1
 }
 
-/** Says so if the node waits for others: nothing else would show that one of several was started alone. */
+/** Warns if the node is waiting for a quorum, which would otherwise go unnoticed. */
 async function printIfWaiting({
   isBroker,
   isSecured,
   bootstrapServer,
 }: RunningNode): Promise<void> {
-  // A secured node would log the question as a client that failed to get in.
+  // A secured node would log this request as an authentication failure.
   if (!isBroker || isSecured === true) return
   const client = { bootstrapServer, retryTimeoutMs: servesWithinMs }
   await withClient(client, asked => asked.metadata([])).catch((error: unknown) => {
-    if (error instanceof RetriableError) process.stderr.write(`The node runs. ${error.message}\n`)
+    if (error instanceof RetriableError)
+      process.stderr.write(`The node is running. ${error.message}\n`)
   })
 }
 
-/** Returns the reason in a line of the log, without the fields that are for machines. */
+/** Extracts the human-readable message from a JSON log line. */
 function wordsOf(line: string): string {
   try {
     const { err, msg } = JSON.parse(line) as { err?: { message?: string }; msg?: string }
@@ -119,7 +126,7 @@ interface Foreground {
   /** The settings of the file, with the overrides applied. */
   readonly given: ReadonlyMap<string, string>
   readonly logs: string
-  /** The node meets the others at a real ZooKeeper. */
+  /** True if the node discovers its peers through a real ZooKeeper. */
   readonly hasMet: boolean
 }
 
@@ -134,7 +141,7 @@ async function runInForeground({
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({
     configFile: file,
-    // `settingsBeside` has used zookeeper.connect, so the node must not look for that ZooKeeper.
+    // `localPeerSettings` has already used zookeeper.connect, so the node must not connect to it.
     overrides: { ...beside, ...overrides, ...(!hasMet && { 'zookeeper.connect': '' }) },
     // Kafka itself does not take settings from the environment; only its images do.
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },

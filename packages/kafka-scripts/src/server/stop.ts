@@ -4,11 +4,13 @@ import { one } from '../options.ts'
 import { runningNodes } from '../running-nodes.ts'
 import type { Script } from '../script.ts'
 
-/** A node gives itself 30 s for an orderly stop. */
+/** A node allows itself 30 seconds for a graceful shutdown. */
 const stoppedWithinMs = 35_000
 const pollEveryMs = 20
 
-/** kafka-server-stop.sh stops in order the nodes that kafka-server-start started on this machine. */
+/**
+ * kafka-server-stop.sh gracefully stops the nodes that kafka-server-start started on this machine.
+ */
 export const serverStop: Script = {
   purpose: 'Stops the nodes that kafka-server-start started on this machine.',
   options: {
@@ -33,7 +35,7 @@ export const serverStop: Script = {
       runningNodes().some(node => node.pid === pid)
     while (meant.some(isThere)) {
       if (performance.now() > deadlineMs) {
-        process.stderr.write('The node has not stopped yet; its log says what it waits for.\n')
+        process.stderr.write('The node has not stopped yet; check its log for the reason.\n')
         return 1
       }
       await sleep(pollEveryMs)

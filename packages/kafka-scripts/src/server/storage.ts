@@ -25,21 +25,27 @@ const commands = {
   info: { needs: ['config'] },
 }
 
-/** kafka-storage.sh makes ids for new clusters, and data directories that belong to one. */
+/** kafka-storage.sh generates cluster ids and formats data directories. */
 export const storage: Script = {
-  purpose: 'Makes cluster ids and formats data directories: random-uuid, format, info.',
+  purpose: 'Generates cluster ids and formats data directories: random-uuid, format, info.',
   lastValueWins: true,
   commands,
   options: {
     config: { ...one('The server.properties of the node.'), letter: 'c' },
     'cluster-id': { ...one('The id of the cluster, for format.'), letter: 't' },
-    'ignore-formatted': { ...flag('No error if it is formatted already.'), letter: 'g' },
+    'ignore-formatted': {
+      ...flag('Do not fail if the directory is already formatted.'),
+      letter: 'g',
+    },
     standalone: { ...flag('The node is the only voter of a new quorum.'), letter: 's' },
     'no-initial-controllers': { ...flag('The node joins a quorum.'), letter: 'N' },
-    'initial-controllers': { ...one('The first voters: id@host:port:directory,…'), letter: 'I' },
-    'release-version': { ...noEffect(one('There is one version.')), letter: 'r' },
+    'initial-controllers': { ...one('The initial voters: id@host:port:directory,…'), letter: 'I' },
+    'release-version': { ...noEffect(one('There is only one metadata version.')), letter: 'r' },
     feature: { ...noEffect(many('Features are finalized when the cluster starts.')), letter: 'f' },
-    'add-scram': { ...many('A first user: SCRAM-SHA-512=[name=admin,password=…].'), letter: 'S' },
+    'add-scram': {
+      ...many('An initial SCRAM user: SCRAM-SHA-512=[name=admin,password=…].'),
+      letter: 'S',
+    },
   },
   run: async options => {
     const command = commandOf(options, commands)

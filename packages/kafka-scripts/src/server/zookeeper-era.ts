@@ -4,14 +4,18 @@ import { CliError } from '@trimaran/common/tool'
 import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
 
 /**
- * Settings files from the time of ZooKeeper name a broker's cluster by zookeeper.connect alone. If that ZooKeeper runs,
- * the brokers meet there. But `zookeeper-server-start` starts none, so without one the brokers on this machine that name
- * the same one become one cluster here: the first begins a quorum, and each later one joins those that run.
+ * ZooKeeper-mode configs identify a cluster only by zookeeper.connect. If that ZooKeeper is
+ * running, the brokers discover each other through it. Otherwise (`zookeeper-server-start` starts
+ * none), the brokers on this machine with the same zookeeper.connect form one cluster: the first
+ * bootstraps the quorum, and later ones join it.
  */
 
-/** Keeps ports for nodes clear of those for clients, which are 9092, 9093, … or 19092, 29092, … in tutorials. */
+/**
+ * Keeps inter-node ports away from client ports, which are 9092, 9093, … or 19092, 29092, … in
+ * tutorials.
+ */
 const nodePortDistance = 3300
-/** From here on Linux uses ports for outgoing connections, and any of them may be taken. */
+/** The start of Linux's ephemeral port range, where any port may be in use. */
 const firstPassingPort = 32_768
 const firstNodeWithinMs = 30_000
 const tryEveryMs = 100
@@ -19,7 +23,10 @@ const defaultPort = 9092
 
 const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
 
-/** Says whether the node meets the others at a real ZooKeeper. A cluster keeps the way in which it has begun. */
+/**
+ * Returns true if the node discovers its peers through a real ZooKeeper. A cluster keeps the
+ * discovery method that it was bootstrapped with.
+ */
 export async function meetsAtZookeeper(given: ReadonlyMap<string, string>): Promise<boolean> {
   const zookeeper = given.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
@@ -40,7 +47,10 @@ const nodesOf = (zookeeper: string): readonly RunningNode[] =>
     node => node.zookeeper !== null && isSameEnsemble(node.zookeeper, zookeeper),
   )
 
-/** Returns the settings that such a file leaves out, taken from the nodes beside this one. Other files get none. */
+/**
+ * Derives the quorum settings that a ZooKeeper-mode config lacks from the other nodes on this
+ * machine. Returns none for other configs.
+ */
 export async function settingsBeside(
   given: ReadonlyMap<string, string>,
 ): Promise<Readonly<Record<string, string>>> {
@@ -59,8 +69,8 @@ export async function settingsBeside(
 }
 
 /**
- * Returns a notice about other machines that zookeeper.connect names; null if there are none. It is for a node that
- * meets nobody there, so that each machine has a cluster of its own.
+ * Returns a warning if zookeeper.connect lists other machines, or null. Without ZooKeeper
+ * discovery, each machine forms a separate cluster.
  */
 export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): string | null {
   if (quorumKeys.some(key => (given.get(key) ?? '') !== '')) return null
@@ -73,13 +83,16 @@ export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): strin
     .filter(host => host !== '' && !own.has(host))
   if (others.length === 0) return null
   return (
-    `notice: this node does not use the ZooKeeper on ${others.join(', ')}, which had not answered when its cluster began. Brokers on this ` +
-    'machine find each other. If there are others, start all with empty data directories, and with ZooKeeper running ' +
+    `notice: this node does not use the ZooKeeper on ${others.join(', ')}, which was unreachable when its cluster was created. Only brokers on this ` +
+    'machine can join. For a multi-machine cluster, start all nodes with empty data directories, and with ZooKeeper running ' +
     'or the same controller.quorum.voters=ID@HOST:9193,ID@HOST:9193,ID@HOST:9193.'
   )
 }
 
-/** Returns the cluster's other nodes, or none to the node that begins it. Nodes that start with it wait for it. */
+/**
+ * Returns the cluster's other nodes, or none for the node that bootstraps it. Nodes that start
+ * concurrently wait for that node.
+ */
 async function peersOf(zookeeper: string, ownId: string): Promise<readonly RunningNode[]> {
   const deadlineMs = performance.now() + firstNodeWithinMs
   for (;;) {
@@ -87,13 +100,13 @@ async function peersOf(zookeeper: string, ownId: string): Promise<readonly Runni
     if (peers.length > 0 || isFirst(zookeeper)) return peers
     if (performance.now() > deadlineMs)
       throw new CliError(
-        `Another node of the cluster that zookeeper.connect=${zookeeper} names is still starting; start this one when it serves.`,
+        `Another node with zookeeper.connect=${zookeeper} is still starting. Start this node once that one is ready.`,
       )
     await sleep(tryEveryMs)
   }
 }
 
-/** Returns the port where a broker listens for other nodes, if its file does not name one. */
+/** Returns the default inter-node port, derived from the client port. */
 export function nodePortOf(given: ReadonlyMap<string, string>): number {
   const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(given.get('listeners') ?? '') ?? []
   const port = Number(inListeners ?? given.get('port') ?? defaultPort)
@@ -101,7 +114,9 @@ export function nodePortOf(given: ReadonlyMap<string, string>): number {
   return above < firstPassingPort ? above : port - nodePortDistance
 }
 
-/** Returns true if two values such as `a:2181,b:2181/kafka` have the same path and a host in common. */
+/**
+ * Returns true if two values such as `a:2181,b:2181/kafka` have the same path and a host in common.
+ */
 function isSameEnsemble(one: string, other: string): boolean {
   const [a, b] = [one, other].map(text => {
     const slash = text.indexOf('/')

@@ -3,7 +3,7 @@ import { clusterOptions, withCluster } from '../cluster.ts'
 import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 
-/** Returns the entry at a path that people look up in ZooKeeper, in the form that Kafka's own entries had. */
+/** Returns the znode at a commonly inspected path, in the format that Kafka stored in ZooKeeper. */
 async function entryOf(client: ClusterClient, path: string): Promise<unknown> {
   const { brokers, topics, controllerId } = await client.metadata(null)
   const [, first, second, third, fourth] = path.replace(/\/+$/, '').split('/')
@@ -30,18 +30,18 @@ async function entryOf(client: ClusterClient, path: string): Promise<unknown> {
     : undefined
 }
 
-const readable = 'ls and get of /brokers/ids, /brokers/topics and /controller are answered'
+const readable = 'only ls and get of /brokers/ids, /brokers/topics and /controller are supported'
 
-/** zookeeper-shell.sh answers the questions that people ask ZooKeeper about their brokers and topics. */
+/** zookeeper-shell.sh emulates the common read-only ZooKeeper queries about brokers and topics. */
 export const zookeeperShell: Script = {
-  purpose: `There is no ZooKeeper; ${readable} from the cluster on this machine.`,
+  purpose: `There is no ZooKeeper; ${readable}, using the cluster on this machine.`,
   options: {},
   takesAnything: true,
   run: async (_, context) => {
     const at = context.args.findIndex(arg => !arg.startsWith('-') && !arg.includes(':'))
     const [command = '', path = '/'] = at < 0 ? [] : context.args.slice(at)
     if (!['ls', 'get', 'stat'].includes(command)) {
-      process.stderr.write(`There is no ZooKeeper, so nothing to change in it; ${readable}.\n`)
+      process.stderr.write(`There is no ZooKeeper; ${readable}.\n`)
       return command === '' ? 0 : 1
     }
     return withCluster(parseOptions(clusterOptions, []), context, async client => {
