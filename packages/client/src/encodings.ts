@@ -26,5 +26,5 @@ export function decoded(written: Buffer, encoding: Encoding): Buffer {
       ? !/[^\da-f]/i.test(digits) && digits.length % 2 === 0
       : !/[^\w+/-]/.test(digits) && digits.length % 4 !== 1
   if (isWhole) return Buffer.from(digits, encoding)
-  throw new CliError(`${quoted(written.toString())} is not valid ${encoding}.`)
+  throw new CliError(`${quoted(written.toString())} is not ${encoding}.`)
 }

@@ -10,12 +10,12 @@ const counts = new Map(Object.entries({ a: 3, b: 3 }))
 test.each([
   ['range', ['a-0 a-1 b-0 b-1', 'a-2 b-2']],
   ['roundrobin', ['a-0 a-2 b-1', 'a-1 b-0 b-2']],
-])('%s gives the shares that Kafka gives', (name, shares) => {
+])('%s produces the same assignment as Kafka', (name, shares) => {
   const members = [member('2', ['a', 'b']), member('1', ['a', 'b'])]
   expect(drawn(assign(name, members, counts))).toEqual(shares)
 })
 
-test('a cooperative group never has two readers of a partition, and is even after two rounds', () => {
+test('a cooperative group never assigns a partition twice, and is balanced after two rounds', () => {
   for (let seed = 0; seed < 200; seed++) {
     const random = new Prng(seed)
     const sizes = new Map(['a', 'b', 'c'].map(topic => [topic, random.between(1, 12)]))
@@ -41,7 +41,7 @@ test('a cooperative group never has two readers of a partition, and is even afte
   }
 })
 
-test.each(['range', 'roundrobin', 'sticky'])('%s gives only what is subscribed', name => {
+test.each(['range', 'roundrobin', 'sticky'])('%s assigns only subscribed topics', name => {
   const members = [member('1', ['b', 'gone']), member('2', [])]
   expect(drawn(assign(name, members, counts))).toEqual(['b-0 b-1 b-2', ''])
 })

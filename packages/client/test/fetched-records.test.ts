@@ -27,7 +27,7 @@ const log = (...batches: BatchToEncode[]): Uint8Array => concatBytes(batches.map
 const valuesOf = (read: ReturnType<typeof fetchedRecords>): string[] =>
   read.records.map(({ value }) => Buffer.from(value ?? []).toString())
 
-describe('what a fetch brought', () => {
+describe('fetched records', () => {
   const twoProducers = log(
     written(0, 7, 'rolled back'),
     written(1, 8, 'committed'),
@@ -48,13 +48,13 @@ describe('what a fetch brought', () => {
     expect(valuesOf(fetchedRecords(twoProducers, 0, null))).toHaveLength(4)
   })
 
-  test('a producer without transactions is not left out because of its producer id', () => {
+  test('non-transactional batches are kept even if their producer id has an aborted transaction', () => {
     const plain = { ...written(0, 7, 'plain'), isTransactional: false }
     const read = fetchedRecords(log(plain), 0, [{ producerId: 7, firstOffset: 0 }])
     expect(valuesOf(read)).toEqual(['plain'])
   })
 
-  test('transactions may be named in the order of their markers', () => {
+  test('aborted transactions may be listed in marker order', () => {
     const records = log(
       written(0, 1, 'one'),
       written(1, 2, 'two'),
@@ -70,7 +70,7 @@ describe('what a fetch brought', () => {
     expect(valuesOf(fetchedRecords(records, 0, aborted))).toEqual(['three'])
   })
 
-  test('a batch that begins before the position is cut, and one that was cut off is left', () => {
+  test('records before the position are skipped, and a truncated batch is ignored', () => {
     const records = log(
       {
         baseOffset: 0,

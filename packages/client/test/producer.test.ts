@@ -15,7 +15,7 @@ async function openProducer(client: ClusterClient, options: Partial<ProducerOpti
   return { producer, deliveries }
 }
 
-test('the batch after one of unknown outcome is stored, and not taken for a duplicate', async () => {
+test('the batch after one with an unknown outcome is not dropped as a duplicate', async () => {
   await using cluster = await startCluster({ nodes: 3 })
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 3 })
   const leader = cluster.leaderOf('orders', 0)
@@ -37,13 +37,14 @@ test('the batch after one of unknown outcome is stored, and not taken for a dupl
   await producer.flush()
   await client.close()
   expect(deliveries.map(({ error }) => error === null)).toEqual([true, false, true, true])
-  // The second record is stored, although its producer was not told. The third is not taken for a repetition of it.
+  // The second record was written without an acknowledgement. The third is not treated as its
+  // duplicate.
   expect(deliveries.map(({ baseOffset }) => baseOffset)).toEqual([0, -1, 2, 3])
 })
 
 // Retried because the response must arrive within 600 ms of wall-clock time.
 test(
-  'metadata are answered at once, while produces wait for a replica that hangs',
+  'metadata requests are not blocked by produce requests waiting for an unresponsive replica',
   { retry: 1 },
   async () => {
     await using cluster = await startCluster({ nodes: 3 })
@@ -56,7 +57,7 @@ test(
       retryTimeoutMs: 10 * queryTimeoutMs,
     })
     const { producer, deliveries } = await openProducer(client)
-    // After these records every broker has answered, so the client suspects none of them.
+    // After these records every broker has responded, so none is marked as failed.
     for (let partition = 0; partition < partitions; partition++) {
       await producer.send(text('first'), partition)
     }
@@ -70,7 +71,7 @@ test(
     const flushed = producer.flush()
     const startedMs = performance.now()
     await client.metadata(['orders'])
-    // The client asks the hanging broker once, and then the next one, which answers.
+    // The client tries the unresponsive broker once, then the next one.
     expect(performance.now() - startedMs).toBeLessThan(2 * queryTimeoutMs)
     expect(deliveries).toHaveLength(partitions)
     cluster.resume(hangs)
@@ -80,7 +81,7 @@ test(
   },
 )
 
-test('a leader that the others cut off is not asked for metadata', async () => {
+test('a partitioned leader is not queried for metadata', async () => {
   await using cluster = await startCluster({
     nodes: 3,
     config: { 'broker.session.timeout.ms': '1500' },
@@ -88,13 +89,14 @@ test('a leader that the others cut off is not asked for metadata', async () => {
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   const { producer, deliveries } = await openProducer(client, { requestTimeoutMs: 200 })
-  // Broker 1 leads this partition. It is the one that the client asks before all others.
+  // Broker 1 leads this partition, and is the client's first choice for metadata.
   const partition = [0, 1, 2].find(at => cluster.leaderOf('orders', at) === 1) ?? -1
   await producer.send(text('first'), partition)
   await producer.flush()
   cluster.partition([1])
   await producer.send(text('second'), partition)
-  // By its own metadata broker 1 still leads, and clients reach it. The others have elected another leader.
+  // Broker 1 is still reachable and believes that it leads, but the others have elected a new
+  // leader.
   await producer.flush()
   expect(cluster.explain().cuts.length).toBeGreaterThan(0)
   cluster.heal()
@@ -102,7 +104,7 @@ test('a leader that the others cut off is not asked for metadata', async () => {
   expect(deliveries.map(({ error }) => error)).toEqual([null, null])
 }, 20_000)
 
-test('a closed client opens no connection, even for an operation that was under way', async () => {
+test('a closed client opens no connection, even for an operation in progress', async () => {
   const sockets: Socket[] = []
   const silent = createServer(socket => sockets.push(socket.resume())).listen(0, '127.0.0.1')
   await expect.poll(() => silent.listening).toBe(true)
@@ -112,7 +114,7 @@ test('a closed client opens no connection, even for an operation that was under 
     queryTimeoutMs: 100,
     retryTimeoutMs: 5000,
   })
-  // The client tries again after this error, as if the cluster were away for a moment.
+  // The client retries this error, as it would during a brief outage.
   const asking = client.retry(async () => {
     await client.anyBroker().catch(() => {})
     throw new ConnectionError('not yet')
@@ -128,7 +130,7 @@ test('a closed client opens no connection, even for an operation that was under 
   silent.close()
 }, 4000)
 
-test('a producer that waits for replicas says so, and which of them are in sync', async () => {
+test('a producer that is waiting for replicas reports the delay and the ISR', async () => {
   await using cluster = await startCluster({ nodes: 3 })
   await cluster.createTopic({
     name: 'orders',

@@ -26,7 +26,7 @@ test('partitions that have a leader are read while another one of the topic has 
   await client.close()
 })
 
-test('records that are deleted before they are read are stepped over, unless their offset was asked for', async () => {
+test('deleted records are skipped, unless their offset was requested explicitly', async () => {
   await using cluster = await startCluster({ nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
@@ -60,6 +60,6 @@ test('records that are deleted before they are read are stepped over, unless the
   expect(told).toEqual(['0 to 2', '100 to 3'])
   const strict = new PartitionReader(client, { readCommitted: false })
   strict.assign(positionAt(0))
-  await expect(strict.poll()).rejects.toThrow('Offset 0 of orders-0 is not in its log')
+  await expect(strict.poll()).rejects.toThrow('Offset 0 of orders-0 is out of range')
   await client.close()
 })

@@ -43,7 +43,7 @@ describe('SCRAM', () => {
   const challenge = `r=${nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096`
   const signature = 'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4='
 
-  test('makes the proof of RFC 7677, with one PBKDF2 in the thread pool for all connections', async () => {
+  test('computes the RFC 7677 proof, with one asynchronous PBKDF2 for all connections', async () => {
     const jobs: string[] = []
     const hook = createHook({ init: (_, type) => void jobs.push(type) }).enable()
     const user = { ...login }
@@ -63,22 +63,22 @@ describe('SCRAM', () => {
     [challenge, signature.replace('6', '7'), 'may be an impostor'],
     [challenge, '', 'may be an impostor'],
     [challenge, 'e=invalid-proof', 'invalid-proof'],
-    [challenge.replace('4096', '1'), signature, 'asks for 1 iterations'],
+    [challenge.replace('4096', '1'), signature, 'requested 1 iterations'],
     [challenge.replace('4096', '2000000000'), signature, 'iterations'],
     [challenge.replace('r=r', 'r=x'), signature, 'nonce'],
-    [`m=x,${challenge}`, signature, 'not SCRAM'],
-  ])('does not believe the replies %s and %s', async (first, final, why) => {
+    [`m=x,${challenge}`, signature, 'not a SCRAM message'],
+  ])('rejects the server messages %s and %s', async (first, final, why) => {
     await expect(play(scram(login, own), first, final)).rejects.toThrow(why)
   })
 
   test('escapes a name, and marks a delegation token', async () => {
     const user = { ...login, username: 'a=b,c', isDelegationToken: true }
     const send = vi.fn<(text: string) => Promise<string>>(async () => '')
-    await expect(scram(user, own)(send)).rejects.toThrow('not SCRAM')
+    await expect(scram(user, own)(send)).rejects.toThrow('not a SCRAM message')
     expect(send).toHaveBeenCalledWith(`n,,n=a=3Db=2Cc,r=${own},tokenauth=true`)
   })
 
-  test('any first reply is a sound challenge or a failure of the login', () => {
+  test('any server-first-message is a valid challenge or a SASL failure', () => {
     const piece = fc.oneof(
       fc.string(),
       fc.constantFrom(`r=${nonce}`, `r=${own}`, ',s=QQ==', ',i=4096', '0', ','),
@@ -121,7 +121,7 @@ describe('OAUTHBEARER', () => {
     return { url: `${tls ? 'https' : 'http'}://127.0.0.1:${port}/token`, asked }
   }
 
-  test('one token of the provider serves all connections, is renewed in time, and outlasts an outage', async () => {
+  test('all connections share one token, which is refreshed in time and survives a provider outage', async () => {
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
     const { url, asked } = await provider(count =>
@@ -137,7 +137,7 @@ describe('OAUTHBEARER', () => {
     ])
     expect(asked).toEqual(['app:marked+word grant_type=client_credentials&scope=a+b'])
     expect([await after(19), await after(90)]).toEqual(Array(2).fill(first.replace('t1', 't2')))
-    await expect(after(11)).rejects.toThrow('refuses a token (HTTP 401)')
+    await expect(after(11)).rejects.toThrow('rejected the token request (HTTP 401)')
   })
 
   test("the provider's certificate is verified, and librdkafka's keys are read", async () => {
@@ -153,7 +153,7 @@ describe('OAUTHBEARER', () => {
       'sasl.oauthbearer.client.secret': 'b',
     }
     await expect(firstMessage(await bearerOf(keys))).rejects.toThrow(
-      /gives no token \(unable to verify/,
+      /Cannot get a token from \S+ \(unable to verify/,
     )
     const trusting = await bearerOf({ ...keys, 'https.ca.pem': authority.certificate })
     expect(await firstMessage(trusting)).toContain('Bearer t')
@@ -168,7 +168,7 @@ describe('OAUTHBEARER', () => {
     ],
     [302, {}, /HTTP 302/],
     [200, { id_token: 'marked+word' }, /has no access_token/],
-  ])('an answer with status %d is final', async (status, body, line) => {
+  ])('a response with status %d is not retried', async (status, body, line) => {
     const { url, asked } = await provider(() => [status, body])
     const login = await bearerOf({ [urlKey]: `${url}?marked+word`, 'sasl.jaas.config': secret })
     const { message } = await oauthBearer(login).catch(error => error)
@@ -176,7 +176,7 @@ describe('OAUTHBEARER', () => {
     expect(message).not.toContain('marked')
   })
 
-  test('a token file is read for each login, and a refusal is acknowledged and told', async () => {
+  test('a token file is read on each authentication, and a rejection is acknowledged and reported', async () => {
     const login = await bearerOf({ [urlKey]: `file://${saved('token', 'a.b.c\n')}` })
     expect(await firstMessage(login)).toContain('Bearer a.b.c\u0001')
     saved('token', 'd.e.f')
@@ -209,7 +209,7 @@ describe('client properties', () => {
   const login = { mechanism: 'SCRAM-SHA-512', username: 'ann', password: 'a;b="c",d' }
   const module = jaas('scram.Scram', String.raw`username="ann" password="a;b=\"c\",d"`)
 
-  test("Java's, librdkafka's and the JAAS file of KAFKA_OPTS say the same", async () => {
+  test('Java properties, librdkafka properties and the JAAS file in KAFKA_OPTS are equivalent', async () => {
     const file = saved(
       'jaas.conf',
       `KafkaServer { ${jaas('plain.Plain', '')} };\nKafkaClient { ${module} };`,
@@ -229,7 +229,7 @@ describe('client properties', () => {
     ]).toEqual(Array(3).fill({ sasl: login }))
   })
 
-  test('the same certificates are read from the files and texts of both', async () => {
+  test('Java and librdkafka keys load the same certificates from files and inline PEM', async () => {
     const { certificate: ca, ...authority } = createAuthority()
     const { key, certificate } = issueCertificate(
       { ...authority, certificate: ca },
@@ -261,15 +261,15 @@ describe('client properties', () => {
   })
 
   test.each([
-    [{ 'security.protocol': 'TLS' }, 'security.protocol: "TLS" is none of PLAINTEXT, SSL'],
+    [{ 'security.protocol': 'TLS' }, 'security.protocol: "TLS" is not one of PLAINTEXT, SSL'],
     [{ 'security.protocol': 'SASL_PLAINTEXT' }, 'sasl.mechanism: it is not set'],
     [sasl('GSSAPI'), 'use one of PLAIN, SCRAM-SHA-256'],
-    [sasl('PLAIN', { 'sasl.password': 'marked' }), 'PLAIN needs a name and a password'],
+    [sasl('PLAIN', { 'sasl.password': 'marked' }), 'PLAIN requires a username and a password'],
     [
       sasl('PLAIN', { 'sasl.jaas.config': jaas('plain.Plain', 'password="a" marked') }),
       'sasl.jaas.config: JAAS syntax error',
     ],
-    [sasl('PLAIN', { 'sasl.jaas.config': 'marked required;' }), 'Java code'],
+    [sasl('PLAIN', { 'sasl.jaas.config': 'marked required;' }), 'custom Java class'],
     [
       sasl('PLAIN', {
         'sasl.jaas.config': jaas('plain.Plain', 'username=a password=marked tokenauth=true'),
@@ -278,9 +278,9 @@ describe('client properties', () => {
     ],
     [
       sasl('OAUTHBEARER', { 'sasl.login.callback.handler.class': 'com.example.Handler' }),
-      'com.example.Handler is Java code',
+      'com.example.Handler is a custom Java class',
     ],
-    [sasl('OAUTHBEARER'), 'token.endpoint.url: it is not set'],
+    [sasl('OAUTHBEARER'), 'token.endpoint.url: it is required'],
     [sasl('OAUTHBEARER', { 'sasl.oauthbearer.token.endpoint.url': 'marked' }), 'must be a URL'],
     [sasl('OAUTHBEARER', { 'sasl.oauthbearer.extensions': 'auth=marked' }), 'extension "auth"'],
     [sasl('OAUTHBEARER', { 'sasl.oauthbearer.assertion.file': 'a' }), 'not supported'],
@@ -288,9 +288,9 @@ describe('client properties', () => {
       { 'security.protocol': 'SSL', 'ssl.ca.location': '/missing' },
       'ssl.ca.location: /missing cannot be read',
     ],
-    [{ 'security.protocol': 'SSL', 'ssl.key.location': '-----BEGIN marked' }, 'not a PEM text'],
+    [{ 'security.protocol': 'SSL', 'ssl.key.location': '-----BEGIN marked' }, 'not inline PEM'],
     [{ 'security.protocol': 'SSL', 'ssl.crl.location': 'a' }, 'ssl.crl.location'],
-  ])('%j is a wrong option, and no secret is quoted', async (properties, line) => {
+  ])('%j is rejected without quoting a secret', async (properties, line) => {
     const error = await clientSecurityOf(properties).catch(thrown => thrown)
     expect(error).toMatchObject({
       problem: { kind: 'badOption' },

@@ -21,7 +21,7 @@ const question = { topics: [], allowAutoTopicCreation: false }
 const ask = ({ bootstrapServers }: { bootstrapServers: string }, security?: ClientSecurity) =>
   withClient({ bootstrapServer: bootstrapServers, security }, client => client.metadata([]))
 
-/** A client that tried again would do so for 30 s, and the test would run out of time. */
+/** A client that retried would do so for 30 s, and the test would time out. */
 async function failureOf(...args: Parameters<typeof ask>): Promise<string> {
   const { message } = await ask(...args).then(
     () => new Error('served'),
@@ -38,12 +38,15 @@ async function connect(broker: { host: string; port: number }, security?: Client
 }
 
 describe('TLS', () => {
-  test('a certificate of another authority, of another host or of the past is refused before a password is sent', async () => {
+  test('an untrusted, mismatched or expired certificate is rejected before a password is sent', async () => {
     const past = { notBefore: new Date(1e12), notAfter: new Date(1.1e12) }
     for (const [identity, line] of [
-      [certified({}, stranger), /is not trusted \(.+\)\. Name .* ssl\.truststore\.location/],
-      [certified({ hosts: ['kafka-1'] }), /is for another host .*ssl\.endpoint\.identification/],
-      [certified(past), /is not valid now \(certificate has expired\)/],
+      [certified({}, stranger), /is not trusted \(.+\)\. Add .* ssl\.truststore\.location/],
+      [
+        certified({ hosts: ['kafka-1'] }),
+        /does not match the host name .*ssl\.endpoint\.identification/,
+      ],
+      [certified(past), /is expired or not yet valid \(certificate has expired\)/],
     ] as const) {
       const broker = await standInBroker({}, identity)
       expect(await failureOf(broker, { tls, sasl: plain })).toMatch(line)
@@ -51,7 +54,7 @@ describe('TLS', () => {
     }
   })
 
-  test('without the check of the host name, the authority is still checked', async () => {
+  test('without host name verification, the CA is still verified', async () => {
     const security = { tls: { context: trust, verifies: 'authority' } } as const
     await ask(await standInBroker({}, certified({ hosts: ['kafka-1'] })), security)
     const foreign = await standInBroker({}, certified({}, stranger))
@@ -59,7 +62,7 @@ describe('TLS', () => {
   })
 
   test.each(['TLSv1.2', 'TLSv1.3'] as const)(
-    'a broker that wants a client certificate gets one, and a missing or foreign one is named (%s)',
+    'mTLS succeeds with a client certificate, and a missing or untrusted one is reported (%s)',
     async maxVersion => {
       const options = { ...certified(), ...trust, requestCert: true, maxVersion }
       const broker = await standInBroker({}, options)
@@ -72,7 +75,7 @@ describe('TLS', () => {
   )
 })
 
-describe('a client of another protocol than the listener', () => {
+describe('a security protocol mismatch', () => {
   async function listener(onData: (socket) => void) {
     const server = createServer(socket =>
       socket.on('error', () => {}).on('data', () => onData(socket)),
@@ -82,62 +85,66 @@ describe('a client of another protocol than the listener', () => {
     return { bootstrapServers: `127.0.0.1:${(server.address() as AddressInfo).port}` }
   }
 
-  test('is told that the listener speaks TLS, whether that closes in silence or with an alert', async () => {
+  test('is reported for a TLS listener, whether it disconnects with or without an alert', async () => {
     const alert = Buffer.from('15030300020250', 'hex')
     for (const broker of [
       await standInBroker({}, certified()),
       await listener(each => each.end(alert)),
     ]) {
       for (const security of [{}, { sasl: plain }])
-        expect(await failureOf(broker, security)).toMatch(/speaks TLS\. Set security\.protocol/)
+        expect(await failureOf(broker, security)).toMatch(/requires TLS\. Set security\.protocol/)
     }
   })
 
-  test('is told that it speaks none, and sends it no password', async () => {
+  test('is reported for a plaintext listener, and no password is sent', async () => {
     const broker = await standInBroker()
-    expect(await failureOf(broker, { tls, sasl: plain })).toMatch('does not speak TLS')
+    expect(await failureOf(broker, { tls, sasl: plain })).toMatch('does not use TLS')
     expect(broker.heard.map(({ name }) => name)).toEqual(['ApiVersions'])
   })
 
-  test('is told that it wants a login, and by which mechanisms', async () => {
+  test('is reported for a SASL listener, with the enabled mechanisms', async () => {
     const broker = await standInBroker({
       Metadata: (_, socket) => (socket.destroy(), {}),
       SaslHandshake: () => ({ errorCode: 33, mechanisms: ['SCRAM-SHA-512'] }),
     })
-    expect(await failureOf(broker)).toMatch(/wants a login.*SASL_PLAINTEXT.*takes SCRAM-SHA-512/)
-    expect(await failureOf(broker, { sasl: plain })).toMatch(/does not take PLAIN.*SCRAM-SHA-512/)
+    expect(await failureOf(broker)).toMatch(
+      /requires SASL authentication.*SASL_PLAINTEXT.*enabled: SCRAM-SHA-512/,
+    )
+    expect(await failureOf(broker, { sasl: plain })).toMatch(
+      /does not support PLAIN.*SCRAM-SHA-512/,
+    )
   })
 
-  test('is told that it takes no login, and a connection that merely broke is made again', async () => {
+  test('is reported for a listener without SASL, while a broken connection is retried', async () => {
     let asked = 0
     const broker = await standInBroker({
       Metadata: (_, socket) => (asked++ === 0 && socket.destroy(), {}),
       SaslHandshake: () => ({ errorCode: errorCodes.ILLEGAL_SASL_STATE, mechanisms: [] }),
     })
     expect((await ask(broker)).brokers).toHaveLength(1)
-    expect(await failureOf(broker, { sasl: plain })).toMatch('takes no login')
+    expect(await failureOf(broker, { sasl: plain })).toMatch('does not use SASL')
   })
 
-  test('is not what a proxy with nothing behind it is taken for', async () => {
+  test('is not reported for a proxy without a backend', async () => {
     const proxy = await listener(socket => socket.destroy())
     for (const security of [{}, { tls }])
       expect(await failureOf(proxy, security)).toMatch('No broker can be reached')
   })
 })
 
-describe('a login', () => {
-  test('that is refused is tried once', async () => {
+describe('SASL authentication', () => {
+  test('is not retried after a rejection', async () => {
     const errorMessage = 'Authentication failed: Invalid username or password'
     const broker = await standInBroker({
       SaslAuthenticate: () => ({ ...says(''), errorCode: 58, errorMessage }),
     })
     expect(await failureOf(broker, { sasl: plain })).toMatch(
-      `has failed: ${errorMessage}. Check the password of "alice"`,
+      `failed: ${errorMessage}. Check the password of "alice"`,
     )
     expect(broker.heard.slice(2).map(({ body }) => textOf(body))).toEqual(['\0alice\0marked-word'])
   })
 
-  test('is renewed on its connection before the session ends, with nothing under way and in the order of the requests', async () => {
+  test('is repeated before the session expires, with no request in flight and in request order', async () => {
     const broker = await standInBroker({
       SaslAuthenticate: () => ({ ...says(''), sessionLifetimeMs: 1400 }),
       Metadata: ({ topics }) => sleep(topics[0].name === 'slow' ? 1200 : 0, {}),
@@ -163,7 +170,7 @@ describe('a login', () => {
 })
 
 describe('a throttle time', () => {
-  test('holds the next request back, but not the answer, and is no time-out (KIP-219)', async () => {
+  test('delays the next request but not the response, and causes no timeout (KIP-219)', async () => {
     const broker = await standInBroker({ Metadata: () => ({ throttleTimeMs: 600 }) })
     const connection = await connect(broker)
     await connection.request(apis.metadata, question)
@@ -172,7 +179,7 @@ describe('a throttle time', () => {
     expect(second.atMs - first.atMs).toBeGreaterThan(595)
   })
 
-  test('does not hold up the end of a connection', async () => {
+  test('does not delay closing the connection', async () => {
     const broker = await standInBroker({ Metadata: () => ({ throttleTimeMs: 600_000 }) })
     const connection = await connect(broker)
     await connection.request(apis.metadata, question)
@@ -181,7 +188,9 @@ describe('a throttle time', () => {
       connection.sendUnanswered(apis.metadata, question),
     ]
     connection.close()
-    await Promise.all(held.map(each => expect(each).rejects.toThrow('closed here')))
+    await Promise.all(
+      held.map(each => expect(each).rejects.toThrow('the client closed the connection')),
+    )
     expect(broker.heard).toHaveLength(2)
   })
 })

@@ -31,7 +31,7 @@ test('each acquired offset is a record or a gap, and no other offset is either',
   )
 })
 
-test('acknowledgements become as few ascending batches as say the same', () => {
+test('acknowledgements are merged into the fewest ascending batches', () => {
   const typed = fc.uniqueArray(fc.tuple(fc.nat(20), fc.nat(2)), { selector: ([offset]) => offset })
   fc.assert(
     fc.property(typed, pairs => {

@@ -56,14 +56,14 @@ describe.each([1, 2] as const)('with version %i of the protocol', version => {
     expect(await values()).toEqual(['whole'])
   })
 
-  test('a producer that was fenced says so', async () => {
+  test('a fenced producer reports the fencing', async () => {
     const { producer, open } = await setUp(version)
     await producer.send('orders', 0, batch('a'))
     await open()
     await expect(producer.commit()).rejects.toThrow('Transactional id "shop": PRODUCER_FENCED')
   })
 
-  test('lost answers store nothing twice, and the next transaction has another epoch', async () => {
+  test('lost responses cause no duplicates, and the next transaction has a new epoch', async () => {
     const { cluster, producer, values } = await setUp(version)
     cluster.failNext({ api: 'produce', after: 'stored' })
     cluster.failNext({ api: 'endTxn', after: 'stored' })
@@ -75,7 +75,7 @@ describe.each([1, 2] as const)('with version %i of the protocol', version => {
     expect(await values()).toEqual(['a', 'b'])
   })
 
-  test('a transaction goes on after its coordinator has died', async () => {
+  test('a transaction survives the failure of its coordinator', async () => {
     const { cluster, producer, values } = await setUp(version, { nodes: 3 })
     await producer.send('orders', 0, batch('a'))
     await cluster.kill(cluster.explain().transactions[0]!.coordinator)

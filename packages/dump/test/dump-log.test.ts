@@ -49,7 +49,7 @@ test('the dump of a partition has the batches of all its segments', async () => 
   )
 })
 
-test('records are shown with their contents, from the offset that was asked for', async () => {
+test('records are shown with their contents, from the requested offset', async () => {
   const { lines } = await dump(orders, { printData: true, fromOffset: 31, maxBatches: 1 })
   expect(lines.slice(3).map(line => line.trim())).toEqual([
     '31  2026-01-01T00:00:08.000Z  null = has headers  {trace: a1b2, größe: null}',
@@ -64,7 +64,7 @@ test('a segment that ends before the offset is not opened', async () => {
   expect(found.map(item => item['baseOffset'] ?? item['kind'])).toEqual(['file', 41, 43])
 })
 
-test("records of a coordinator's topic are shown in words", async () => {
+test('records of internal topics are decoded', async () => {
   const { items: found } = await items(join(samples, '__consumer_offsets-0'), { printData: true })
   const record = found.find(item => item['kind'] === 'record')
   expect(record?.['key']).toBe(
@@ -80,7 +80,7 @@ test("the log and the snapshots of Kafka's own quorum can be read", async () => 
   expect(lines.filter(line => line.includes('"type":"TOPIC_RECORD"'))).toHaveLength(3)
 })
 
-test('every file beside a segment can be read', async () => {
+test('every auxiliary log file can be read', async () => {
   const names = [
     `${first}.index`,
     `${first}.timeindex`,
@@ -97,47 +97,45 @@ test('every file beside a segment can be read', async () => {
   )
 })
 
-test('the dump of a data directory has a line for each partition and each damaged place', async () => {
+test('the dump of a data directory has a line for each partition and each corrupt location', async () => {
   const { items: found, error } = await items(samples)
-  expect(error).toBe('2 places are damaged.')
+  expect(error).toBe('Found corruption in 2 locations.')
   const verdicts = found.filter(item => item['kind'] === 'partition')
   expect(verdicts.map(item => item['problemCount'])).toEqual([0, 0, 1, 0, 1])
   const problems = found.filter(item => item['kind'] === 'problem')
   expect(problems.map(item => [item['position'], item['problem']])).toEqual([
-    [0, 'checksum mismatch in the batch of offsets 0 to 2; 193 bytes are not a good batch'],
-    [1851, 'incomplete batch header; 49 bytes are not a good batch'],
+    [0, 'checksum mismatch in the batch of offsets 0 to 2; 193 bytes are not a valid batch'],
+    [1851, 'incomplete batch header; 49 bytes are not a valid batch'],
   ])
 })
 
-test('indexes that do not fit their log are named with what they say', async () => {
+test('index entries that do not match the log are reported', async () => {
   const { items: found, error } = await items(join(samples, 'flipped-0'), { verifyIndexOnly: true })
-  expect(error).toBe('2 places are damaged.')
+  expect(error).toBe('Found corruption in 2 locations.')
   expect(found.flatMap(item => item['problem'] ?? [])).toEqual([
-    'offset 18 should be at byte 555 of the log, where the batch up to 17 is',
-    'it says 1767225602817 of offset 17, whose batch has 1767225603005',
+    'offset 18 should be at byte 555 of the log, but the batch there ends at 17',
+    'the index has timestamp 1767225602817 for offset 17, but the batch has 1767225603005',
   ])
   expect((await items(orders, { verifyIndexOnly: true })).error).toBeNull()
 })
 
-test('a file that is not a log is reported as damaged at its first byte, and an empty one is fine', async () => {
+test('a file that is not a log is reported as corrupt at its first byte, and an empty one is valid', async () => {
   const text = stored(
     Buffer.from('This is a letter to the editor, and by no means a log.\n'.repeat(9)),
   )
   const { items: found, error } = await items(text)
-  expect(error).toBe('One place is damaged.')
+  expect(error).toBe('Found corruption in 1 location.')
   expect(found[1]).toMatchObject({ kind: 'problem', position: 0 })
   expect((await dump(stored(new Uint8Array(0)))).error).toBeNull()
 })
 
 test('an unreadable path is reported in one line', async () => {
-  expect((await dump(join(samples, 'none'))).error).toMatch(
-    /cannot be read: there is no such file\.$/,
-  )
+  expect((await dump(join(samples, 'none'))).error).toMatch(/cannot be read: no such file\.$/)
   expect((await dump(mkdtempSync(join(scratch, 'empty-')))).error).toMatch(
-    /has no log: name a segment, or the directory/,
+    /contains no log\. Specify a segment file, a partition directory/,
   )
   copyFileSync(segment, join(scratch, 'notes.txt'))
-  expect((await dump(join(scratch, 'notes.txt'))).error).toMatch(/is not a file of a log/)
+  expect((await dump(join(scratch, 'notes.txt'))).error).toMatch(/is not a log file/)
   expect((await dump(orders, { metadata: true })).error).toMatch(/has no metadata log/)
 })
 
@@ -146,11 +144,11 @@ test('a file of a directory that cannot be read does not hide the others', async
   mkdirSync(join(directory, `${first}.log`), { recursive: true })
   copyFileSync(join(orders, segmentAt41), join(directory, segmentAt41))
   const { items: found, error } = await items(directory)
-  expect(error).toBe('One place is damaged.')
+  expect(error).toBe('Found corruption in 1 location.')
   expect(found.filter(item => item['kind'] === 'batch')).toHaveLength(40)
 })
 
-test('a reader that goes away ends the dump without an error', async () => {
+test('a closed output pipe stops the dump without an error', async () => {
   const closed = new Writable({
     write: (_chunk, _encoding, done) => done(Object.assign(new Error(), { code: 'EPIPE' })),
   })
@@ -158,7 +156,7 @@ test('a reader that goes away ends the dump without an error', async () => {
   await expect(dumpLog([orders], {}, closed)).resolves.toBeUndefined()
 })
 
-test('whatever happens to a byte, the other batches are still shown, and only damage is reported', async () => {
+test('after corrupting any byte, the other batches are still shown and only corruption is reported', async () => {
   const whole = readFileSync(segment)
   const batches: { from: number; to: number }[] = []
   forEachBatch(whole, (header, at) => batches.push({ from: at, to: at + header.sizeBytes }))
@@ -173,7 +171,7 @@ test('whatever happens to a byte, the other batches are still shown, and only da
     const shown = new Set(found.map(item => item['kind'] === 'batch' && item['position']))
     const others = batches.filter((_, number) => number !== hit)
     expect(others.every(({ from }) => shown.has(from))).toBe(true)
-    expect(error ?? 'nothing is damaged.').toMatch(/damaged\.$/)
+    expect(error ?? 'No error.').toMatch(/^(No error|Found corruption in \d+ locations?)\.$/)
     const streams = { stdout: new Kept(), stderr: new Kept() }
     expect([0, 1]).toContain(await dumpLogScript({ files: [path], offsetsDecoder: true }, streams))
   }

@@ -5,7 +5,7 @@ import { dumpLogScript, type DumpLogScriptOptions } from '../src/index.ts'
 import { readAnswers, testdata } from './support/apache-dumps.ts'
 import { Kept } from './support/dump-streams.ts'
 
-/** Turns `--max-bytes 600 --deep-iteration` into the options that the script hands over. */
+/** Converts `--max-bytes 600 --deep-iteration` to the options that the script passes on. */
 function optionsOf(command: string): DumpLogScriptOptions {
   const options: Record<string, unknown> = {}
   for (const [, name, value] of command.matchAll(/--(\S+)(?: (?!--)(\S+))?/g)) {
@@ -28,7 +28,7 @@ afterAll(() => process.chdir(home))
 test.each(readAnswers())(
   'the output equals that of Kafka: $command',
   async ({ command, ...response }) => {
-    // Apache's tool prints what SCRAM keeps of a password.
+    // Apache's tool prints the SCRAM salt and keys.
     const stdout = response.stdout.replaceAll(
       /"(salt|storedKey|serverKey)":"[^"]+"/g,
       '"$1":"[hidden]"',
@@ -39,13 +39,10 @@ test.each(readAnswers())(
 
 const first = '00000000000000000000'
 
-test('a file that cannot be dumped ends the script with one line that says why', async () => {
+test('a file that cannot be dumped fails the script with a one-line error', async () => {
   const wrong: [string, RegExp][] = [
-    [
-      `dump/none-0/${first}.log`,
-      /^dump\/none-0\/0+\.log cannot be read: there is no such file\.\n$/,
-    ],
-    [`dump/torn-0/${first}.index`, /offset 40 is at byte 1851 of .*No whole batch/],
+    [`dump/none-0/${first}.log`, /^dump\/none-0\/0+\.log cannot be read: no such file\.\n$/],
+    [`dump/torn-0/${first}.index`, /offset 40 to byte 1851 of .*no complete batch/],
   ]
   for (const [path, message] of wrong) {
     const { stderr, exitCode } = await dump({ files: [path] })
@@ -54,12 +51,12 @@ test('a file that cannot be dumped ends the script with one line that says why',
   }
 })
 
-test('a class that is not known is refused before anything is printed', async () => {
+test('an unknown decoder class is rejected before anything is printed', async () => {
   const valueDecoderClass = 'org.example.Decoder'
   const files = [`dump/orders-0/${first}.log`]
   const { stdout, stderr, exitCode } = await dump({ files, valueDecoderClass })
   expect([stdout, exitCode]).toEqual(['', 2])
-  expect(stderr).toMatch(/^The decoder org\.example\.Decoder is not known/)
+  expect(stderr).toMatch(/^Unknown decoder org\.example\.Decoder/)
 })
 
 test('a dump changes no file', async () => {

@@ -42,7 +42,7 @@ test('whatever the bytes are, a message is JSON or a ProtocolError', () => {
   expect(readCount).toBeGreaterThan(1000)
 })
 
-test('the text says what was encoded', () => {
+test('the JSON matches the encoded message', () => {
   const random = new Prng(12)
   const word = (): string => Buffer.from(random.bytes(random.between(0, 5))).toString('latin1')
   for (let round = 0; round < 200; round++) {
@@ -62,6 +62,6 @@ test('the text says what was encoded', () => {
   }
 })
 
-test('control characters have capital digits, and a backslash is preserved', () => {
+test('control characters are escaped in uppercase hex, and a backslash is preserved', () => {
   expect(quoted('\u001f\n"\\u001f€')).toBe(String.raw`"\u001F\n\"\\u001f€"`)
 })

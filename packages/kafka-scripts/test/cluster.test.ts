@@ -73,7 +73,7 @@ test('a voter is removed, and added again with the properties file of its node',
   expect(await ok(`${tool} describe --status`)).toContain('CurrentObservers:       []')
 })
 
-test('the cluster tells its id and its brokers', async () => {
+test('the cluster id and brokers are listed', async () => {
   expect(await ok('kafka-cluster.sh cluster-id')).toMatch(/^Cluster ID: \S{22}\n$/)
   const [first = ''] = cluster.bootstrapServers.split(',')
   const short = await kafkaScript('kafka-cluster.sh', ['cluster-id', '-b', first])
@@ -85,7 +85,7 @@ test('the cluster tells its id and its brokers', async () => {
   expect(gone).toMatchObject({ code: 1, stdout: '' })
 })
 
-test('controllers answer where no broker is asked', async () => {
+test('scripts can connect to controllers instead of brokers', async () => {
   const status = await ok('kafka-metadata-quorum.sh describe --status')
   const [, place = ''] = /CONTROLLER:\/\/([^"]+)"/.exec(status) ?? []
   const ask = async (name: string, ...args: readonly string[]): Promise<string> =>
@@ -106,7 +106,7 @@ test('controllers answer where no broker is asked', async () => {
   ])
 })
 
-test('features have their levels, and the metadata keep theirs', async () => {
+test('feature levels are described, and metadata.version cannot be changed', async () => {
   expect(await ok('kafka-features.sh describe')).toMatch(
     /\nFeature: kraft.version {29}SupportedMinVersion: 1 {16}SupportedMaxVersion: 1 {16}FinalizedVersionLevel: 1 {16}Epoch: \d+\nFeature: metadata.version {26}SupportedMinVersion: 3.3-IV3 {10}/,
   )
@@ -119,7 +119,7 @@ test('features have their levels, and the metadata keep theirs', async () => {
   })
 })
 
-test('a feature is turned off, and comes back with its release', async () => {
+test('a feature is disabled, and re-enabled by upgrading to its release', async () => {
   const level = async (): Promise<string | undefined> =>
     /share.version .*FinalizedVersionLevel: (\d)/.exec(await ok('kafka-features.sh describe'))?.[1]
   expect(await ok('kafka-features.sh disable --feature share.version --dry-run')).toBe(
@@ -145,14 +145,14 @@ test.for([
   ['upgrade --release-version 4.3 --feature group.version=1', 'with other feature flags'],
   ['version-mapping --release-version 9', "Unknown metadata.version '9'"],
   ['feature-dependencies --feature none=1', 'Unknown feature'],
-])('kafka-features %s is refused', async ([line, message]) => {
+])('kafka-features %s is rejected', async ([line, message]) => {
   expect(await run(`kafka-features.sh ${line}`)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining(message ?? ''),
   })
 })
 
-test('the features of a release and what they need are told as by Kafka', async () => {
+test('version mappings and feature dependencies match Kafka', async () => {
   expect(await ok('kafka-features.sh version-mapping --release-version 4.1')).toBe(
     'metadata.version=27 (4.1)\nkraft.version=1\ntransaction.version=2\ngroup.version=1\neligible.leader.replicas.version=1\nshare.version=0\nstreams.version=0\n',
   )
@@ -165,7 +165,7 @@ test('the features of a release and what they need are told as by Kafka', async 
   )
 })
 
-test('partitions are measured, as JSON on the last line', async () => {
+test('partition sizes are printed as JSON on the last line', async () => {
   const stdout = await ok('kafka-log-dirs.sh --describe --topic-list orders --broker-list 1,2,3')
   const lines = stdout.trim().split('\n')
   expect(lines.slice(0, 2)).toEqual([
@@ -245,7 +245,7 @@ test('groups of every kind are listed', async () => {
 test.each([
   ['kafka-acls.sh --list', '--add --allow-principal User:a --topic a', /no authorizer/i],
   ['kafka-delegation-tokens.sh --describe', '--create --max-life-time-period -1', /secret\.key/],
-])('%s ends with 0 without security, and a change fails', async (list, change, why) => {
+])('%s exits with 0 without security, and a change fails', async (list, change, why) => {
   expect(await run(list)).toMatchObject({ code: 0, stderr: expect.stringMatching(why) })
   const { code, stdout, stderr } = await run(`${list.split(' ')[0]} ${change}`)
   expect([code, stdout + stderr]).toEqual([1, expect.stringMatching(why)])

@@ -79,18 +79,18 @@ test.each([
   ['--describe --entity-type odd', 'Invalid entity type odd'],
   ['--alter --user eve --add-config retention.ms=1', 'Invalid config names: retention.ms'],
   ['--alter --user eve --add-config consumer_byte_rate=much', 'Cannot parse quota'],
-  ['--alter --user-defaults --add-config SCRAM-SHA-256=[password=x]', 'belong to one user'],
+  ['--alter --user-defaults --add-config SCRAM-SHA-256=[password=x]', 'require a single user'],
   ['--alter --user eve --add-config SCRAM-SHA-256=[iterations=9,password=x]', '4096 to 16384'],
   ['--alter --user eve --add-config SCRAM-SHA-256=[password=x],request_percentage=1', 'both'],
   ['--alter --group g --add-config x=1', 'Unknown group config name: x'],
-  ['--describe --broker-logger 1', 'Settings of broker-loggers are not supported'],
-])('kafka-configs %s is refused', async (line, message) => {
+  ['--describe --broker-logger 1', 'Configs for broker-loggers are not supported'],
+])('kafka-configs %s is rejected', async (line, message) => {
   const { code, stdout, stderr } = await configs(line)
   expect([code, stdout]).toEqual([1, ''])
   expect(stderr).toContain(message)
 })
 
-test('a group has settings of its own, before it exists', async () => {
+test('a group can have configs before it exists', async () => {
   const shown = async (line: string): Promise<string> => (await configs(line)).stdout
   expect(await shown('--describe --group jobs')).toBe(
     "The group 'jobs' doesn't exist and doesn't have dynamic config.\n",
@@ -159,7 +159,7 @@ test.each([
   ['--topic nosuch', 'Error occurred: Could not match any topic-partitions'],
   ['--topic orders --time soon', 'Error occurred: Malformed time argument soon.'],
   ['--topic a --topic-partitions a:1', '--topic-partitions cannot be used with --topic'],
-])('kafka-get-offsets %s is refused', async (line, message) => {
+])('kafka-get-offsets %s is rejected', async (line, message) => {
   const { code, stderr } = await script('kafka-get-offsets.sh', line)
   expect(code).toBe(1)
   expect(stderr).toContain(message)

@@ -53,7 +53,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     expect(keys.stdout).toBe('k;;NIL;k2;')
   })
 
-  test('a line without its separator ends the producer with 1, after the lines before it', async () => {
+  test('the producer exits with 1 on a line without a separator, after sending the earlier lines', async () => {
     const how = ['--topic', 'halves', ...properties('reader-property', 'parse.key=true')]
     const outcome = await produce(how, 'a\tb\ncd\n')
     expect(outcome).toMatchObject({
@@ -66,7 +66,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     expect(read.stderr).toMatch(/Processed a total of 1 messages\n$/)
   })
 
-  test('auto.offset.reset goes back by a duration, and nothing unknown means latest', async () => {
+  test('auto.offset.reset supports by_duration, and rejects unknown values', async () => {
     await cluster.createTopic({ name: 'aged', partitions: 1 })
     const timestampMs = Date.now() - 7_200_000
     await withClient({ bootstrapServer: cluster.bootstrapServers }, async client => {
@@ -92,7 +92,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
       reset('none', '--group', 'strict'),
     ])
     expect(lastHour.stdout).toBe('Epoch:0\tnew\n')
-    expect(lastHour.stderr).toContain('Without effect here: print.keys.')
+    expect(lastHour.stderr).toContain('Ignoring unsupported properties: print.keys.')
     expect(mistyped).toMatchObject({ code: 1, stderr: expect.stringContaining('not "EARLIEST"') })
     expect(none).toMatchObject({ code: 1, stderr: expect.stringContaining('no reset policy') })
   })
@@ -114,7 +114,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     })
   })
 
-  test('a group goes on where it ended, and one partition is read from any offset', async () => {
+  test('a group resumes at its committed offset, and a partition can be read from any offset', async () => {
     await produce(['--topic', 'numbers', '--compression-codec'], '0\n1\n2\n3\n')
     const asGroup = ['--topic', 'numbers', '--group', 'readers', '--from-beginning']
     expect((await consume(...asGroup, '--max-messages', '3')).stdout).toBe('0\n1\n2\n')
@@ -130,7 +130,8 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     const requests = vi.spyOn(cluster.node(1), 'handle')
     const named = ['--consumer-property', 'client.id=waiting-consumer']
     const waiting = startTrimaran(['script', 'kafka-console-consumer', ...topic, ...named])
-    // A topic that exists at the consumer's first search is read from its end, so wait until the search repeats.
+    // A topic that exists at the consumer's first search is read from its end, so wait until the
+    // search repeats.
     const sent = () =>
       requests.mock.calls
         .flat()
@@ -148,7 +149,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     })
   })
 
-  test('a record that cannot be printed ends the consumer with 1, unless it may be skipped', async () => {
+  test('the consumer exits with 1 on a record that cannot be formatted, unless told to skip it', async () => {
     await produce(['--topic', 'texts'], '12345678\nshort\n')
     const long = 'value.deserializer=org.apache.kafka.common.serialization.LongDeserializer'
     const how = ['--topic', 'texts', '--from-beginning', '--property', long, '--max-messages', '2']
@@ -187,7 +188,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     expect(await consume('--topic', 'no/name')).toMatchObject({ code: 1 })
   }, 40_000)
 
-  test('settings come from files as well, and the command line has the last word', async () => {
+  test('properties are also read from files, and the command line takes precedence', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'trimaran-scripts-'))
     const file = join(directory, 'reader.properties')
     writeFileSync(file, 'parse.key=true\nkey.separator=:\n')

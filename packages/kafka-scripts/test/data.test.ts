@@ -35,7 +35,7 @@ const events = (stdout: string): object[] =>
       return event
     })
 
-test('the verifiable tools say what they wrote, read and committed', async () => {
+test('the verifiable tools report what they produced, consumed and committed', async () => {
   const limits = ['--topic', 'verified', '--max-messages', '2']
   const wrote = await script('kafka-verifiable-producer', ...limits, '--value-prefix', '7')
   const about = { key: null, topic: 'verified', partition: 0 }
@@ -69,7 +69,7 @@ test('the performance tools print the formats that scripts parse', async () => {
   const settings = ['--producer-props', 'acks=1', 'linger.ms=5', 'buffer.memory=1000000']
   const size = ['--num-records', '2000', '--record-size', '100', '--throughput', '-1']
   const wrote = await script('kafka-producer-perf-test', '--topic', 'load', ...size, ...settings)
-  expect(wrote.stderr).toContain('Without effect here: buffer.memory.')
+  expect(wrote.stderr).toContain('Ignoring unsupported properties: buffer.memory.')
   expect(wrote.stdout).toMatch(
     /^2000 records sent, [\d.]+ records\/sec \([\d.]+ MB\/sec\), [\d.]+ ms avg latency, [\d.]+ ms max latency, \d+ ms 50th, \d+ ms 95th, \d+ ms 99th, \d+ ms 99\.9th\.\n$/,
   )
@@ -91,7 +91,7 @@ test('the performance tools print the formats that scripts parse', async () => {
   )
 })
 
-test('what is copied to another cluster keeps key, headers and time, and a copier that ended in order repeats nothing', async () => {
+test('what is copied to another cluster keeps key, headers and time, and a graceful restart creates no duplicates', async () => {
   await using target = await startCluster({ nodes: 1 })
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-mirror-'))
   const file = (name: string, ...lines: readonly string[]): string => {
@@ -150,7 +150,7 @@ test('what is copied to another cluster keeps key, headers and time, and a copie
   }
 }, 60_000)
 
-test('a console consumer that stays is found among the groups', async () => {
+test('a long-running console consumer is listed as a group', async () => {
   const consumer = start('kafka-console-consumer', ['--topic', 'turns'])
   const groups = async (): Promise<string> =>
     (await script('kafka-consumer-groups', '--list')).stdout
@@ -228,7 +228,7 @@ describe('records of internal topics', () => {
   })
 })
 
-test('times are written as the format of Java says', () => {
+test('times follow the Java date format', () => {
   const atMs = new Date(2024, 4, 1, 2, 3, 4, 5).getTime()
   expect(dateText(atMs)).toBe('2024-05-01 02:03:04:005')
   expect(dateText(atMs, 'dd.MM.yy H:mm')).toBe('01.05.24 2:03')

@@ -29,7 +29,7 @@ const commit = (offset: number): Promise<void> =>
   commitOffsets(client, 'billing', [{ topic: 'orders', partition: 0, offset }], nobody)
 beforeEach(() => commit(40))
 
-test('groups are listed by name, with state and type where they are asked for', async () => {
+test('groups are listed by name, with state and type on request', async () => {
   expect(await groups('--list')).toBe('billing\n')
   expect(await groups('--list', '--state', '--type')).toBe(
     `${'GROUP'.padEnd(25)} ${'TYPE'.padEnd(20)} STATE               \n` +
@@ -126,7 +126,7 @@ test('a shift starts at the committed offset, and an exported file restores the 
   expect(await fetchCommitted(client, 'billing', null)).toEqual(new Map([['orders-0', 30]]))
 })
 
-test('a group or topic that is not there is an error that ends with 0, as with Kafka', async () => {
+test('a missing group or topic prints an error and exits with 0, as in Kafka', async () => {
   expect(await groups('--describe', '--group', 'nosuch')).toBe(
     '\nError: Executing consumer group command failed due to org.apache.kafka.common.errors.GroupIdNotFoundException: Group nosuch not found.\n',
   )
@@ -149,7 +149,7 @@ test.each([
     `Option "[to-earliest]" can't be used with option "[to-latest]"`,
   ],
   ['--list --state odd', "Invalid state list 'odd'. Valid states are: "],
-])('"%s" is refused with 1', async (line, message) => {
+])('"%s" is rejected with exit code 1', async (line, message) => {
   const server = `--bootstrap-server ${cluster.bootstrapServers} ${line}`.trim()
   const outcome = await kafkaScript('kafka-consumer-groups', server.split(' '))
   expect(outcome).toMatchObject({ code: 1, stdout: '' })
@@ -166,7 +166,7 @@ test('an expression is checked without a cluster', async () => {
   expect(await verdictOn('(')).toContain('is invalid: ')
 })
 
-test('times are in UTC unless they say otherwise, and durations those of Java', () => {
+test('times default to UTC, and durations use Java syntax', () => {
   const noonMs = Date.UTC(2026, 0, 31, 12)
   const zones = [
     '12:00:00.000',

@@ -1,4 +1,7 @@
-/** How Kafka's scripts start Java, with a stand-in for it. test-cluster/on-top runs the real programs. */
+/**
+ * How Kafka's scripts start Java, with a stand-in for it. test-cluster/on-top runs the real
+ * programs.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -25,7 +28,9 @@ function withEverything(): void {
     file(`libs/${name}-3.9.1.jar`)
 }
 
-/** Returns the arguments that a daemon got. Only a daemon can be started from within this process. */
+/**
+ * Returns the arguments that a daemon got. Only a daemon can be started from within this process.
+ */
 async function daemon(name: string, script: string, ...args: string[]): Promise<string[]> {
   const { code, stderr } = await kafkaScript(script, ['-daemon', ...args])
   const out = join(home, `logs/${name}.out`)
@@ -34,7 +39,7 @@ async function daemon(name: string, script: string, ...args: string[]): Promise<
   return readFileSync(out, 'utf8').split('\n').slice(0, -2)
 }
 
-/** Returns the command that a script prints in the place of starting. */
+/** Returns the install command that a script prints instead of starting. */
 async function advice(script = 'connect-standalone'): Promise<string> {
   const { code, stderr } = await kafkaScript(script, ['worker.properties'])
   expect(code).toBe(1)
@@ -96,7 +101,7 @@ test("the variables of Kafka's scripts choose the Java, its options and the jars
   expect((await kafkaScript('connect-distributed', ['w'])).stderr).toContain('has no bin/java')
 })
 
-test('Java takes the place of the script, with its process id and its exit code', async () => {
+test('Java replaces the script process, keeping its pid and exit code', async () => {
   withEverything()
   program('path/java', 'echo "$$ $*"; exit 7')
   const { child, ended } = startTrimaran(['script', 'trogdor.sh', 'agent', '-n', 'node0'])
@@ -167,7 +172,7 @@ test('help and wrong calls need no Java, and write nothing', async () => {
   expect(existsSync(join(home, 'libs'))).toBe(false)
 })
 
-test('kafka-run-class tells classes with the same last name apart', async () => {
+test('kafka-run-class distinguishes classes with the same simple name', async () => {
   withEverything()
   const old = await kafkaScript('kafka-run-class', [
     '-name',

@@ -9,7 +9,7 @@ import { scratchDirectory, sharedCluster } from '../../cli/test/support/fixtures
 import { fill, kafkaScript } from './support/kafka-script.ts'
 import { trimaran } from '../../cli/test/support/local-cli.ts'
 
-/** A script does what its command line and its files say: no more, and nothing else. */
+/** A script does exactly what its command line and input files specify. */
 
 const { cluster, client, script } = await sharedCluster(1)
 const directory = scratchDirectory()
@@ -41,11 +41,19 @@ describe('options', () => {
     ],
     ['kafka-topics', '--delete --topic x --topic orders', 'multiple arguments for option topic'],
     ['kafka-consumer-groups', '--delete --group kept --topic orders', `"[topic]" can't be used`],
-    ['kafka-configs', '--alter --entity-type brokers --entity-name= --add-config a=1', 'is empty'],
-    ['kafka-streams-application-reset', '--application-id a --internal-topics=', 'names no topic'],
+    [
+      'kafka-configs',
+      '--alter --entity-type brokers --entity-name= --add-config a=1',
+      'must not be empty',
+    ],
+    [
+      'kafka-streams-application-reset',
+      '--application-id a --internal-topics=',
+      'must list at least one topic',
+    ],
     ['kafka-acls', '--list --add', 'exactly one action'],
     ['kafka-topics', '--describe --topic missing --under-replicated-partitions', 'does not exist'],
-  ])('%s %s is refused', async (name, line, words) => {
+  ])('%s %s is rejected', async (name, line, words) => {
     await commit('kept')
     const { code, stderr } = await script(name, line)
     expect([code, stderr]).toEqual([1, expect.stringContaining(words)])
@@ -54,9 +62,15 @@ describe('options', () => {
 
   test.each([
     ['--list --topic orders --topic-id x', '--topic-id has no effect with --list.'],
-    ['--list --topic orders --force', '--force has no effect. Nothing is asked.'],
-    ['--list --topic orders payments', '"payments" belongs to no option, and has no effect.'],
-  ])('%s is done, with a notice', async (line, notice) => {
+    [
+      '--list --topic orders --force',
+      '--force has no effect. This script never prompts for confirmation.',
+    ],
+    [
+      '--list --topic orders payments',
+      '"payments" is not the value of any option and has no effect.',
+    ],
+  ])('%s succeeds with a notice', async (line, notice) => {
     const outcome = { code: 0, stdout: 'orders\n', stderr: `notice: ${notice}\n` }
     expect(await script('kafka-topics', line)).toEqual(outcome)
   })
@@ -75,7 +89,7 @@ describe('options', () => {
     const list = (text: string) =>
       script('kafka-topics', `--list --command-config ${saved('client.properties', text)}`)
     expect((await list('security.protocol=plaintext \n')).code).toBe(0)
-    expect((await list('security.protocol=ssl\n')).stderr).toContain('does not speak TLS')
+    expect((await list('security.protocol=ssl\n')).stderr).toContain('does not use TLS')
     const typed = '--topic orders --consumer-property security.protocol=SASL_PLAINTEXT'
     expect((await script('kafka-console-consumer', typed)).stderr).toContain('sasl.mechanism')
   })
@@ -138,16 +152,19 @@ describe('a file of offsets', () => {
   })
 
   test.each([
-    ['a,0,"1,200"\na,1,3', 'f, line 1: the offset "1,200" is not a whole number'],
-    ['a,1,3\r\na,0,1,200', 'f, line 2: "a,0,1,200" is not topic,partition,offset, as line 1 is.'],
+    ['a,0,"1,200"\na,1,3', 'f, line 1: the offset "1,200" is not an integer'],
+    [
+      'a,1,3\r\na,0,1,200',
+      'f, line 2: "a,0,1,200" is not topic,partition,offset (the format of line 1).',
+    ],
     ['a,0,1,200\ra,1,3', 'f, line 2: "a,1,3" is not group,topic,partition,offset'],
-    ['a;0;1.2E+3', 'the offset "1.2E+3" is not a whole number'],
-    ['a,0,1\n\na,0,2', 'f, line 3: a-0 is in line 1 too.'],
-  ])('is refused as a whole: %j', (text, message) => {
+    ['a;0;1.2E+3', 'the offset "1.2E+3" is not an integer'],
+    ['a,0,1\n\na,0,2', 'f, line 3: a-0 already appears in line 1.'],
+  ])('is rejected entirely: %j', (text, message) => {
     expect(() => parseOffsetsFile(text, 'f')).toThrow(message)
   })
 
-  test('gives back the names that were exported', async () => {
+  test('round-trips exported names', async () => {
     const names = ['g,1', 'say"g"\n\u001b[2J']
     for (const name of names) await commit(name)
     const reset = `--reset-offsets --group ${names.join(' --group ')} --execute`
@@ -164,7 +181,7 @@ describe('a file of offsets', () => {
     const { code, stderr } = await groups(
       `--reset-offsets --all-groups --from-file ${file} --execute`,
     )
-    expect([code, stderr]).toEqual([1, expect.stringContaining('names no groups')])
+    expect([code, stderr]).toEqual([1, expect.stringContaining('has no group column')])
   })
 })
 
@@ -172,14 +189,14 @@ test.each([
   ['{"topics":["orders"]}', 'topics[0] has no topic'],
   ['{"topic":[]}', 'it has no list "topics"'],
   ['orders', 'JSON'],
-])('a wrong file of topics to move is named, with the right form: %s', async (text, why) => {
+])('an invalid topics-to-move file is reported with the expected format: %s', async (text, why) => {
   const file = saved('move.json', text)
   const line = `--generate --broker-list 1 --topics-to-move-json-file ${file}`
   const { stdout } = await script('kafka-reassign-partitions', line)
   for (const part of [file, why, '"topics":[{"topic":"orders"}]']) expect(stdout).toContain(part)
 })
 
-describe('a pattern of Java', () => {
+describe('a Java regular expression', () => {
   const names = ['a.1', 'ab1', 'a-b', 'A_B']
   test.each([
     [String.raw`\Qa.1\E`, 'a.1'],
@@ -196,12 +213,12 @@ describe('a pattern of Java', () => {
   })
 
   test.each(['a)|(b', '[a', 'a{1,2}', String.raw`\p{Nothing}`, String.raw`\Ga`, 'a*+'])(
-    '%s is refused',
+    '%s is rejected',
     text => expect(() => topicPattern(text)).toThrow('is an invalid regex.'),
   )
 })
 
-test('a name that a client has chosen reaches the terminal as text', async () => {
+test('control characters in client-chosen names are escaped', async () => {
   const name = 'x\u001b[2J\ny'
   await commit(name)
   await kafkaScript('kafka-transactions', [
@@ -224,7 +241,7 @@ test('a name that a client has chosen reaches the terminal as text', async () =>
   }
 })
 
-test('a written script finds another Node or installation, and never asks npm', async () => {
+test('a script wrapper falls back to another Node or installation, and never runs npm', async () => {
   const project = join(directory, "it's a $project")
   const file = join(project, 'scripts/kafka-topics.sh')
   await trimaran('scripts', join(project, 'scripts'))

@@ -44,7 +44,7 @@ describe('options of scripts', () => {
     expect(options.rest).toEqual(['rest'])
   })
 
-  test('may do without a value where Kafka lets them', () => {
+  test('may omit their value where Kafka allows it', () => {
     expect(parse('--compression-codec --list').all('compression-codec')).toEqual([])
     expect(parse('--compression-codec lz4').one('compression-codec')).toBe('lz4')
   })
@@ -54,11 +54,11 @@ describe('options of scripts', () => {
     ['--topic', 'Option topic requires an argument'],
     ['--topic --list', 'Option topic requires an argument'],
     ['--t x', '--t may be --topic, --topic-id, --time'],
-  ])('are refused in words: %s', (line, words) => {
+  ])('are rejected with a clear message: %s', (line, words) => {
     expect(() => parse(line)).toThrow(words)
   })
 
-  test('come back as they were given, whatever their values are', () => {
+  test('round-trip with any values', () => {
     const value = fc.string().filter(text => !/^--?[A-Za-z]/.test(text))
     fc.assert(
       fc.property(value, fc.array(value), fc.boolean(), (topic, configs, isAttached) => {

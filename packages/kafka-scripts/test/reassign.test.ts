@@ -4,7 +4,9 @@ import { beforeAll, expect, test } from 'vitest'
 import { trimaran, type Outcome } from '../../cli/test/support/local-cli.ts'
 import { sharedCluster, scratchDirectory } from '../../cli/test/support/fixtures.ts'
 
-/** These tests expect what kafka-reassign-partitions of Kafka 4.3.1 prints about the same cluster. */
+/**
+ * These tests expect what kafka-reassign-partitions of Kafka 4.3.1 prints about the same cluster.
+ */
 
 const { cluster, script: run } = await sharedCluster(3)
 const directory = scratchDirectory()
@@ -25,7 +27,7 @@ const planFor = (topic: string, ...replicas: readonly (readonly number[])[]): st
     partitions: replicas.map((ids, partition) => ({ topic, partition, replicas: ids })),
   })}`
 
-test('a plan is proposed, with the present one before it', async () => {
+test('a plan is proposed, after the current assignment', async () => {
   const topics = file({ topics: [{ topic: 'orders' }], version: 1 })
   const generate = `--generate --topics-to-move-json-file ${topics}`
   const { code, stdout } = await reassign(`${generate} --broker-list 1,3`)
@@ -39,7 +41,7 @@ test('a plan is proposed, with the present one before it', async () => {
   for (const { replicas } of partitions) expect(replicas.toSorted()).toEqual([1, 3])
 })
 
-test('a plan is carried out, and throttles are cleared at the end', async () => {
+test('a plan is executed, and throttles are cleared at the end', async () => {
   const plan = planFor('orders', [3, 2], [1, 2, 3])
   const { code, stdout, stderr } = await reassign(`--execute ${plan} --throttle 1000000`)
   expect(code).toBe(0)
@@ -123,7 +125,7 @@ test('partitions of a dead node are reported without waiting', async () => {
 test.each([
   ['nosuch', [[1]], 'Unable to find partition'],
   ['orders', [[9]], 'Unknown broker id 9'],
-])('a plan for %s on %j is refused on stdout', async (topic, replicas, message) => {
+])('a plan for %s on %j is rejected on stdout', async (topic, replicas, message) => {
   const { code, stdout } = await reassign(`--execute ${planFor(topic, ...replicas)}`)
   expect(code).toBe(1)
   expect(stdout).toContain(message)
@@ -132,6 +134,6 @@ test.each([
 test.each([
   ['--execute --list', 'Command must include exactly one action'],
   ['--verify', 'Missing required argument "[reassignment-json-file]"'],
-])('%s is refused', async (line, message) => {
+])('%s is rejected', async (line, message) => {
   expect((await reassign(line)).stderr).toContain(message)
 })

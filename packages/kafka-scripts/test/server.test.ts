@@ -46,7 +46,7 @@ afterAll(async () => {
 })
 
 describe('scripts for nodes', () => {
-  test('three brokers that name the same ZooKeeper are one cluster, started at once or again', async () => {
+  test('three brokers with the same zookeeper.connect form one cluster, when started together or restarted', async () => {
     const start = (...ids: readonly number[]): Promise<readonly Outcome[]> =>
       Promise.all(ids.map(id => script('kafka-server-start.sh', '-daemon', settingsFile(id))))
     onTestFinished(() => script('kafka-server-stop.sh'), 60_000)
@@ -97,7 +97,7 @@ describe('scripts for nodes', () => {
     return replicas.filter(({ role }) => role !== 'observer').map(({ id }) => id)
   }
 
-  test('a daemon that cannot start says why at the terminal', async () => {
+  test('a daemon that fails to start prints the reason to the terminal', async () => {
     const blocker = createServer().listen(portOf(5), '0.0.0.0')
     writeFileSync(
       join(home, 'taken.properties'),
@@ -114,7 +114,7 @@ describe('scripts for nodes', () => {
     [[], 'USAGE: kafka-server-start.sh'],
     [['none.properties'], 'none.properties cannot be read'],
     [['config/server.properties', '--bogus'], 'bogus is not a recognized option'],
-  ])('a start with %j is refused', async (args, words) => {
+  ])('a start with %j is rejected', async (args, words) => {
     const { code, stderr } = await script('kafka-server-start.sh', ...args)
     expect(code).toBe(1)
     expect(stderr).toContain(words)
@@ -149,7 +149,7 @@ describe('scripts for nodes', () => {
     expect(help.stdout).toContain('--replication-factor')
     const unknown = await script('kafka-run-class.sh', 'com.example.Main')
     expect(unknown.code).toBe(1)
-    expect(unknown.stderr).toContain('com.example.Main is Java')
+    expect(unknown.stderr).toContain('Cannot run com.example.Main')
   })
 
   test('settings for several machines get a notice on how to join them', () => {

@@ -49,7 +49,7 @@ test.each([
   ['--alter --topic taken --partitions 1', 'Topic already has 1 partition(s).', ''],
   ['--delete --topic nosuch', "Topic 'nosuch' does not exist as expected", ''],
   ['--describe --topic nosuch', "Topic 'nosuch' does not exist as expected", ''],
-])('%s says why it fails', async (line, message, exception) => {
+])('%s reports why it fails', async (line, message, exception) => {
   await topics('--create --topic taken --if-not-exists')
   const { code, stdout, stderr } = await topics(line)
   expect(code).toBe(1)
@@ -65,7 +65,7 @@ test.each([
     '--create --topic a --partitions 1 --replica-assignment 1:2',
     `Option "[replica-assignment]" can't be used with option "[partitions]"`,
   ],
-])('%s is refused', async (line, message) => {
+])('%s is rejected', async (line, message) => {
   expect(await topics(line)).toMatchObject({ code: 1, stdout: '' })
   expect((await topics(line)).stderr).toContain(message)
 })
@@ -87,7 +87,7 @@ test('topics are found by expressions as Java reads them', async () => {
   expect((await topics('--list --topic (')).stdout).toContain('( is an invalid regex.')
 })
 
-test('every broker says which requests it serves', async () => {
+test('the API versions of every broker are listed', async () => {
   const args = ['--bootstrap-server', cluster.bootstrapServers]
   const { code, stdout } = await kafkaScript('kafka-broker-api-versions.sh', args)
   expect(code).toBe(0)
@@ -103,7 +103,7 @@ test('every broker says which requests it serves', async () => {
   expect(blocks[2]).toContain('\n\tWriteTxnMarkers(27): ')
 })
 
-test('a broker that is not up fails a health check at once, and is waited for by others', async () => {
+test('a broker that is down fails a health check immediately, while other scripts wait for it', async () => {
   const port = await closedPort()
   const args = ['--bootstrap-server', `127.0.0.1:${port}`]
   const check = await kafkaScript('kafka-broker-api-versions.sh', args)

@@ -66,7 +66,7 @@ async function readFromZero(host: Partial<ConsumerHost>) {
   return { records, troubles }
 }
 
-test('a reader whose next record is deleted reads on where it is told to', async () => {
+test('a consumer whose next record is deleted resumes at the reset offset', async () => {
   const resetOffset = async (): Promise<number> =>
     (await listOffsets(load.client, topic, [0], earliest)).get(0) ?? -1
   const { records, troubles } = await readFromZero({ resetOffset })
@@ -74,6 +74,6 @@ test('a reader whose next record is deleted reads on where it is told to', async
   expect(troubles).toEqual(['OFFSET_OUT_OF_RANGE'])
 })
 
-test('a reader that is not told where to read on fails, and says where it was', async () => {
+test('a consumer without a reset policy fails and reports its offset', async () => {
   await expect(readFromZero({})).rejects.toThrow('orders-0, offset 0: OFFSET_OUT_OF_RANGE')
 })

@@ -30,7 +30,7 @@ const whole = (batch: PreparedBatch, sequence: number): Uint8Array => {
   return bytes
 }
 
-test('the checksum put together from the bits of the sequence is that of the batch', () => {
+test('the incrementally computed checksum equals that of the full batch', () => {
   const next = random(7)
   const last = 2 ** 31 - 1
   for (const valueBytes of [1, 7, 100, 1024, 65_536]) {
@@ -60,7 +60,7 @@ test('the checksum put together from the bits of the sequence is that of the bat
   }
 })
 
-test('a batch without a producer id has no sequence and a right checksum', () => {
+test('a batch without a producer id has no sequence and a valid checksum', () => {
   const batch = PreparedBatch.of([Buffer.from('a')], 1).by(notIdempotent)
   const bytes = whole(batch, 77)
   expect(verifyBatchCrc(bytes, 0, bytes.length)).toBe(true)
@@ -166,55 +166,59 @@ function answer(version: number, correlationId: number, cutOffBytes: number): Bu
   return Buffer.concat(parts)
 }
 
-test.each([12, 13, 16, 18])('answers to fetches of version %i are read in any pieces', version => {
-  const whole = Buffer.concat([
-    answer(version, 1, 0),
-    answer(version, 2, 5),
-    answer(version, 3, batchOf(14, 9, 50).length - 5),
-  ])
-  const seenIn = (pieces: (at: number) => number): string[] => {
-    const seen: string[] = []
-    const events: FetchEvents = {
-      onPartition: (topic, partition, hw) => seen.push(`${topic} ${partition} hw ${hw}`),
-      onError: (_topic, partition, errorCode) => seen.push(`error ${partition} ${errorCode}`),
-      onBatch: batch => seen.push(`${batch.baseOffset}-${batch.lastOffset} ${batch.recordCount}`),
-      onEnd: (correlationId, errorCode, ms) => seen.push(`end ${correlationId} ${errorCode} ${ms}`),
+test.each([12, 13, 16, 18])(
+  'Fetch responses of version %i are parsed from arbitrary chunks',
+  version => {
+    const whole = Buffer.concat([
+      answer(version, 1, 0),
+      answer(version, 2, 5),
+      answer(version, 3, batchOf(14, 9, 50).length - 5),
+    ])
+    const seenIn = (pieces: (at: number) => number): string[] => {
+      const seen: string[] = []
+      const events: FetchEvents = {
+        onPartition: (topic, partition, hw) => seen.push(`${topic} ${partition} hw ${hw}`),
+        onError: (_topic, partition, errorCode) => seen.push(`error ${partition} ${errorCode}`),
+        onBatch: batch => seen.push(`${batch.baseOffset}-${batch.lastOffset} ${batch.recordCount}`),
+        onEnd: (correlationId, errorCode, ms) =>
+          seen.push(`end ${correlationId} ${errorCode} ${ms}`),
+      }
+      const parser = new FetchParser(version, events)
+      for (let at = 0; at < whole.length;) {
+        const size = Math.min(pieces(at), whole.length - at)
+        parser.push(Buffer.from(whole.subarray(at, at + size)), size)
+        at += size
+      }
+      return seen
     }
-    const parser = new FetchParser(version, events)
-    for (let at = 0; at < whole.length;) {
-      const size = Math.min(pieces(at), whole.length - at)
-      parser.push(Buffer.from(whole.subarray(at, at + size)), size)
-      at += size
-    }
-    return seen
-  }
-  const seen = seenIn(() => whole.length)
-  const name = version < 13 ? 'news' : Buffer.alloc(16, 9).toString('base64url')
-  const rest = [`${name} 1 hw 23`, 'error 2 6']
-  expect(seen).toEqual([
-    `${name} 0 hw 23`,
-    '10-12 3',
-    '13-13 1',
-    '14-22 9',
-    ...rest,
-    'end 1 0 4',
-    `${name} 0 hw 23`,
-    '10-12 3',
-    '13-13 1',
-    ...rest,
-    'end 2 0 4',
-    `${name} 0 hw 23`,
-    '10-12 3',
-    '13-13 1',
-    ...rest,
-    'end 3 0 4',
-  ])
-  for (const size of [1, 2, 3, 7, 61, 100, 1023, 1024, 1025])
-    expect(seenIn(() => size)).toEqual(seen)
-  const next = random(version)
-  for (let round = 0; round < 30; round++)
-    expect(seenIn(() => 1 + Math.floor(next() * 1500))).toEqual(seen)
-})
+    const seen = seenIn(() => whole.length)
+    const name = version < 13 ? 'news' : Buffer.alloc(16, 9).toString('base64url')
+    const rest = [`${name} 1 hw 23`, 'error 2 6']
+    expect(seen).toEqual([
+      `${name} 0 hw 23`,
+      '10-12 3',
+      '13-13 1',
+      '14-22 9',
+      ...rest,
+      'end 1 0 4',
+      `${name} 0 hw 23`,
+      '10-12 3',
+      '13-13 1',
+      ...rest,
+      'end 2 0 4',
+      `${name} 0 hw 23`,
+      '10-12 3',
+      '13-13 1',
+      ...rest,
+      'end 3 0 4',
+    ])
+    for (const size of [1, 2, 3, 7, 61, 100, 1023, 1024, 1025])
+      expect(seenIn(() => size)).toEqual(seen)
+    const next = random(version)
+    for (let round = 0; round < 30; round++)
+      expect(seenIn(() => 1 + Math.floor(next() * 1500))).toEqual(seen)
+  },
+)
 
 test('a batch is reported when its last byte has arrived', () => {
   const bytes = answer(13, 1, 0)
@@ -237,7 +241,7 @@ test('a batch is reported when its last byte has arrived', () => {
   expect(toldAt).toEqual(ends)
 })
 
-test('frames come out whole, however they arrive', () => {
+test('frames are reassembled from arbitrary chunks', () => {
   const frames = [4, 5, 300, 4, 10_000, 17].map((size, at) => {
     const frame = Buffer.alloc(4 + size, at)
     frame.writeInt32BE(size, 0)
@@ -267,21 +271,24 @@ const produce: ProduceOptions = {
 }
 
 test.each<[Partial<ProduceOptions>, RegExp]>([
-  [{ numRecords: undefined as never }, /no end: numRecords or durationMs/],
-  [{ recordSizeBytes: undefined as never }, /recordSizeBytes or payloadFile is needed/],
-  [{ payloadFile: '/nonexistent', recordSizeBytes: undefined as never }, /no file \/nonexistent/],
+  [{ numRecords: undefined as never }, /stop condition: set numRecords or durationMs/],
+  [{ recordSizeBytes: undefined as never }, /recordSizeBytes or payloadFile is required/],
+  [
+    { payloadFile: '/nonexistent', recordSizeBytes: undefined as never },
+    /file \/nonexistent does not exist/,
+  ],
   [{ acks: 1, idempotence: true }, /idempotence needs acks -1/],
-  [{ maxInFlight: 6 }, /5 requests in flight at most/],
+  [{ maxInFlight: 6 }, /at most 5 requests in flight/],
   [{ throughput: 0 }, /throughput must be -1/],
   [{ compression: 'brotli' as never }, /one of none, gzip, snappy, lz4, zstd/],
   [{ workers: 2 }, /2 workers need at least as many producers/],
   [{ batchBytes: 0 }, /batchBytes must be a whole number from 1/],
   [{ bootstrapServers: 'localhost' }, /is not a broker address/],
-])('wrong options of a produce load are refused: %o', (change, text) => {
+])('invalid produce options are rejected: %o', (change, text) => {
   expect(() => checkProduce({ ...produce, ...change })).toThrow(text)
 })
 
-test('wrong options of the other loads are refused', () => {
+test('invalid consume and end-to-end options are rejected', () => {
   const consume = { bootstrapServers: 'localhost:9092', topics: ['t'] }
   expect(() => checkConsume(consume)).toThrow(/numRecords, durationMs or untilEnd/)
   expect(() => checkConsume({ ...consume, untilEnd: true, members: 2 })).toThrow(/need a group/)

@@ -21,6 +21,6 @@ test.each([
   expect(valuesOf(content).map(String)).toEqual(['ä', 'b'])
 })
 
-test('bytes of a payload file that are no text stay as they are', () => {
+test('binary bytes in a payload file are preserved', () => {
   expect(valuesOf(Buffer.of(0, 0xe4, 0xff))).toEqual([Buffer.of(0, 0xe4, 0xff)])
 })

@@ -46,7 +46,7 @@ async function stored(name: string): Promise<number> {
   }
 }
 
-test('so many records are produced as were asked for, by several producers and threads, and read once', async () => {
+test('several producers and threads produce exactly the requested records, which are read once', async () => {
   const name = await topic('counted')
   const seen: Progress[] = []
   const report = await runProduce({
@@ -96,7 +96,7 @@ test.each([
   await expect.poll(() => stored(name)).toBe(3000)
 })
 
-test('lines of a file are taken in turn', async () => {
+test('records cycle through the lines of a payload file', async () => {
   const file = join(scratch, 'lines')
   writeFileSync(file, 'one\ntwo\n\nthree\n')
   const name = await topic('lines', 1)
@@ -145,11 +145,12 @@ test('a stall adds to the latency of every record that was due during it', async
   expect(await stored(name)).toBe(report.totalRecords)
   expect(report.latency.count).toBe(1750)
   expect(report.latency.maxMs).toBeGreaterThan(100)
-  // At least fifty of 1,750 records were due during the stall. All of them count, not only those that were in flight.
+  // At least fifty of 1,750 records were due during the stall. All of them count, not only those
+  // that were in flight.
   expect(report.latency.p99Ms).toBeGreaterThan(25)
 }, 60_000)
 
-test('leaders that die in mid-load cost retries, and no record is stored twice', async () => {
+test('leader failures during a test cause retries but no duplicates', async () => {
   const name = await topic('moved', 6)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
@@ -175,7 +176,7 @@ test('leaders that die in mid-load cost retries, and no record is stored twice',
   expect(await stored(name)).toBe(report.totalRecords)
 }, 60_000)
 
-test('leadership that moves in mid-load costs retries, and no record is stored twice', async () => {
+test('leader changes during a test cause retries but no duplicates', async () => {
   const name = await topic('handed', 6)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
@@ -209,7 +210,7 @@ test('a group of three forms and reads everything once', async () => {
   expect(again.records).toBe(0)
 }, 60_000)
 
-test('a consumer stops after so many records', async () => {
+test('a consumer stops after the requested number of records', async () => {
   const name = await topic('many')
   await runProduce({ ...into(name), numRecords: 5000 })
   const report = await runConsume({
@@ -233,7 +234,7 @@ test('an end-to-end load reports both latencies', async () => {
   expect(report.endToEnd.maxMs).toBeLessThan(5000)
 })
 
-test('an aborted load ends at once, tells what it has done, and leaves nothing behind', async () => {
+test('an aborted test stops immediately, reports its results and leaks no resources', async () => {
   const name = await topic('aborted')
   const before = process.getActiveResourcesInfo().filter(each => each === 'MessagePort').length
   const loads = [

@@ -12,10 +12,10 @@ import {
 } from '@trimaran/protocol'
 import { onTestFinished } from 'vitest'
 
-/** Returns fields of the answer, by the name of the api. */
+/** Handlers that return response fields, by API name. */
 export type Answers = Record<string, (body: any, socket: Socket) => object | Promise<object>>
 
-/** Starts a broker that says what no real one would, and notes what it is asked. It answers one request at a time. */
+/** Starts a mock broker with scripted responses. It records requests and handles one at a time. */
 export async function standInBroker(answers: Answers = {}, tls?: TlsOptions) {
   const heard: { name: string; body: any; atMs: number }[] = []
   const sockets: Socket[] = []

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 export const testdata = join(import.meta.dirname, '../../testdata')
 const answersPath = join(testdata, 'kafka-dump-log-4.3.1.txt')
 
-/** What Apache's tool says when it is run in `testdata` with these arguments. */
+/** The output of Apache's tool when run in `testdata` with these arguments. */
 export interface ApacheAnswer {
   readonly command: string
   readonly stdout: string
@@ -12,7 +12,10 @@ export interface ApacheAnswer {
   readonly exitCode: number
 }
 
-/** Writes one block for each command: its arguments, standard output, standard error behind `!`, and the exit code. */
+/**
+ * Writes one block per command: arguments, standard output, standard error prefixed with `!`, and
+ * the exit code.
+ */
 export function formatAnswers(responses: readonly ApacheAnswer[]): string {
   return responses
     .map(({ command, stdout, stderr, exitCode }) => {

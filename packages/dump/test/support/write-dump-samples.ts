@@ -1,12 +1,12 @@
 /**
- * Writes the files that the tests of `dump-log` read, and what Apache's own tool says of them; SCRIPT runs it as
- * `SCRIPT tool kafka-dump-log ARGS`:
+ * Writes the files that the tests of `dump-log` read, and what Apache's own tool says of them;
+ * SCRIPT runs it as `SCRIPT tool kafka-dump-log ARGS`:
  *
- *   TRIMARAN_APACHE_KAFKA=SCRIPT node packages/cli/test/support/write-dump-samples.ts
+ *   TRIMARAN_APACHE_KAFKA=SCRIPT node packages/dump/test/support/write-dump-samples.ts
  *
- * The files are committed, since other versions of the codecs compress the same records to other bytes. The files of
- * Kafka's internal topics in `testdata/dump-of-kafka` are from a node of Kafka 4.3.1, with its first batch of each
- * kind.
+ * The files are committed, since other versions of the codecs compress the same records to other
+ * bytes. The files of Kafka's internal topics in `testdata/dump-of-kafka` are from a node of Kafka
+ * 4.3.1, with its first batch of each kind.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -91,7 +91,10 @@ function writeOrders(log: PartitionLog): void {
   }
 }
 
-/** Writes offsets with gaps, tombstones with a time at which they may go, and an empty batch that keeps the end. */
+/**
+ * Writes offset gaps, tombstones with a delete horizon, and an empty batch that preserves the end
+ * offset.
+ */
 function writeCompacted(log: PartitionLog): void {
   for (let number = 0; number < 12; number++) {
     const records = sales(4, startMs + number * 100)

@@ -13,7 +13,7 @@ export function parsed(line: string): { command: string[]; options: Map<string, 
   }
 }
 
-/** How an option is given, by the sign after its name: twice, with an empty value, with a wrong one, or not at all. */
+/** Variants of an option, by the suffix of its name: repeated, empty, invalid or omitted. */
 export const ways: Readonly<Record<string, (values: Values) => Values | null>> = {
   '+': values => [...values, ...values],
   '=': () => [''],
@@ -23,7 +23,7 @@ export const ways: Readonly<Record<string, (values: Values) => Values | null>> =
 
 const ofCluster = ['bootstrap-server', 'bootstrap-controller', 'command-config']
 
-/** Returns the arguments of an action with one option more, as `topic`, or with one changed, as `topic=`. */
+/** Returns an action's arguments with one option added (`topic`) or changed (`topic=`). */
 export function argumentsOf(tool: Tool, action: string, question: string): string[] {
   const [, name = '', sign = ''] = /^(.*?)([+=?!]?)$/.exec(question) ?? []
   const { command, options } = parsed(action)
@@ -44,6 +44,6 @@ export function argumentsOf(tool: Tool, action: string, question: string): strin
     : [...words(true), ...command, ...words(false)]
 }
 
-/** Some tools end with 0 after they have printed that they failed. */
+/** Some tools exit with 0 after printing an error. */
 export const verdictOf = (code: number, printed: string): 'done' | 'refused' =>
   code === 0 && !/^Error:/m.test(printed) ? 'done' : 'refused'

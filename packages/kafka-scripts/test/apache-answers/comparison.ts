@@ -21,7 +21,10 @@ const answers = new Map(
     }),
 )
 
-/** Declares the tests that the quick scripts, or the slow ones, do or refuse what Apache's tools do or refuse. */
+/**
+ * Declares tests that the fast or slow scripts accept and reject the same command lines as Apache's
+ * tools.
+ */
 export async function compareWithApache({ isSlow }: { readonly isSlow: boolean }): Promise<void> {
   const setting = await startSetting(
     scratchDirectory(),
@@ -53,7 +56,7 @@ function declareTests(
   })
 
   test.each(tool.actions.map(action => [[action].flat()[0], action]))(
-    '%s is done or refused as by Kafka, beside each option',
+    '%s is accepted or rejected as by Kafka, with each option',
     async (line, action) => {
       const wrong: string[] = []
       // The order is that of the recording, since some lines change the cluster.

@@ -48,7 +48,7 @@ async function answersOf(name: string, tool: Tool): Promise<string[]> {
       answers[verdict].push(option)
       const signs = own.has(option) ? ['!'] : []
       const isOfAll = option === 'bootstrap-server' || option === 'command-config'
-      // The address is never wrong: a tool would look for another cluster.
+      // Never use an invalid address, since the tool would connect to another cluster.
       if (verdict === 'done' && values.length > 0 && (at === 0 || !isOfAll))
         signs.push(...(option === 'bootstrap-server' ? '+' : '+=?'))
       for (const question of signs.map(sign => option + sign)) {

@@ -35,8 +35,8 @@ const preparations = [
 ]
 
 /**
- * Starts the node that both Apache's tools and ours are run against, so that any difference is one of the tools.
- * `run` carries out the command lines that prepare it.
+ * Starts the node that both Apache's tools and ours run against, so that any difference comes from
+ * the tools. `run` executes the setup command lines.
  */
 export async function startSetting(directory: string, run = runScript) {
   const config = {

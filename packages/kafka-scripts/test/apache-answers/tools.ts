@@ -1,20 +1,23 @@
 /**
- * The scripts whose options are compared with Apache's. In a value, `%` is a number that no other command line has, and
- * `@name` a file or another thing that `setting.ts` makes.
+ * The scripts whose options are compared with Apache's. In a value, `%` is a unique number, and
+ * `@name` is a file or other fixture that `setting.ts` creates.
  */
 export interface Tool {
   readonly mainClass: string
-  /** Every option of Kafka 4.3.1, with a value that is right. */
+  /** Every option of Kafka 4.3.1, with a valid value. */
   readonly options: string
   /** Options of other releases or of our own, which Kafka 4.3.1 does not know. */
   readonly others?: string
-  /** A command line for each action, after the address of the cluster. A second line prepares for the first. */
+  /**
+   * A command line for each action, without the cluster address. An optional second line is its
+   * setup.
+   */
   readonly actions: readonly (string | readonly [line: string, before: string])[]
-  /** Apache's tool wants the options of the cluster after the command's word. */
+  /** Apache's tool requires the connection options after the subcommand. */
   readonly isCommandFirst?: boolean
-  /** Questions after which a tool would rightly run for ever. */
+  /** Option variants with which the tool would run indefinitely. */
   readonly endless?: string
-  /** The script starts threads or joins groups, so it is compared in the campaign. */
+  /** The script starts threads or joins groups, so it is compared in the extended tests. */
   readonly isSlow?: boolean
 }
 

@@ -3,7 +3,10 @@ import { Producer, type ClusterClient } from '@trimaran/client'
 import { runScript } from '../../src/run.ts'
 import type { Outcome } from '../../../cli/test/support/local-cli.ts'
 
-/** Runs one of Kafka's scripts within this process, which is quicker than a new one. Only one may run at a time. */
+/**
+ * Runs one of Kafka's scripts within this process, which is quicker than a new one. Only one may
+ * run at a time.
+ */
 export async function kafkaScript(name: string, args: readonly string[]): Promise<Outcome> {
   const texts = { stdout: '', stderr: '' }
   const spies = (['stdout', 'stderr'] as const).map(stream =>
