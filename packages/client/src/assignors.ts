@@ -7,19 +7,19 @@ export interface Subscriber {
   readonly owned: readonly Partition[]
 }
 
-type Shares = Map<string, Partition[]>
-type Assignor = (members: readonly Subscriber[], partitions: readonly Partition[]) => Shares
+type Assignments = Map<string, Partition[]>
+type Assignor = (members: readonly Subscriber[], partitions: readonly Partition[]) => Assignments
 
-const noShares = (members: readonly Subscriber[]): Shares =>
+const emptyAssignments = (members: readonly Subscriber[]): Assignments =>
   new Map(members.map(({ memberId }) => [memberId, []]))
-const takersOf = (members: readonly Subscriber[], topic: string): Subscriber[] =>
+const subscribersOf = (members: readonly Subscriber[], topic: string): Subscriber[] =>
   members.filter(({ topics }) => topics.includes(topic))
 
 /** Assigns contiguous ranges of each topic. The first members get the remainder. */
 const range: Assignor = (members, partitions) => {
-  const shares = noShares(members)
+  const shares = emptyAssignments(members)
   for (const [topic, left] of Map.groupBy(partitions, each => each.topic)) {
-    const takers = takersOf(members, topic)
+    const takers = subscribersOf(members, topic)
     for (const [at, { memberId }] of takers.entries())
       shares.get(memberId)?.push(...left.splice(0, Math.ceil(left.length / (takers.length - at))))
   }
@@ -27,7 +27,7 @@ const range: Assignor = (members, partitions) => {
 }
 
 const roundrobin: Assignor = (members, partitions) => {
-  const shares = noShares(members)
+  const shares = emptyAssignments(members)
   let turn = 0
   for (const partition of partitions) {
     while (!members[turn % members.length]?.topics.includes(partition.topic)) turn++
@@ -38,10 +38,10 @@ const roundrobin: Assignor = (members, partitions) => {
 
 /** Members keep their partitions, unless one has at least two more than another eligible member. */
 const sticky: Assignor = (members, partitions) => {
-  const shares = noShares(members)
+  const shares = emptyAssignments(members)
   const shareOf = ({ memberId }: Subscriber): Partition[] => shares.get(memberId) ?? []
-  const poorest = (topic: string): Partition[] =>
-    takersOf(members, topic)
+  const leastLoaded = (topic: string): Partition[] =>
+    subscribersOf(members, topic)
       .map(shareOf)
       .reduce((least, share) => (share.length < least.length ? share : least))
   const free = new Map(partitions.map(each => [nameOf(each), each]))
@@ -50,13 +50,13 @@ const sticky: Assignor = (members, partitions) => {
       if (member.topics.includes(each.topic) && free.delete(nameOf(each)))
         shareOf(member).push(each)
   }
-  for (const each of free.values()) poorest(each.topic).push(each)
+  for (const each of free.values()) leastLoaded(each.topic).push(each)
   for (let hasMoved = true; hasMoved;) {
     hasMoved = false
     for (const share of shares.values()) {
       // Search from the end, so that newly assigned partitions move before previously owned ones.
-      const at = share.findLastIndex(({ topic }) => poorest(topic).length + 1 < share.length)
-      for (const moved of at < 0 ? [] : share.splice(at, 1)) poorest(moved.topic).push(moved)
+      const at = share.findLastIndex(({ topic }) => leastLoaded(topic).length + 1 < share.length)
+      for (const moved of at < 0 ? [] : share.splice(at, 1)) leastLoaded(moved.topic).push(moved)
       hasMoved ||= at >= 0
     }
   }
@@ -94,7 +94,7 @@ export function assign(
 ): ReadonlyMap<string, readonly Partition[]> {
   const partitions = [...counts.keys()]
     .toSorted()
-    .filter(topic => takersOf(members, topic).length > 0)
+    .filter(topic => subscribersOf(members, topic).length > 0)
     .flatMap(topic =>
       Array.from({ length: counts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition })),
     )

@@ -43,7 +43,7 @@ interface SenderOptions extends DeliveryOptions {
   readonly transactional?: { readonly id: string; readonly produceVersionMax: number }
 }
 
-interface Outcome {
+interface BatchResult {
   readonly baseOffset: number
   readonly error: string | null
 }
@@ -51,8 +51,8 @@ interface Outcome {
 const deliveryTimeoutMs = 120_000
 const requestTimeoutMs = 30_000
 const retryPauseMs = 20
-const firstDelayToldMs = 2_000
-const delayToldEveryMs = 10_000
+const firstDelayReportMs = 2_000
+const delayReportIntervalMs = 10_000
 
 /** Sends batches to the partition leaders of one topic, and retries them across leader changes. */
 export class BatchSender {
@@ -79,7 +79,7 @@ export class BatchSender {
     partition: number,
     records: readonly OutgoingRecord[],
     numbers: Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>,
-  ): Promise<Outcome> {
+  ): Promise<BatchResult> {
     const nowMs = Date.now()
     const batch = encodeBatch({
       records: records.map(({ key, value, headers, timestampMs }) => ({
@@ -99,11 +99,11 @@ export class BatchSender {
     return this.#options.requestTimeoutMs ?? requestTimeoutMs
   }
 
-  async #deliver(partition: number, batch: Uint8Array): Promise<Outcome> {
+  async #deliver(partition: number, batch: Uint8Array): Promise<BatchResult> {
     const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs)
     let error = 'no leader was found'
     let failedId = -1
-    let reportMs = performance.now() + firstDelayToldMs
+    let reportMs = performance.now() + firstDelayReportMs
     for (;;) {
       try {
         const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch)
@@ -120,7 +120,7 @@ export class BatchSender {
       }
       if (performance.now() > deadlineMs || this.#client.isClosed) break
       if (performance.now() > reportMs) {
-        reportMs = performance.now() + delayToldEveryMs
+        reportMs = performance.now() + delayReportIntervalMs
         this.#notifyDelay(partition, error)
       }
       await sleep(retryPauseMs)

@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream'
 import type { HostPort } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import { ConnectionError, NotServingError, TurnedAwayError } from './errors.ts'
-import { Greeting, type Versions } from './greeting.ts'
-import { openSocket, tlsRefusalOf } from './open-socket.ts'
+import { ConnectionError, NotServingError, ClosedOnConnectError } from './errors.ts'
+import { Handshake, type Versions } from './greeting.ts'
+import { openSocket, tlsAlertErrorOf } from './open-socket.ts'
 import type { ClientSecurity } from './security.ts'
 
 /** Opens a custom transport for the Kafka protocol to a broker, replacing TCP and TLS. */
@@ -36,7 +36,7 @@ const connectTimeoutMs = 3000
  * Re-authentication gets a longer timeout, because the broker may be busy with this client's
  * requests.
  */
-const reloginTimeoutMs = 30_000
+const reauthTimeoutMs = 30_000
 /**
  * A proxy without a backend closes a connection faster than this; a starting broker holds it
  * longer.
@@ -45,11 +45,11 @@ const heldMinMs = 1000
 /**
  * Re-authenticate after this fraction of the session lifetime, leaving time for in-flight requests.
  */
-const sessionShareUsed = 0.8
+const reauthSessionFraction = 0.8
 /**
  * Brokers reject re-authentication less than a second after the previous authentication (KIP-368).
  */
-const loginGapMs = 1050
+const reauthIntervalMinMs = 1050
 /**
  * From this ApiVersions version on, a throttling broker responds immediately and expects the client
  * to wait. Older brokers delay the response (KIP-219).
@@ -68,10 +68,10 @@ export class Channel {
   #socket: Duplex | null = null
   #versions: Versions = new Map()
   /** Set during a handshake, which receives all incoming bytes. */
-  #greeting: Greeting | null = null
+  #handshake: Handshake | null = null
   #isOpen = false
-  #reloginMs = Infinity
-  #loggedInMs = 0
+  #reauthAtMs = Infinity
+  #authenticatedAtMs = 0
   #throttledUntilMs = 0
   /** The timer that resumes writing. */
   #pause: NodeJS.Timeout | null = null
@@ -120,46 +120,49 @@ export class Channel {
       socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length))
     socket.on('error', error =>
       this.#break(
-        tlsRefusalOf(this.#name, error) ?? new ConnectionError(`${this.#name}: ${error.message}`),
+        tlsAlertErrorOf(this.#name, error) ??
+          new ConnectionError(`${this.#name}: ${error.message}`),
       ),
     )
     socket.on('close', () =>
       this.#break(new ConnectionError(`${this.#name} closed the connection`)),
     )
-    const greeting = this.#greet(timeoutMs)
-    if (readBuffer === undefined || security?.sasl !== undefined) await this.#askVersions(greeting)
-    await this.#logIn(greeting)
+    const handshake = this.#startHandshake(timeoutMs)
+    if (readBuffer === undefined || security?.sasl !== undefined)
+      await this.#requestVersions(handshake)
+    await this.#authenticate(handshake)
     this.#isOpen = true
   }
 
-  #greet(timeoutMs: number): Greeting {
+  #startHandshake(timeoutMs: number): Handshake {
     const { clientId } = this.#options
-    this.#greeting = new Greeting(this.#name, clientId, timeoutMs, parts => this.write(parts))
-    return this.#greeting
+    this.#handshake = new Handshake(this.#name, clientId, timeoutMs, parts => this.write(parts))
+    return this.#handshake
   }
 
-  async #askVersions(greeting: Greeting): Promise<void> {
+  async #requestVersions(handshake: Handshake): Promise<void> {
     const acceptedMs = performance.now()
     try {
-      this.#versions = await greeting.askVersions()
+      this.#versions = await handshake.requestVersions()
     } catch (error) {
       if (!(error instanceof ConnectionError) || this.#socket?.destroyed !== true) throw error
       throw performance.now() - acceptedMs >= heldMinMs
         ? new NotServingError(error.message)
-        : new TurnedAwayError(error.message, this.#options.security?.tls !== undefined)
+        : new ClosedOnConnectError(error.message, this.#options.security?.tls !== undefined)
     }
   }
 
-  async #logIn(greeting: Greeting): Promise<void> {
+  async #authenticate(handshake: Handshake): Promise<void> {
     const { security } = this.#options
     if (security?.sasl !== undefined) {
-      const { logIn } = await import('./sasl/log-in.ts')
-      const lifetimeMs = await logIn(greeting, this.#versions, security.sasl)
-      this.#loggedInMs = performance.now()
-      if (lifetimeMs > 0) this.#reloginMs = this.#loggedInMs + lifetimeMs * sessionShareUsed
+      const { authenticate } = await import('./sasl/log-in.ts')
+      const lifetimeMs = await authenticate(handshake, this.#versions, security.sasl)
+      this.#authenticatedAtMs = performance.now()
+      if (lifetimeMs > 0)
+        this.#reauthAtMs = this.#authenticatedAtMs + lifetimeMs * reauthSessionFraction
     }
-    greeting.end()
-    this.#greeting = null
+    handshake.end()
+    this.#handshake = null
   }
 
   /**
@@ -167,12 +170,13 @@ export class Channel {
    * request is in flight, so the caller must also call this again when `isIdle` becomes true.
    */
   mayWrite(isIdle: boolean): boolean {
-    if (!this.#isOpen || this.#pause !== null || this.#greeting !== null) return false
-    if (this.#reloginMs === Infinity && this.#throttledUntilMs === 0) return true
+    if (!this.#isOpen || this.#pause !== null || this.#handshake !== null) return false
+    if (this.#reauthAtMs === Infinity && this.#throttledUntilMs === 0) return true
     const nowMs = performance.now()
-    const isDue = nowMs >= this.#reloginMs
+    const isDue = nowMs >= this.#reauthAtMs
     const waitMs =
-      Math.max(this.#throttledUntilMs, isDue ? this.#loggedInMs + loginGapMs : 0) - nowMs
+      Math.max(this.#throttledUntilMs, isDue ? this.#authenticatedAtMs + reauthIntervalMinMs : 0) -
+      nowMs
     if (waitMs > 0) {
       this.#pause = setTimeout(() => {
         this.#pause = null
@@ -180,20 +184,20 @@ export class Channel {
       }, Math.ceil(waitMs))
       return false
     }
-    if (isDue && isIdle) this.#logInAgain()
+    if (isDue && isIdle) this.#reauthenticate()
     return !isDue
   }
 
-  #logInAgain(): void {
-    this.#reloginMs = Infinity
-    this.#logIn(this.#greet(reloginTimeoutMs)).then(
+  #reauthenticate(): void {
+    this.#reauthAtMs = Infinity
+    this.#authenticate(this.#startHandshake(reauthTimeoutMs)).then(
       () => {
         // Let the queued requests through even if the session is shorter than authentication takes.
-        this.#reloginMs = Math.max(this.#reloginMs, performance.now() + 10)
+        this.#reauthAtMs = Math.max(this.#reauthAtMs, performance.now() + 10)
         if (this.#isOpen) this.#events.onWritable()
       },
       (error: Error) => {
-        this.#greeting = null
+        this.#handshake = null
         this.#break(error)
       },
     )
@@ -221,7 +225,7 @@ export class Channel {
 
   #receive(bytes: Buffer, end: number): void {
     try {
-      if (this.#greeting !== null) this.#greeting.add(Buffer.from(bytes.subarray(0, end)))
+      if (this.#handshake !== null) this.#handshake.add(Buffer.from(bytes.subarray(0, end)))
       else if (this.#isOpen) this.#events.onBytes(bytes, end)
     } catch (error) {
       this.#break(new ConnectionError(`${this.#name}: ${(error as Error).message}`))
@@ -230,14 +234,14 @@ export class Channel {
 
   #break(error: Error): void {
     const wasOpen = this.#isOpen
-    this.#greeting?.fail(error)
+    this.#handshake?.fail(error)
     this.close()
     if (wasOpen) this.#events.onBroken(error)
   }
 
   close(): void {
     this.#isOpen = false
-    this.#greeting?.fail(new ConnectionError('the client closed the connection'))
+    this.#handshake?.fail(new ConnectionError('the client closed the connection'))
     if (this.#pause !== null) clearTimeout(this.#pause)
     this.#socket?.destroy()
   }

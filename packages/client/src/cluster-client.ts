@@ -23,7 +23,7 @@ import {
   isSecurityError,
   NotServingError,
   RetriableError,
-  TurnedAwayError,
+  ClosedOnConnectError,
 } from './errors.ts'
 import { softwareOf } from './greeting.ts'
 import { outcomeText } from './outcome.ts'
@@ -67,10 +67,10 @@ const retryPauseMs = 50
 const retryTimeoutMs = 30_000
 /** Brokers serve metadata from memory, so one that takes longer is considered unresponsive. */
 const queryTimeoutMs = 3000
-const silenceMs = 3000
+const slowResponseMs = 3000
 /** How long `quickestBroker` waits for a broker before also trying the next one. */
 const headStartMs = 100
-const noBrokerServes =
+const noBrokerReady =
   'No broker is ready yet: a majority of the controllers must be running. If the cluster has other nodes, start them as well.'
 
 /**
@@ -97,7 +97,7 @@ export function parseBootstrap(text: string): HostPort[] {
  * acks=all can block on an unresponsive replica. Metadata queries use a separate connection so that
  * they do not queue behind it.
  */
-type Use = 'questions' | 'data' | 'node'
+type ConnectionPurpose = 'questions' | 'data' | 'node'
 
 /** Discovers brokers, leaders and coordinators, and rediscovers them after a failover. */
 export class ClusterClient {
@@ -110,9 +110,9 @@ export class ClusterClient {
   #quickest: string | null = null
   #isClosed = false
   #isLeaving = false
-  #hasToldSilence = false
+  #hasReportedSlowResponse = false
   /** Until a broker has responded, a closed connection may indicate a wrong security protocol. */
-  #isAnswered = false
+  #hasResponse = false
 
   constructor(options: ClientOptions) {
     this.#options = options
@@ -138,7 +138,7 @@ export class ClusterClient {
     this.#isLeaving = true
   }
 
-  async #open(use: Use, host: string, port: number): Promise<KafkaConnection> {
+  async #open(use: ConnectionPurpose, host: string, port: number): Promise<KafkaConnection> {
     // An operation that outlives `close` must not open a connection, which would keep the process
     // alive.
     if (this.#isClosed) throw new ConnectionError('the client was closed')
@@ -173,7 +173,7 @@ export class ClusterClient {
   /** Connects to any available broker, trying discovered brokers before the bootstrap servers. */
   async anyBroker(): Promise<KafkaConnection> {
     const failures: Error[] = []
-    let turnedAway: readonly [ConnectOptions, TurnedAwayError] | null = null
+    let closedEarly: readonly [ConnectOptions, ClosedOnConnectError] | null = null
     for (const { host, port } of this.#candidates()) {
       try {
         return await this.#open('questions', host, port)
@@ -181,16 +181,16 @@ export class ClusterClient {
         if (!this.#allowsFailover(error)) throw error
         this.#suspect(`${host}:${port}`)
         failures.push(error)
-        if (error instanceof TurnedAwayError)
-          turnedAway = [this.#connectOptions({ host, port }), error]
+        if (error instanceof ClosedOnConnectError)
+          closedEarly = [this.#connectOptions({ host, port }), error]
       }
     }
     const securityError = failures.find(isSecurityError)
     if (securityError !== undefined) throw securityError
     if (failures.some(error => error instanceof NotServingError))
-      throw new RetriableError(noBrokerServes, true)
-    if (turnedAway !== null && !this.#isAnswered && this.#options.dial === undefined) {
-      const mismatch = await (await import('./mismatch.ts')).explainTurnedAway(...turnedAway)
+      throw new RetriableError(noBrokerReady, true)
+    if (closedEarly !== null && !this.#hasResponse && this.#options.dial === undefined) {
+      const mismatch = await (await import('./mismatch.ts')).explainClosedOnConnect(...closedEarly)
       if (mismatch !== null) throw mismatch
     }
     const reasons = new Set(failures.map(error => error.message))
@@ -205,7 +205,7 @@ export class ClusterClient {
     return (
       error instanceof ConnectionError ||
       error instanceof BrokerCertificateError ||
-      (this.#isAnswered && isSecurityError(error))
+      (this.#hasResponse && isSecurityError(error))
     )
   }
 
@@ -224,17 +224,17 @@ export class ClusterClient {
    * The first to respond receives subsequent requests.
    */
   async quickestBroker(): Promise<KafkaConnection> {
-    const greet = async ({ host, port }: HostPort): Promise<KafkaConnection> => {
+    const probe = async ({ host, port }: HostPort): Promise<KafkaConnection> => {
       const broker = await this.#open('questions', host, port)
       const software = softwareOf(ownSoftwareName)
       await broker.requestUpTo(apis.apiVersions, 3, software, this.#queryTimeoutMs)
       return broker
     }
-    const greetings: Promise<KafkaConnection>[] = []
-    const first = (): Promise<KafkaConnection | null> => Promise.any(greetings).catch(() => null)
+    const probes: Promise<KafkaConnection>[] = []
+    const first = (): Promise<KafkaConnection | null> => Promise.any(probes).catch(() => null)
     let broker: KafkaConnection | null = null
     for (const address of this.#candidates()) {
-      greetings.push(greet(address))
+      probes.push(probe(address))
       broker = await Promise.race([first(), sleep(headStartMs, null, { ref: false })])
       if (broker !== null) break
     }
@@ -290,19 +290,22 @@ export class ClusterClient {
     timeoutMs?: number,
   ): Promise<Decoded<R>> {
     if (this.#options.onSilence === undefined) {
-      return this.#requestAnybody(definition, body, timeoutMs)
+      return this.#requestAnyBroker(definition, body, timeoutMs)
     }
-    const silence = setTimeout(() => this.#notifySilence(definition.name), silenceMs).unref()
+    const timer = setTimeout(
+      () => this.#reportSlowResponse(definition.name),
+      slowResponseMs,
+    ).unref()
     try {
-      return await this.#requestAnybody(definition, body, timeoutMs)
+      return await this.#requestAnyBroker(definition, body, timeoutMs)
     } finally {
-      clearTimeout(silence)
+      clearTimeout(timer)
     }
   }
 
-  #notifySilence(request: string): void {
-    if (!this.#hasToldSilence) this.#options.onSilence?.(request)
-    this.#hasToldSilence = true
+  #reportSlowResponse(request: string): void {
+    if (!this.#hasReportedSlowResponse) this.#options.onSilence?.(request)
+    this.#hasReportedSlowResponse = true
   }
 
   /**
@@ -322,13 +325,14 @@ export class ClusterClient {
     return this.retry(async () => {
       const { controllerId } = await this.metadata([])
       const controller = await this.broker(controllerId)
-      const told = await controller.request(definition, body, timeoutMs)
-      if (isElsewhere(told)) throw new RetriableError(outcomeText(errorCodes.NOT_CONTROLLER), true)
-      return told
+      const result = await controller.request(definition, body, timeoutMs)
+      if (isElsewhere(result))
+        throw new RetriableError(outcomeText(errorCodes.NOT_CONTROLLER), true)
+      return result
     })
   }
 
-  async #requestAnybody<Q extends Struct, R extends Struct>(
+  async #requestAnyBroker<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,
     timeoutMs?: number,
@@ -339,18 +343,18 @@ export class ClusterClient {
       try {
         const response = await broker.request(definition, body, timeoutMs)
         this.#suspects.delete(address)
-        this.#isAnswered = true
+        this.#hasResponse = true
         return response
       } catch (error) {
         if (error instanceof ConnectionError) this.#suspect(address)
-        if (!broker.isOpen) await this.#requireNoLoginWanted(broker)
+        if (!broker.isOpen) await this.#throwIfSaslRequired(broker)
         throw error
       }
     })
   }
 
-  async #requireNoLoginWanted(broker: KafkaConnection): Promise<void> {
-    if (this.#isAnswered || this.#isClosed || this.security?.sasl !== undefined) return
+  async #throwIfSaslRequired(broker: KafkaConnection): Promise<void> {
+    if (this.#hasResponse || this.#isClosed || this.security?.sasl !== undefined) return
     const { explainClosed } = await import('./mismatch.ts')
     const mismatch = await explainClosed(this.#connectOptions(broker))
     if (mismatch !== null) throw mismatch
@@ -367,7 +371,7 @@ export class ClusterClient {
   ): Promise<Metadata> {
     const response = await this.retry(async () => {
       const isOfControllers = (await this.anyBroker()).versionOf(apis.metadata) === null
-      const told = isOfControllers
+      const result = isOfControllers
         ? await this.#controllers(topics)
         : await this.request(
             apis.metadata,
@@ -378,8 +382,8 @@ export class ClusterClient {
             this.#queryTimeoutMs,
           )
       // A broker that has just started lists no live brokers, not even itself.
-      if (told.brokers.length === 0) throw new RetriableError(noBrokerServes, true)
-      return told
+      if (result.brokers.length === 0) throw new RetriableError(noBrokerReady, true)
+      return result
     })
     this.#addresses.clear()
     for (const broker of response.brokers)

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 import { Channel, type Dial } from './channel.ts'
 import { ConnectionError } from './errors.ts'
-import { commonVersion, decodeAnswer, nextAnswer } from './greeting.ts'
+import { commonVersion, decodeResponseFrame, nextResponseFrame } from './greeting.ts'
 import type { ClientSecurity } from './security.ts'
 
 /** The address, security settings and timeouts of a `KafkaConnection`. */
@@ -57,14 +57,14 @@ export class KafkaConnection {
   readonly #requestTimeoutMs: number
   readonly #waiting = new Map<number, Waiting>()
   /** Requests that are queued until the channel is writable. */
-  readonly #held: Outgoing[] = []
+  readonly #queued: Outgoing[] = []
   readonly #frames = new FrameReader()
   #nextCorrelationId = 1
   /**
    * The correlation id of the last in-flight request. Brokers respond in order, so null means that
    * none is in flight.
    */
-  #unansweredId: number | null = null
+  #lastInFlightId: number | null = null
   #closed: Error | null = null
 
   private constructor(options: ConnectOptions) {
@@ -129,7 +129,7 @@ export class KafkaConnection {
     return new Promise((resolve, fail) => {
       const settle = (frame: Buffer): void => {
         try {
-          const response = decodeAnswer(definition, version, frame)
+          const response = decodeResponseFrame(definition, version, frame)
           this.#channel.throttle((response as { throttleTimeMs?: number }).throttleTimeMs ?? 0)
           resolve(response)
         } catch (error) {
@@ -156,7 +156,7 @@ export class KafkaConnection {
     this.#waiting.delete(correlationId)
     waiting.fail(error)
     // The request was never sent, so re-authentication is stuck and the connection is unusable.
-    if (this.#held.some(each => each.correlationId === correlationId)) this.#fail(error)
+    if (this.#queued.some(each => each.correlationId === correlationId)) this.#fail(error)
   }
 
   /**
@@ -180,14 +180,14 @@ export class KafkaConnection {
   }
 
   #send(request: Outgoing): void {
-    this.#held.push(request)
+    this.#queued.push(request)
     this.#flush()
   }
 
   #flush(): void {
-    while (this.#held.length > 0 && this.#channel.mayWrite(this.#unansweredId === null)) {
-      const { correlationId, parts, onTaken } = this.#held.shift() as Outgoing
-      this.#unansweredId = correlationId ?? this.#unansweredId
+    while (this.#queued.length > 0 && this.#channel.mayWrite(this.#lastInFlightId === null)) {
+      const { correlationId, parts, onTaken } = this.#queued.shift() as Outgoing
+      this.#lastInFlightId = correlationId ?? this.#lastInFlightId
       this.#channel.write(parts, onTaken)
     }
   }
@@ -195,16 +195,17 @@ export class KafkaConnection {
   #receive(chunk: Buffer): void {
     this.#frames.add(chunk)
     try {
-      for (let frame; (frame = nextAnswer(this.#frames, this.#name)) !== null;) this.#take(frame)
+      for (let frame; (frame = nextResponseFrame(this.#frames, this.#name)) !== null;)
+        this.#handleResponse(frame)
     } catch (error) {
       this.#fail(error as Error)
     }
     this.#flush()
   }
 
-  #take(frame: Buffer): void {
+  #handleResponse(frame: Buffer): void {
     const correlationId = frame.readInt32BE(0)
-    if (correlationId === this.#unansweredId) this.#unansweredId = null
+    if (correlationId === this.#lastInFlightId) this.#lastInFlightId = null
     const waiting = this.#waiting.get(correlationId)
     if (waiting === undefined) return
     this.#waiting.delete(correlationId)
@@ -216,7 +217,7 @@ export class KafkaConnection {
     if (this.#closed !== null) return
     this.#closed = error
     this.#channel.close()
-    for (const { onTaken } of this.#held.splice(0)) onTaken?.(error)
+    for (const { onTaken } of this.#queued.splice(0)) onTaken?.(error)
     for (const waiting of this.#waiting.values()) {
       clearTimeout(waiting.timer)
       waiting.fail(error)

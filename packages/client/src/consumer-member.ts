@@ -6,8 +6,8 @@ import {
   byTopicId,
   Heartbeats,
   keyOf,
-  place,
-  type PlacedPartition,
+  resolveAssignment,
+  type ResolvedPartition,
   type TopicPartitions,
 } from './heartbeats.ts'
 import { type AssignedPartition, nameOf } from './partition-name.ts'
@@ -26,10 +26,10 @@ export class ConsumerMember {
   readonly #topics: readonly string[]
   readonly #heartbeats: Heartbeats
   /** Heartbeats report these as owned, so the coordinator gives them to no other member. */
-  #owned: readonly PlacedPartition[] = []
+  #owned: readonly ResolvedPartition[] = []
   /** The assignment from which `#owned` was resolved. */
-  #taken: readonly TopicPartitions[] | null = null
-  #takenEpoch = -1
+  #applied: readonly TopicPartitions[] | null = null
+  #appliedEpoch = -1
 
   constructor(
     client: ClusterClient,
@@ -57,7 +57,7 @@ export class ConsumerMember {
   }
 
   get needsRejoin(): boolean {
-    return !this.#heartbeats.isMember || this.#taken !== this.#heartbeats.assignment
+    return !this.#heartbeats.isMember || this.#applied !== this.#heartbeats.assignment
   }
 
   get memberId(): string {
@@ -66,7 +66,7 @@ export class ConsumerMember {
 
   /** The member epoch of the assignment that `join` last returned. */
   get generationId(): number {
-    return this.#takenEpoch
+    return this.#appliedEpoch
   }
 
   /** The epoch to commit with. It also increases in rebalances that do not affect this member. */
@@ -82,7 +82,7 @@ export class ConsumerMember {
     onRevoked: (partitions: readonly AssignedPartition[]) => void,
   ): Promise<AssignedPartition[]> {
     const heartbeats = this.#heartbeats
-    const own = (next: readonly PlacedPartition[]): void => {
+    const own = (next: readonly ResolvedPartition[]): void => {
       const kept = new Set(next.map(keyOf))
       const revoked = this.#owned.filter(each => !kept.has(keyOf(each)))
       this.#owned = next
@@ -96,10 +96,10 @@ export class ConsumerMember {
       await heartbeats.join()
     }
     const { assignment, epoch } = heartbeats
-    const { placed, isComplete } = await place(this.#client, this.#topics, assignment)
+    const { placed, isComplete } = await resolveAssignment(this.#client, this.#topics, assignment)
     own(placed)
-    this.#taken = isComplete ? assignment : null
-    this.#takenEpoch = epoch
+    this.#applied = isComplete ? assignment : null
+    this.#appliedEpoch = epoch
     await heartbeats.beat()
     return placed.map(byName)
   }
@@ -155,4 +155,7 @@ export class ConsumerMember {
   }
 }
 
-const byName = ({ topic, partition }: PlacedPartition): AssignedPartition => ({ topic, partition })
+const byName = ({ topic, partition }: ResolvedPartition): AssignedPartition => ({
+  topic,
+  partition,
+})

@@ -29,16 +29,16 @@ export class CoordinatorLink {
    * Retries a request until it succeeds or the client's retry timeout expires.
    * @throws ClientError on a non-retriable error
    */
-  ask<Answer extends { readonly errorCode: number }>(
-    request: (coordinator: KafkaConnection, nodeId: number) => Promise<Answer>,
-  ): Promise<Answer> {
+  ask<Result extends { readonly errorCode: number }>(
+    request: (coordinator: KafkaConnection, nodeId: number) => Promise<Result>,
+  ): Promise<Result> {
     const client = this.#client
     return client.retry(async () => {
       this.#nodeId ??= await client.findCoordinator('transaction', this.#transactionalId)
       const nodeId = this.#nodeId
       try {
         const response = await request(await client.broker(nodeId), nodeId)
-        if (response.errorCode !== errorCodes.NONE) throw this.#refusal(response.errorCode)
+        if (response.errorCode !== errorCodes.NONE) throw this.#errorOf(response.errorCode)
         return response
       } catch (error) {
         // A partitioned coordinator would keep returning itself from FindCoordinator.
@@ -52,15 +52,15 @@ export class CoordinatorLink {
   /**
    * Bumps the producer epoch, which fences the previous producer and aborts its open transaction.
    */
-  async nextIdentity(transactionTimeoutMs: number, former = noIdentity): Promise<Identity> {
-    const request = { transactionalId: this.#transactionalId, transactionTimeoutMs, ...former }
+  async nextIdentity(transactionTimeoutMs: number, previous = noIdentity): Promise<Identity> {
+    const request = { transactionalId: this.#transactionalId, transactionTimeoutMs, ...previous }
     const { producerId, producerEpoch } = await this.ask(coordinator =>
       coordinator.request(apis.initProducerId, request),
     )
     return { producerId, producerEpoch }
   }
 
-  #refusal(errorCode: number): Error {
+  #errorOf(errorCode: number): Error {
     const text = `Transactional id "${this.#transactionalId}": ${outcomeText(errorCode)}`
     return errorInfo(errorCode).retriable ? new RetriableError(text, true) : new ClientError(text)
   }

@@ -21,10 +21,10 @@ export function decoded(written: Buffer, encoding: Encoding): Buffer {
   if (encoding === 'text') return written
   const text = written.toString().replaceAll(/\s/g, '')
   const digits = encoding === 'hex' ? text.replace(/^0x/i, '') : text.replace(/={1,2}$/, '')
-  const isWhole =
+  const isValid =
     encoding === 'hex'
       ? !/[^\da-f]/i.test(digits) && digits.length % 2 === 0
       : !/[^\w+/-]/.test(digits) && digits.length % 4 !== 1
-  if (isWhole) return Buffer.from(digits, encoding)
+  if (isValid) return Buffer.from(digits, encoding)
   throw new CliError(`${quoted(written.toString())} is not ${encoding}.`)
 }

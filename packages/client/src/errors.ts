@@ -15,7 +15,7 @@ export class NotServingError extends ConnectionError {}
  * The peer accepted the connection and closed it immediately, as listeners do on a security
  * protocol mismatch.
  */
-export class TurnedAwayError extends ConnectionError {
+export class ClosedOnConnectError extends ConnectionError {
   readonly isAfterTlsHandshake: boolean
 
   constructor(message: string, isAfterTlsHandshake = false) {

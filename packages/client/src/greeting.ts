@@ -34,7 +34,7 @@ export function commonVersion(versions: Versions, definition: Api): number | nul
   return version >= Math.max(theirs.min, ours.min) ? version : null
 }
 
-export function decodeAnswer<Q extends Struct, R extends Struct>(
+export function decodeResponseFrame<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
   version: number,
   frame: Buffer,
@@ -46,14 +46,14 @@ export function decodeAnswer<Q extends Struct, R extends Struct>(
   return decodeResponse(definition, isVersion0 ? 0 : version, responseReader(frame)).body
 }
 
-export const tlsAt = (name: string): ClientError =>
+export const tlsRequiredError = (name: string): ClientError =>
   protocolMismatch(`${name} requires TLS. Set security.protocol to SSL or SASL_SSL.`)
 
 /**
  * Returns the next complete response frame, or null.
  * @throws ConnectionError or ClientError if the bytes are not a Kafka response
  */
-export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
+export function nextResponseFrame(frames: FrameReader, name: string): Buffer | null {
   try {
     const frame = frames.next()
     if (frame === null || frame.length >= 4) return frame
@@ -61,7 +61,7 @@ export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
   } catch (error) {
     if (!(error instanceof FramingError)) throw error
     // These are the first bytes of a TLS alert.
-    if (error.frameBytes >>> 16 === 0x1503) throw tlsAt(name)
+    if (error.frameBytes >>> 16 === 0x1503) throw tlsRequiredError(name)
     throw new BadAddressError(
       `${name} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,
     )
@@ -69,14 +69,14 @@ export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
 }
 
 /** Sends a channel's handshake requests (ApiVersions and SASL), one at a time. */
-export class Greeting {
+export class Handshake {
   /** The broker's `host:port`. */
   readonly name: string
   readonly #clientId: string
   readonly #timeoutMs: number
   readonly #write: (parts: readonly Uint8Array[]) => void
   readonly #frames = new FrameReader()
-  #answer: PromiseWithResolvers<Buffer> | null = null
+  #response: PromiseWithResolvers<Buffer> | null = null
   #failure: Error | null = null
   /** Kafka clients reserve the highest correlation ids for SASL. */
   #correlationId = 0x7fffff00
@@ -93,28 +93,28 @@ export class Greeting {
     this.#write = write
   }
 
-  async askVersions(): Promise<Versions> {
+  async requestVersions(): Promise<Versions> {
     const software = softwareOf(ownSoftwareName)
-    let response = await this.ask(apis.apiVersions, 3, software)
+    let response = await this.request(apis.apiVersions, 3, software)
     if (response.errorCode === errorCodes.UNSUPPORTED_VERSION)
-      response = await this.ask(apis.apiVersions, 0, software)
+      response = await this.request(apis.apiVersions, 0, software)
     const served = [...response.apiKeys, ...response.privateApiKeys]
     return new Map(served.map(api => [api.apiKey, { min: api.minVersion, max: api.maxVersion }]))
   }
 
-  async ask<Q extends Struct, R extends Struct>(
+  async request<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     version: number,
     body: Encodable<Q>,
   ): Promise<Decoded<R>> {
     if (this.#failure !== null) throw this.#failure
     const header = { correlationId: ++this.#correlationId, clientId: this.#clientId }
-    const silence = `${this.name} did not respond to ${definition.name} within ${this.#timeoutMs} ms`
-    this.#answer = Promise.withResolvers()
+    const timeoutMessage = `${this.name} did not respond to ${definition.name} within ${this.#timeoutMs} ms`
+    this.#response = Promise.withResolvers()
     this.#write(encodeRequest(definition, version, header, body))
-    const timer = setTimeout(() => this.fail(new ConnectionError(silence)), this.#timeoutMs)
+    const timer = setTimeout(() => this.fail(new ConnectionError(timeoutMessage)), this.#timeoutMs)
     try {
-      return decodeAnswer(definition, version, await this.#answer.promise)
+      return decodeResponseFrame(definition, version, await this.#response.promise)
     } finally {
       clearTimeout(timer)
     }
@@ -123,8 +123,8 @@ export class Greeting {
   add(bytes: Buffer): void {
     this.#frames.add(bytes)
     try {
-      for (let frame; (frame = nextAnswer(this.#frames, this.name)) !== null;)
-        if (frame.readInt32BE(0) === this.#correlationId) this.#answer?.resolve(frame)
+      for (let frame; (frame = nextResponseFrame(this.#frames, this.name)) !== null;)
+        if (frame.readInt32BE(0) === this.#correlationId) this.#response?.resolve(frame)
     } catch (error) {
       this.fail(error as Error)
     }
@@ -132,7 +132,7 @@ export class Greeting {
 
   fail(error: Error): void {
     this.#failure ??= error
-    this.#answer?.reject(this.#failure)
+    this.#response?.reject(this.#failure)
   }
 
   /** @throws the connection's error, if it failed after the last response */

@@ -12,7 +12,7 @@ export interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-interface Answer {
+interface HeartbeatResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
   readonly memberEpoch: number
@@ -30,7 +30,7 @@ export interface HeartbeatOptions {
   readonly send: (
     coordinator: KafkaConnection,
     member: { readonly groupId: string; readonly memberId: string; readonly memberEpoch: number },
-  ) => Promise<Answer>
+  ) => Promise<HeartbeatResponse>
   readonly onAssignment?: () => void
 }
 
@@ -43,7 +43,10 @@ const leaveEpoch = -1
 const pauseMsMin = 20
 
 /** Errors that mean the coordinator has removed the member, which can also happen during a join. */
-const fencings: readonly number[] = [errorCodes.UNKNOWN_MEMBER_ID, errorCodes.FENCED_MEMBER_EPOCH]
+const fencingErrors: readonly number[] = [
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.FENCED_MEMBER_EPOCH,
+]
 
 /**
  * Maintains membership in a consumer group (KIP-848) or share group (KIP-932) and tracks the
@@ -82,12 +85,12 @@ export class Heartbeats {
 
   /** Joins the group and starts periodic heartbeats. The caller must not own any partitions. */
   join(): Promise<void> {
-    return this.#inTurn(() => this.#state !== 'left')
+    return this.#enqueue(() => this.#state !== 'left')
   }
 
   /** Sends a heartbeat now, unless the member is not in the group. */
   beat(): Promise<void> {
-    return this.#inTurn(() => this.isMember)
+    return this.#enqueue(() => this.isMember)
   }
 
   /** Ignores an unreachable coordinator, since the session timeout removes the member anyway. */
@@ -104,17 +107,17 @@ export class Heartbeats {
     }
   }
 
-  #inTurn(isDue: () => boolean): Promise<void> {
+  #enqueue(isDue: () => boolean): Promise<void> {
     const attempt = async (): Promise<void> => {
       if (!isDue()) return
       const coordinator = await this.#coordinator()
       if (!isDue()) return
       if (this.#state === 'new') this.#state = 'outside'
-      const answer = await this.#send(coordinator, this.#epoch)
-      if (isDue()) this.#take(answer)
+      const response = await this.#send(coordinator, this.#epoch)
+      if (isDue()) this.#handleResponse(response)
     }
     const done = this.#last.then(() => this.#client.retry(attempt))
-    this.#last = done.catch(() => {}).then(() => this.#beatLater())
+    this.#last = done.catch(() => {}).then(() => this.#scheduleHeartbeat())
     return done
   }
 
@@ -128,17 +131,18 @@ export class Heartbeats {
     )
   }
 
-  async #send(coordinator: KafkaConnection, memberEpoch: number): Promise<Answer> {
+  async #send(coordinator: KafkaConnection, memberEpoch: number): Promise<HeartbeatResponse> {
     const { groupId, send } = this.#options
-    const answer = await send(coordinator, { groupId, memberId: this.memberId, memberEpoch })
-    if (errorInfo(answer.errorCode).retriable) throw new RetriableError(this.#textOf(answer), true)
-    return answer
+    const response = await send(coordinator, { groupId, memberId: this.memberId, memberEpoch })
+    if (errorInfo(response.errorCode).retriable)
+      throw new RetriableError(this.#textOf(response), true)
+    return response
   }
 
-  #take(answer: Answer): void {
-    const { errorCode, memberEpoch, heartbeatIntervalMs } = answer
-    if (errorCode !== errorCodes.NONE) return this.#refused(answer)
-    const assignment = answer.assignment?.topicPartitions ?? this.#assignment
+  #handleResponse(response: HeartbeatResponse): void {
+    const { errorCode, memberEpoch, heartbeatIntervalMs } = response
+    if (errorCode !== errorCodes.NONE) return this.#handleError(response)
+    const assignment = response.assignment?.topicPartitions ?? this.#assignment
     const isOther = signatureOf(assignment) !== signatureOf(this.#assignment)
     const isChange = isOther || memberEpoch !== this.#epoch
     this.#pauseMs = Math.min(heartbeatIntervalMs, isChange ? pauseMsMin : 2 * this.#pauseMs)
@@ -153,25 +157,25 @@ export class Heartbeats {
    * Resets the membership, so that the next `join` either succeeds or reports an error that a
    * background heartbeat swallowed.
    */
-  #refused(answer: Answer): void {
+  #handleError(response: HeartbeatResponse): void {
     const { isMember } = this
-    const isDeleted = isMember && answer.errorCode === errorCodes.GROUP_ID_NOT_FOUND
-    const isFenced = isDeleted || fencings.includes(answer.errorCode)
+    const isDeleted = isMember && response.errorCode === errorCodes.GROUP_ID_NOT_FOUND
+    const isFenced = isDeleted || fencingErrors.includes(response.errorCode)
     this.#state = 'outside'
     this.#epoch = joinEpoch
     this.#assignment = []
     if (isFenced && isMember) return
-    if (isFenced) throw new RetriableError(this.#textOf(answer), true)
-    const isOff = answer.errorCode === errorCodes.UNSUPPORTED_VERSION
-    throw new ClientError(this.#textOf(answer), { kind: isOff ? 'unsupported' : 'refused' })
+    if (isFenced) throw new RetriableError(this.#textOf(response), true)
+    const isOff = response.errorCode === errorCodes.UNSUPPORTED_VERSION
+    throw new ClientError(this.#textOf(response), { kind: isOff ? 'unsupported' : 'refused' })
   }
 
-  #textOf({ errorCode, errorMessage }: Answer): string {
+  #textOf({ errorCode, errorMessage }: HeartbeatResponse): string {
     const { groupId } = this.#options
     return `Group ${groupId}: ${outcomeText(errorCode, errorMessage, { group: groupId })}`
   }
 
-  #beatLater(): void {
+  #scheduleHeartbeat(): void {
     clearTimeout(this.#timer)
     if (!this.isMember || this.#client.isClosed) return
     // Errors are ignored here: the next heartbeat retries, and a rejection clears `isMember`.
@@ -186,7 +190,7 @@ const signatureOf = (assignment: readonly TopicPartitions[]): string =>
     .join()
 
 /** A partition with its topic name, topic id and leader. */
-export interface PlacedPartition {
+export interface ResolvedPartition {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
@@ -198,11 +202,11 @@ export interface PlacedPartition {
  * Resolves topic names and leaders. `isComplete` is false if the broker's metadata does not include
  * every partition yet.
  */
-export async function place(
+export async function resolveAssignment(
   client: ClusterClient,
   names: readonly string[],
   assignment: readonly TopicPartitions[],
-): Promise<{ readonly placed: PlacedPartition[]; readonly isComplete: boolean }> {
+): Promise<{ readonly placed: ResolvedPartition[]; readonly isComplete: boolean }> {
   if (assignment.length === 0) return { placed: [], isComplete: true }
   const wanted = new Map(assignment.map(each => [each.topicId, new Set(each.partitions)]))
   const { topics } = await client.metadata(names)
@@ -221,12 +225,12 @@ export async function place(
 }
 
 export const byTopicId = (
-  partitions: readonly Pick<PlacedPartition, 'topicId' | 'partition'>[],
+  partitions: readonly Pick<ResolvedPartition, 'topicId' | 'partition'>[],
 ): TopicPartitions[] =>
   [...Map.groupBy(partitions, each => each.topicId)].map(([topicId, group]) => ({
     topicId,
     partitions: group.map(each => each.partition),
   }))
 
-export const keyOf = (each: Pick<PlacedPartition, 'topicId' | 'partition'>): string =>
+export const keyOf = (each: Pick<ResolvedPartition, 'topicId' | 'partition'>): string =>
   `${each.topicId} ${each.partition}`

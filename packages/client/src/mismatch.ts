@@ -11,11 +11,11 @@ import {
   authenticationError,
   isSecurityError,
   protocolMismatch,
-  TurnedAwayError,
+  ClosedOnConnectError,
   type ClientError,
 } from './errors.ts'
-import { tlsAt } from './greeting.ts'
-import { certificateAdvice, noTlsAt, openSocket } from './open-socket.ts'
+import { tlsRequiredError } from './greeting.ts'
+import { certificateAdvice, tlsNotEnabledError, openSocket } from './open-socket.ts'
 import type { ClientTls } from './security.ts'
 
 const probeTimeoutMs = 1000
@@ -27,26 +27,26 @@ const nameOf = ({ host, port }: HostPort): string => `${host}:${port}`
  * Diagnoses a connection that closed before its first response. Returns null if the security
  * settings are not the cause.
  */
-export async function explainTurnedAway(
+export async function explainClosedOnConnect(
   options: ConnectOptions,
-  { isAfterTlsHandshake }: TurnedAwayError,
+  { isAfterTlsHandshake }: ClosedOnConnectError,
 ): Promise<ClientError | null> {
   const tls = options.security?.tls
   const name = nameOf(options)
-  if (tls === undefined) return (await speaksTls(options)) ? tlsAt(name) : null
-  if (!isAfterTlsHandshake && (await failureOf(options)) === null) return noTlsAt(name)
+  if (tls === undefined) return (await usesTls(options)) ? tlsRequiredError(name) : null
+  if (!isAfterTlsHandshake && (await failureOf(options)) === null) return tlsNotEnabledError(name)
   // Node's TLS server sends no alert for an untrusted certificate. With TLS 1.2 it aborts the
   // handshake.
   const again = await failureOf(options, tls)
   if (isSecurityError(again)) return again
-  if (!(again instanceof TurnedAwayError)) return null
-  if (!again.isAfterTlsHandshake && !(await speaksTls(options))) return null
+  if (!(again instanceof ClosedOnConnectError)) return null
+  if (!again.isAfterTlsHandshake && !(await usesTls(options))) return null
   return authenticationError(
     `${name} closed the connection at the end of the TLS handshake, probably because it rejected the client certificate. ${certificateAdvice}`,
   )
 }
 
-const speaksTls = (address: HostPort): Promise<boolean> =>
+const usesTls = (address: HostPort): Promise<boolean> =>
   openSocket(address, anyTls, probeTimeoutMs).then(
     socket => socket.destroy().destroyed,
     (error: unknown) => isSecurityError(error) && error.problem.kind === 'authentication',

@@ -8,7 +8,7 @@ import {
   BrokerCertificateError,
   ConnectionError,
   protocolMismatch,
-  TurnedAwayError,
+  ClosedOnConnectError,
   type ClientError,
 } from './errors.ts'
 import type { ClientTls } from './security.ts'
@@ -50,19 +50,19 @@ export function openSocket(
         })
   socket.setNoDelay(true)
   return new Promise((settle, fail) => {
-    const give = (error: Error): void => {
+    const abort = (error: Error): void => {
       clearTimeout(timer)
       socket.destroy()
       fail(error)
     }
     const timer = setTimeout(
-      () => give(new ConnectionError(`${name}: connection timed out`)),
+      () => abort(new ConnectionError(`${name}: connection timed out`)),
       timeoutMs,
     )
-    socket.on('error', give)
+    socket.on('error', abort)
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
       clearTimeout(timer)
-      socket.off('error', give)
+      socket.off('error', abort)
       settle(socket)
     })
   }).then(
@@ -76,18 +76,19 @@ export function openSocket(
 function failureOf(name: string, socket: Socket, error: NodeJS.ErrnoException): Error {
   if (error.code === 'ECONNREFUSED') return new ConnectionError(`${name}: connection refused`)
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE')
-    return new TurnedAwayError(`${name} closed the connection`)
-  if ((socket as Partial<TLSSocket>).authorizationError) return distrustOf(name, error)
-  if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(error.code ?? '')) return noTlsAt(name)
-  return tlsRefusalOf(name, error) ?? new BadAddressError(`${name}: ${error.message}`)
+    return new ClosedOnConnectError(`${name} closed the connection`)
+  if ((socket as Partial<TLSSocket>).authorizationError) return certificateErrorOf(name, error)
+  if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(error.code ?? ''))
+    return tlsNotEnabledError(name)
+  return tlsAlertErrorOf(name, error) ?? new BadAddressError(`${name}: ${error.message}`)
 }
 
-export const noTlsAt = (name: string): ClientError =>
+export const tlsNotEnabledError = (name: string): ClientError =>
   protocolMismatch(
     `${name} does not use TLS. Use the port of a TLS listener, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
   )
 
-function distrustOf(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
+function certificateErrorOf(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
   const certificate = `The certificate of ${name}`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const why = printable(message.replace(/^[^:]*: /, '').trim())
@@ -112,7 +113,7 @@ export const certificateAdvice =
  * Converts a TLS alert from the broker to an error, or returns null. With TLS 1.3 the alert arrives
  * after the client has finished its handshake.
  */
-export function tlsRefusalOf(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
+export function tlsAlertErrorOf(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
   const alert = /^ERR_SSL_.*?(?:ALERT_(\w+)|(UNSUPPORTED_PROTOCOL|NO_\w+_AVAILABLE))$/.exec(
     code ?? '',
   )

@@ -101,7 +101,7 @@ export class PartitionReader {
   readonly #maxWaitMs: number
   readonly #whenGone: ReaderOptions['whenGone']
   /** Positions whose last fetch returned OFFSET_OUT_OF_RANGE. */
-  readonly #gone = new Set<Position>()
+  readonly #outOfRange = new Set<Position>()
   #positions: readonly Position[] = []
   readonly #topics = new Map<string, TopicMetadata>()
   /**
@@ -117,7 +117,7 @@ export class PartitionReader {
   }
 
   assign(positions: readonly Position[]): void {
-    this.#gone.clear()
+    this.#outOfRange.clear()
     this.#positions = positions
   }
 
@@ -134,7 +134,7 @@ export class PartitionReader {
 
   /** Fetches once from every leader. By default it waits half a second at most for data. */
   async poll(waitMs: number = this.#maxWaitMs): Promise<ConsumedRecord[]> {
-    for (const position of this.#gone) await this.#goOn(position)
+    for (const position of this.#outOfRange) await this.#resetOffset(position)
     const groups = new Map<number, Position[]>()
     for (const position of this.#positions) {
       const leaderId = await this.#leaderOf(position)
@@ -195,7 +195,7 @@ export class PartitionReader {
       })
       if (response.errorCode !== errorCodes.NONE)
         throw new ConnectionError(outcomeText(response.errorCode))
-      return this.#take(positions, response.responses)
+      return this.#handleResponses(positions, response.responses)
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       for (const topic of this.#topics.keys()) this.#stale.add(topic)
@@ -204,7 +204,7 @@ export class PartitionReader {
     }
   }
 
-  #take(
+  #handleResponses(
     positions: readonly Position[],
     responses: readonly {
       readonly topic: string
@@ -246,7 +246,7 @@ export class PartitionReader {
     return taken
   }
 
-  async #goOn(position: Position): Promise<void> {
+  async #resetOffset(position: Position): Promise<void> {
     const { topic, partition, nextOffset } = position
     const offsetOf = async (timestamp: number): Promise<number> => {
       const found = await listOffsets(
@@ -264,12 +264,12 @@ export class PartitionReader {
     const to = isDeleted ? start : await offsetOf(this.#whenGone?.to ?? latest)
     this.#whenGone?.tell(position, to)
     position.nextOffset = to
-    this.#gone.delete(position)
+    this.#outOfRange.delete(position)
   }
 
   #onError(position: Position, errorCode: number): void {
     if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE && this.#whenGone !== undefined) {
-      this.#gone.add(position)
+      this.#outOfRange.add(position)
       return
     }
     if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {

@@ -4,7 +4,7 @@ import { systemPropertiesOf } from '@trimaran/security/jaas'
 import { settingsOf } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import { resolveClientProperties } from './provider-references.ts'
-import { loginOf } from './sasl/login-properties.ts'
+import { credentialsOf } from './sasl/login-properties.ts'
 import { isSecurityProperty } from './security-keys.ts'
 import type { ClientSecurity } from './security.ts'
 import { tlsOf, type PropertyReader } from './tls-properties.ts'
@@ -34,7 +34,7 @@ export async function readSecurity(
   try {
     return {
       ...(usesTls(protocol) && { tls: await tlsOf(reader) }),
-      ...(usesSasl(protocol) && { sasl: await loginOf(reader) }),
+      ...(usesSasl(protocol) && { sasl: await credentialsOf(reader) }),
       ...(reader.warnings.length > 0 && { warnings: reader.warnings }),
     }
   } catch (error) {

@@ -2,7 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { apis } from '@trimaran/protocol'
 import { type ClientOptions, ClusterClient } from './cluster-client.ts'
 import { ClientError, ConnectionError } from './errors.ts'
-import { Heartbeats, place, type PlacedPartition, type TopicPartitions } from './heartbeats.ts'
+import {
+  Heartbeats,
+  resolveAssignment,
+  type ResolvedPartition,
+  type TopicPartitions,
+} from './heartbeats.ts'
 import { nameOf } from './partition-name.ts'
 import {
   type AcknowledgeFailure,
@@ -68,7 +73,7 @@ export class ShareConsumer {
    */
   readonly #sending = new Set<Promise<void>>()
   readonly #failures = new Map<string, AcknowledgeFailure>()
-  readonly #origins = new WeakMap<AcquiredRecord, readonly [ShareSession, PlacedPartition]>()
+  readonly #origins = new WeakMap<AcquiredRecord, readonly [ShareSession, ResolvedPartition]>()
   /**
    * Leaders with a fetch in flight. Fetches outlive a poll, so that an idle leader does not delay
    * the others.
@@ -77,7 +82,7 @@ export class ShareConsumer {
   readonly #waitingPolls = new Set<() => void>()
   #fetched: AcquiredRecord[] = []
   #error: unknown = null
-  #partitions: readonly PlacedPartition[] = []
+  #partitions: readonly ResolvedPartition[] = []
   /**
    * The assignment from which `#partitions` was resolved, or null if metadata must be refreshed.
    */
@@ -124,7 +129,7 @@ export class ShareConsumer {
       await this.#sendAll(false)
       while (this.#fetched.length === 0 && !this.isClosed) {
         await this.#startFetches()
-        await this.#nextNews(untilMs)
+        await this.#waitForChange(untilMs)
         if (this.#error !== null) throw this.#error
         if (performance.now() >= untilMs) break
       }
@@ -214,7 +219,11 @@ export class ShareConsumer {
     if (!heartbeats.isMember) await heartbeats.join()
     const { assignment } = heartbeats
     if (this.#placed !== assignment) {
-      const { placed, isComplete } = await place(this.#client, this.#options.topics, assignment)
+      const { placed, isComplete } = await resolveAssignment(
+        this.#client,
+        this.#options.topics,
+        assignment,
+      )
       this.#partitions = placed.filter(({ leaderId }) => leaderId >= 0)
       this.#placed = isComplete && this.#partitions.length === placed.length ? assignment : null
     }
@@ -231,7 +240,7 @@ export class ShareConsumer {
   }
 
   /** Waits until a fetch ends or the assignment changes. */
-  async #nextNews(untilMs: number): Promise<void> {
+  async #waitForChange(untilMs: number): Promise<void> {
     if (this.#fetched.length > 0 || this.#error !== null || this.isClosed) return
     const isPlaced = this.#placed === this.#heartbeats.assignment
     const waitMs = Math.min(isPlaced ? defaultWaitMs : pauseMs, untilMs - performance.now())
@@ -247,7 +256,7 @@ export class ShareConsumer {
     for (const wake of this.#waitingPolls) wake()
   }
 
-  async #fetch(leaderId: number, partitions: readonly PlacedPartition[]): Promise<void> {
+  async #fetch(leaderId: number, partitions: readonly ResolvedPartition[]): Promise<void> {
     try {
       const session = await this.#sessionWith(leaderId)
       // Acknowledge gaps now. The last response may have had only gaps, which hold back the group's

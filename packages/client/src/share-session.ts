@@ -2,7 +2,7 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { KafkaConnection } from './connection.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { fetchedRecords } from './fetched-records.ts'
-import { byTopicId, keyOf, type PlacedPartition } from './heartbeats.ts'
+import { byTopicId, keyOf, type ResolvedPartition } from './heartbeats.ts'
 import { outcomeText } from './outcome.ts'
 import { nameOf } from './partition-name.ts'
 import type { ConsumedRecord } from './reader.ts'
@@ -59,9 +59,9 @@ export class ShareSession {
   readonly #member: Member
   #epoch = 0
   #isFetching = false
-  #partitions: readonly PlacedPartition[] = []
+  #partitions: readonly ResolvedPartition[] = []
   /** Acknowledgements that wait for `commit`, by partition and first offset. */
-  #waiting = new Map<string, { at: PlacedPartition; ranges: Map<number, Acknowledgement> }>()
+  #waiting = new Map<string, { at: ResolvedPartition; ranges: Map<number, Acknowledgement> }>()
   /** Serializes requests, since each increments the session epoch. */
   #last: Promise<unknown> = Promise.resolve()
 
@@ -80,16 +80,16 @@ export class ShareSession {
    * @throws ConnectionError if the session is closed
    */
   async fetch(
-    partitions: readonly PlacedPartition[],
+    partitions: readonly ResolvedPartition[],
     maxWaitMs: number,
     maxRecords: number | undefined,
-  ): Promise<{ acquired: Map<PlacedPartition, AcquiredRecord[]>; isStale: boolean }> {
+  ): Promise<{ acquired: Map<ResolvedPartition, AcquiredRecord[]>; isStale: boolean }> {
     const wanted = new Map(partitions.map(each => [keyOf(each), each]))
     const forgotten = this.#partitions.filter(each => !wanted.has(keyOf(each)))
     this.#partitions = partitions
     this.#isFetching = true
     const requestedAtMs = performance.now()
-    const { responses, acquisitionLockTimeoutMs: lockMs } = await this.#inTurn(shareSessionEpoch =>
+    const { responses, acquisitionLockTimeoutMs: lockMs } = await this.#enqueue(shareSessionEpoch =>
       this.#connection.request(apis.shareFetch, {
         ...this.#member,
         shareSessionEpoch,
@@ -110,12 +110,12 @@ export class ShareSession {
       }),
     )
     this.#isFetching = false
-    const fetched = { acquired: new Map<PlacedPartition, AcquiredRecord[]>(), isStale: false }
+    const fetched = { acquired: new Map<ResolvedPartition, AcquiredRecord[]>(), isStale: false }
     for (const { topicId, partitions: answers } of responses) {
       for (const { partitionIndex, errorCode, errorMessage, ...data } of answers) {
         const at = wanted.get(keyOf({ topicId, partition: partitionIndex }))
         if (at === undefined) continue
-        if (errorCode !== errorCodes.NONE && !mayPass(errorCode))
+        if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
           throw new ClientError(`${nameOf(at)}: ${outcomeText(errorCode, errorMessage, at)}`)
         fetched.isStale ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
@@ -132,7 +132,7 @@ export class ShareSession {
     return fetched
   }
 
-  acknowledge(at: PlacedPartition, acknowledgement: Acknowledgement): void {
+  acknowledge(at: ResolvedPartition, acknowledgement: Acknowledgement): void {
     const waiting = this.#waiting.get(keyOf(at)) ?? { at, ranges: new Map() }
     waiting.ranges.set(acknowledgement.firstOffset, acknowledgement)
     this.#waiting.set(keyOf(at), waiting)
@@ -159,7 +159,7 @@ export class ShareSession {
       [...ranges.values()].some(({ type }) => type === acknowledgeTypes.renew),
     )
     const failure = (
-      { topic, partition }: PlacedPartition,
+      { topic, partition }: ResolvedPartition,
       reason: string,
     ): AcknowledgeFailure => ({
       topic,
@@ -167,7 +167,7 @@ export class ShareSession {
       reason,
     })
     try {
-      const { responses } = await this.#inTurn(epoch =>
+      const { responses } = await this.#enqueue(epoch =>
         this.#connection.request(apis.shareAcknowledge, {
           ...this.#member,
           shareSessionEpoch: isLast ? lastEpoch : epoch,
@@ -176,11 +176,12 @@ export class ShareSession {
         }),
       )
       return waiting.flatMap(({ at }) => {
-        const answer = responses
+        const response = responses
           .find(({ topicId }) => topicId === at.topicId)
           ?.partitions.find(({ partitionIndex }) => partitionIndex === at.partition)
-        if (answer === undefined) return failure(at, 'the response does not contain the partition')
-        const { errorCode, errorMessage } = answer
+        if (response === undefined)
+          return failure(at, 'the response does not contain the partition')
+        const { errorCode, errorMessage } = response
         return errorCode === errorCodes.NONE
           ? []
           : failure(at, outcomeText(errorCode, errorMessage, at))
@@ -195,16 +196,16 @@ export class ShareSession {
    * After a failed request the session epoch is unknown, so close the connection, which releases
    * the locks immediately.
    */
-  #inTurn<Answer extends { readonly errorCode: number; readonly errorMessage: string | null }>(
-    request: (epoch: number) => Promise<Answer>,
-  ): Promise<Answer> {
+  #enqueue<Result extends { readonly errorCode: number; readonly errorMessage: string | null }>(
+    request: (epoch: number) => Promise<Result>,
+  ): Promise<Result> {
     const done = this.#last.then(async () => {
-      const answer = await request(this.#epoch)
+      const response = await request(this.#epoch)
       this.#epoch = (this.#epoch % epochMax) + 1
-      const { errorCode, errorMessage } = answer
-      if (errorCode === errorCodes.NONE) return answer
+      const { errorCode, errorMessage } = response
+      if (errorCode === errorCodes.NONE) return response
       const text = outcomeText(errorCode, errorMessage, { group: this.#member.groupId })
-      throw mayPass(errorCode) ? new ConnectionError(text) : new ClientError(text)
+      throw isTransient(errorCode) ? new ConnectionError(text) : new ClientError(text)
     })
     this.#last = done.catch(() => this.#connection.close())
     return done
@@ -215,14 +216,14 @@ export class ShareSession {
  * Errors that Kafka does not mark as retriable, but that occur during leader changes and topic
  * recreation.
  */
-const passingErrors: readonly number[] = [
+const transientErrors: readonly number[] = [
   errorCodes.UNKNOWN_TOPIC_ID,
   errorCodes.UNKNOWN_SERVER_ERROR,
   errorCodes.FENCED_STATE_EPOCH,
 ]
 
-const mayPass = (errorCode: number): boolean =>
-  errorInfo(errorCode).retriable || passingErrors.includes(errorCode)
+const isTransient = (errorCode: number): boolean =>
+  errorInfo(errorCode).retriable || transientErrors.includes(errorCode)
 
 /**
  * Leaders send complete batches. Returns the acquired records in them, and the acquired offsets

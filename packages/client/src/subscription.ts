@@ -26,7 +26,7 @@ export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number
  * The group protocol options of a subscription. The assignors and session timeout apply only to the
  * classic protocol.
  */
-export interface GroupTerms extends MemberTerms {
+export interface GroupOptions extends MemberTerms {
   /** Kafka's `group.protocol`; by default `classic`. */
   readonly protocol?: 'classic' | 'consumer' | undefined
   /** The server-side assignor for the `consumer` protocol (`group.remote.assignor`). */
@@ -47,7 +47,7 @@ export interface SubscriptionOptions {
   readonly readCommitted: boolean
   /** Where to start in a partition that has no committed offset. */
   readonly startAt: StartAt
-  readonly member?: GroupTerms
+  readonly member?: GroupOptions
   /** If null, offsets are committed only by `commit` and before a rebalance. */
   readonly autoCommitMs: number | null
   readonly onGone: NonNullable<ReaderOptions['whenGone']>['tell']
@@ -62,9 +62,9 @@ export interface SubscriptionOptions {
 /** The next offset that the group will read from a partition. */
 export type NextOffset = AssignedPartition & { readonly offset: number }
 
-const lookAgainMs = 5000
+const metadataRefreshMs = 5000
 /** Replaces `metadataRefreshMs` while no topic matches. */
-const lookSoonMs = 100
+const emptyRefreshMs = 100
 
 /**
  * Consumes topics, with or without a group, and adapts to changes in topics, partitions and
@@ -86,14 +86,14 @@ export class Subscription {
    */
   readonly #unfinished = new Map<string, { readonly last: number; readonly next: number }>()
   #topics: readonly TopicMetadata[] = []
-  #shape = ''
+  #topicSignature = ''
   /**
    * The partitions that existed at the start. Partitions added later are read from the earliest
    * offset, so that no records are missed.
    */
   #known: ReadonlySet<string> | null = null
   #mustAssign = false
-  #lookAtMs = 0
+  #refreshAtMs = 0
   #lastCommitMs = performance.now()
 
   constructor(client: ClusterClient, options: SubscriptionOptions) {
@@ -114,7 +114,7 @@ export class Subscription {
   /** True if all assigned partitions have been read to the end. Always false during a rebalance. */
   get isAtEnd(): boolean {
     const isAssigned = !this.#mustAssign && this.#member?.needsRejoin !== true
-    return isAssigned && this.#shape !== '' && this.#reader.isAtEnd
+    return isAssigned && this.#topicSignature !== '' && this.#reader.isAtEnd
   }
 
   /**
@@ -129,13 +129,13 @@ export class Subscription {
 
   /** Rejoins the group if necessary, then fetches once, waiting at most `waitMs` for records. */
   async poll(waitMs?: number): Promise<readonly ConsumedRecord[]> {
-    if (performance.now() >= this.#lookAtMs) await this.#look()
+    if (performance.now() >= this.#refreshAtMs) await this.#refreshTopics()
     const { autoCommitMs } = this.#options
     if (this.#mustAssign || this.#member?.needsRejoin === true) await this.#assign()
     else if (autoCommitMs !== null && performance.now() - this.#lastCommitMs >= autoCommitMs)
       await this.commit()
-    if (this.#shape === '') {
-      await sleep(Math.min(waitMs ?? lookSoonMs, lookSoonMs))
+    if (this.#topicSignature === '') {
+      await sleep(Math.min(waitMs ?? emptyRefreshMs, emptyRefreshMs))
       return []
     }
     try {
@@ -143,7 +143,7 @@ export class Subscription {
     } catch (error) {
       // A deleted topic is not an error: continue with the remaining topics.
       const { length } = this.#topics
-      await this.#look()
+      await this.#refreshTopics()
       if (this.#topics.length >= length) throw error
       return []
     }
@@ -202,14 +202,15 @@ export class Subscription {
     await this.#member.leave()
   }
 
-  async #look(): Promise<void> {
+  async #refreshTopics(): Promise<void> {
     this.#topics = await this.#options.findTopics()
     const shape = this.#topics.map(({ name, partitions }) => `${name}:${partitions.length}`)
     const present = partitionsOf(this.#topics).map(nameOf)
     this.#known = new Set(present.filter(name => this.#known?.has(name) !== false))
-    this.#lookAtMs = performance.now() + (shape.length === 0 ? lookSoonMs : lookAgainMs)
-    if (shape.join() === this.#shape) return
-    this.#shape = shape.join()
+    this.#refreshAtMs =
+      performance.now() + (shape.length === 0 ? emptyRefreshMs : metadataRefreshMs)
+    if (shape.join() === this.#topicSignature) return
+    this.#topicSignature = shape.join()
     this.#names.splice(0, Infinity, ...this.#topics.map(({ name }) => name ?? ''))
     this.#mustAssign = true
   }
@@ -279,11 +280,11 @@ export class Subscription {
     for (const [key, group] of groups) {
       const [timestamp = '', topic = ''] = key.split(' ')
       const indexes = group.map(({ partition }) => partition)
-      const ask = (at: number): Promise<ReadonlyMap<number, number>> =>
+      const lookUp = (at: number): Promise<ReadonlyMap<number, number>> =>
         listOffsets(this.#client, topic, indexes, at, readCommitted)
       // If no record is that recent, start at the end offset from before the timestamp lookup.
-      const ends = Number(timestamp) >= 0 ? await ask(latest) : null
-      for (const [partition, offset] of await ask(Number(timestamp))) {
+      const ends = Number(timestamp) >= 0 ? await lookUp(latest) : null
+      for (const [partition, offset] of await lookUp(Number(timestamp))) {
         const next = offset < 0 ? (ends?.get(partition) ?? 0) : offset
         starts.set(partitionName(topic, partition), next)
       }

@@ -67,7 +67,7 @@ export class TransactionalProducer {
     const feature = finalizedFeatures.find(({ name }) => name === 'transaction.version')
     const version = (feature?.maxVersionLevel ?? 0) >= 2 ? (options.versionMax ?? 2) : 1
     const producer = new TransactionalProducer(client, options, version)
-    await producer.#takeEpoch()
+    await producer.#bumpEpoch()
     return producer
   }
 
@@ -106,7 +106,7 @@ export class TransactionalProducer {
     // In version 1, transactions share an epoch, so a delayed duplicate of a retried EndTxn could
     // end the next transaction. Bump the epoch to fence it.
     this.#ready = ended.then(attempts =>
-      this.version === 1 && attempts > 1 ? this.#takeEpoch() : null,
+      this.version === 1 && attempts > 1 ? this.#bumpEpoch() : null,
     )
     this.#ready.catch(() => {})
     await ended
@@ -120,16 +120,16 @@ export class TransactionalProducer {
       attempts++
       return coordinator.requestUpTo(apis.endTxn, requestVersionsMax[this.version].endTxn, request)
     })
-    if (this.version === 2) this.#become({ producerId, producerEpoch })
+    if (this.version === 2) this.#setIdentity({ producerId, producerEpoch })
     return attempts
   }
 
-  async #takeEpoch(): Promise<void> {
+  async #bumpEpoch(): Promise<void> {
     const timeoutMs = this.#options.transactionTimeoutMs ?? transactionTimeoutMs
-    this.#become(await this.#coordinator.nextIdentity(timeoutMs, this.#identity))
+    this.#setIdentity(await this.#coordinator.nextIdentity(timeoutMs, this.#identity))
   }
 
-  #become(identity: Identity): void {
+  #setIdentity(identity: Identity): void {
     this.#identity = identity
     this.#nextSequences.clear()
   }

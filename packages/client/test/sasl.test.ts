@@ -10,7 +10,7 @@ import { createAuthority, issueCertificate } from '@trimaran/security/throw-away
 import fc from 'fast-check'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { clientSecurityOf } from '../src/index.ts'
-import { LoginFailure } from '../src/sasl/mechanism.ts'
+import { SaslFailure } from '../src/sasl/mechanism.ts'
 import { oauthBearer } from '../src/sasl/oauth-bearer.ts'
 import { parseChallenge, scram } from '../src/sasl/scram.ts'
 
@@ -88,7 +88,7 @@ describe('SCRAM', () => {
         const found = parseChallenge(pieces.join(''), own)
         return found.nonce.startsWith(own) && found.nonce !== own && found.iterations >= 4096
       } catch (error) {
-        return error instanceof LoginFailure
+        return error instanceof SaslFailure
       }
     })
     expect(fc.check(property, { seed: 37, numRuns: 2000 }).failed).toBe(false)

@@ -22,7 +22,7 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
     if (typeof header !== 'string') {
       const bytes = file.view(position, header.sizeBytes)
       if (verifyBatchCrc(bytes, 0, header.sizeBytes)) {
-        if (header.baseOffset < nextOffset) yield disorder(position, header, nextOffset)
+        if (header.baseOffset < nextOffset) yield outOfOrder(position, header, nextOffset)
         yield { kind: 'batch', position, header, bytes }
         position += header.sizeBytes
         nextOffset = header.lastOffset + 1
@@ -48,7 +48,7 @@ function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
   return plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, roomBytes })
 }
 
-const disorder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({
+const outOfOrder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({
   kind: 'damage',
   position,
   problem: `the batch starts at offset ${header.baseOffset}, expected ${nextOffset} or higher`,

@@ -11,7 +11,7 @@ import { attempt, ReadOnlyFile } from './read-only-file.ts'
 import { baseOffsetOf } from './script-log.ts'
 import { dumpSegment } from './segment-dump.ts'
 import { dumpSmallFile } from './small-files.ts'
-import { ReaderGone, TextOutput } from './text-output.ts'
+import { OutputClosedError, TextOutput } from './text-output.ts'
 
 const indexSuffix = /\.(index|timeindex)$/
 
@@ -36,13 +36,13 @@ export async function dumpLog(
       await output.flush()
     }
   } catch (error) {
-    if (error instanceof ReaderGone) return
+    if (error instanceof OutputClosedError) return
     throw error
   }
   const { problemCount } = run
   if (problemCount > 0) {
-    const places = problemCount === 1 ? '1 location' : `${problemCount} locations`
-    throw new CliError(`Found corruption in ${places}.`)
+    const locations = problemCount === 1 ? '1 location' : `${problemCount} locations`
+    throw new CliError(`Found corruption in ${locations}.`)
   }
 }
 
@@ -69,7 +69,7 @@ async function dumpPath(path: string, run: DumpRun): Promise<void> {
   }
   for (const name of partitions) {
     const directory = join(path, name)
-    await goingOn(directory, run, () => checkPartition(directory, run))
+    await continueOnError(directory, run, () => checkPartition(directory, run))
   }
 }
 
@@ -79,7 +79,7 @@ async function dumpPartition(segments: readonly string[], run: DumpRun): Promise
     const next = segments[number + 1]
     if (run.isDone) return
     if (next !== undefined && baseOffsetOf(next) <= fromOffset) continue
-    await goingOn(segment, run, () =>
+    await continueOnError(segment, run, () =>
       (run.isAboutIndexes ? dumpIndexesOf : dumpSegment)(segment, run),
     )
   }
@@ -89,7 +89,11 @@ async function dumpPartition(segments: readonly string[], run: DumpRun): Promise
  * Reports an unreadable file and continues. Files that have disappeared are ignored, since a
  * running node deletes expired segments.
  */
-async function goingOn(path: string, run: DumpRun, action: () => Promise<void>): Promise<void> {
+async function continueOnError(
+  path: string,
+  run: DumpRun,
+  action: () => Promise<void>,
+): Promise<void> {
   try {
     await action()
   } catch (error) {
@@ -140,7 +144,7 @@ async function checkPartition(directory: string, run: DumpRun): Promise<void> {
     sizeBytes: 0,
   }
   for (const segment of segments) {
-    await goingOn(segment, run, async () => addSegment(segment, sum, run))
+    await continueOnError(segment, run, async () => addSegment(segment, sum, run))
     if (run.isAhead) await run.catchUp()
   }
   const problemCount = run.problemCount - problemsBefore

@@ -3,7 +3,7 @@ import { ProtocolError, readBatchHeader, recordCursor } from '@trimaran/protocol
 import { CliError } from '@trimaran/common/tool'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { batchAt, lastOffsetOf, type StoredBatch } from './script-batches.ts'
-import { baseOffsetOf, unpackedBytesMax } from './script-log.ts'
+import { baseOffsetOf, decompressedBytesMax } from './script-log.ts'
 
 const offsetEntryBytes = 8
 const timeEntryBytes = 12
@@ -30,7 +30,7 @@ export interface CheckedTimeEntry {
 }
 
 /** Returns the file of the same segment with another suffix. */
-export const besides = (path: string, suffix: string): string =>
+export const siblingPath = (path: string, suffix: string): string =>
   join(dirname(resolve(path)), `${path.slice(path.lastIndexOf('/') + 1).split('.')[0]}${suffix}`)
 
 /**
@@ -59,7 +59,7 @@ export function* checkedOffsetEntries(
   batchBytesMax: number,
 ): Generator<CheckedOffsetEntry> {
   const baseOffset = baseOffsetOf(path)
-  const log = new ReadOnlyFile(besides(path, '.log'))
+  const log = new ReadOnlyFile(siblingPath(path, '.log'))
   const index = new ReadOnlyFile(path)
   try {
     const entries = new OffsetEntries(index, baseOffset)
@@ -78,8 +78,8 @@ export function* checkedOffsetEntries(
 
 export function* checkedTimeEntries(path: string): Generator<CheckedTimeEntry> {
   const baseOffset = baseOffsetOf(path)
-  const log = new ReadOnlyFile(besides(path, '.log'))
-  const index = new ReadOnlyFile(besides(path, '.index'))
+  const log = new ReadOnlyFile(siblingPath(path, '.log'))
+  const index = new ReadOnlyFile(siblingPath(path, '.index'))
   const times = new ReadOnlyFile(path)
   try {
     const search = new BatchSearch(log, new OffsetEntries(index, baseOffset))
@@ -157,7 +157,7 @@ function maxTimestamp({ bytes, position }: StoredBatch, path: string): bigint {
   try {
     const header = readBatchHeader(bytes, 0)
     if (header.timestampType === 'logAppendTime') return bytes.readBigInt64BE(35)
-    const cursor = recordCursor(bytes, 0, header, unpackedBytesMax, true)
+    const cursor = recordCursor(bytes, 0, header, decompressedBytesMax, true)
     const baseMs = bytes.readBigInt64BE(27)
     let maxDelta = -Infinity
     for (let left = header.recordCount; left > 0; left--) {

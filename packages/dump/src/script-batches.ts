@@ -8,7 +8,7 @@ const lengthAt = 8
 const lengthEnd = 12
 const formatAt = 16
 /** The length of the smallest magic 0 message. Later formats are never shorter. */
-const leastLength = 14
+const minLength = 14
 const headerBytes = 61
 
 /** A batch as Kafka's tool reads it: the length is trusted and little else is validated. */
@@ -28,8 +28,7 @@ export function batchAt(file: ReadOnlyFile, position: number, end: number): Stor
   const head = file.view(position, commonHeaderBytes)
   const length = int32At(head, lengthAt)
   const where = `${file.path} at byte ${position}`
-  if (length < leastLength)
-    throw new CliError(`${where}: a batch cannot have a length of ${length}.`)
+  if (length < minLength) throw new CliError(`${where}: a batch cannot have a length of ${length}.`)
   const sizeBytes = length + lengthEnd
   if (position > end - sizeBytes) return null
   const format = head.readInt8(formatAt)

@@ -1,5 +1,10 @@
 import { CliError } from '@trimaran/common/tool'
-import { besides, checkedOffsetEntries, checkedTimeEntries, checkSanity } from './index-checks.ts'
+import {
+  siblingPath,
+  checkedOffsetEntries,
+  checkedTimeEntries,
+  checkSanity,
+} from './index-checks.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import type { ScriptReport } from './script-report.ts'
 import type { TextOutput } from './text-output.ts'
@@ -17,7 +22,7 @@ export async function dumpIndexAsKafka(
   report: ScriptReport,
 ): Promise<void> {
   const { sanityOnly, verifyOnly, maxMessageSize } = options
-  new ReadOnlyFile(besides(path, '.log')).close()
+  new ReadOnlyFile(siblingPath(path, '.log')).close()
   if (sanityOnly) {
     const verdict = checkSanity(path) === 0 ? 'is empty' : 'passed sanity check'
     return output.line(`${path} ${verdict}.`)
@@ -53,7 +58,7 @@ export async function dumpTimeIndexAsKafka(
     if (batchTimestampMs === null) report.notFound(path, offset, lastOffset ?? -1)
     else {
       if (batchTimestampMs !== timestampMs) report.timeMismatch(path, timestampMs, batchTimestampMs)
-      if (previousMs >= timestampMs) report.timeDisorder(path, timestampMs, previousMs)
+      if (previousMs >= timestampMs) report.timeOutOfOrder(path, timestampMs, previousMs)
     }
     if (!options.verifyOnly) output.line(`timestamp: ${timestampMs} offset: ${offset}`)
     if (output.isFull) await output.flush()

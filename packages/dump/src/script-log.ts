@@ -22,7 +22,7 @@ import { batchAt, isValid, lastOffsetOf, type StoredBatch } from './script-batch
 import type { TextOutput } from './text-output.ts'
 
 /** The limit on a batch's decompressed size, since a corrupt batch may claim any size. */
-export const unpackedBytesMax = 512 * 1024 * 1024
+export const decompressedBytesMax = 512 * 1024 * 1024
 
 export interface LogScriptOptions {
   readonly isDeep: boolean
@@ -128,7 +128,7 @@ function* recordLines(
   const { bytes, position } = batch
   try {
     const header = readBatchHeader(bytes, 0)
-    const cursor = recordCursor(bytes, 0, header, unpackedBytesMax, true)
+    const cursor = recordCursor(bytes, 0, header, decompressedBytesMax, true)
     const metadata = options.skipsMetadata ? null : new RecordMetadata(bytes, header)
     const hasContents = options.printsContents && !header.isControl
     for (let left = header.recordCount; left > 0; left--) {

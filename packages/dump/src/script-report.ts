@@ -6,7 +6,7 @@ import type { TextOutput } from './text-output.ts'
 export class ScriptReport {
   readonly #indexMismatches = new Map<string, Map<number, number>>()
   readonly #timeMismatches = new Map<string, string[]>()
-  readonly #timeDisorders = new Map<string, string[]>()
+  readonly #timesOutOfOrder = new Map<string, string[]>()
   readonly #notFound = new Map<string, string[]>()
   readonly #gaps: [string, OffsetPairs][] = []
 
@@ -19,9 +19,9 @@ export class ScriptReport {
     entryOf(this.#timeMismatches, path, () => []).push(text)
   }
 
-  timeDisorder(path: string, indexMs: bigint, previousMs: bigint): void {
+  timeOutOfOrder(path: string, indexMs: bigint, previousMs: bigint): void {
     const text = `  Index timestamp: ${indexMs}, Previously indexed timestamp: ${previousMs}`
-    entryOf(this.#timeDisorders, path, () => []).push(text)
+    entryOf(this.#timesOutOfOrder, path, () => []).push(text)
   }
 
   notFound(path: string, indexOffset: number, logOffset: number): void {
@@ -41,7 +41,7 @@ export class ScriptReport {
       }
     }
     this.#printLines('Found timestamp mismatch in :', this.#timeMismatches, output)
-    this.#printLines('Found out of order timestamp in :', this.#timeDisorders, output)
+    this.#printLines('Found out of order timestamp in :', this.#timesOutOfOrder, output)
     this.#printLines('The following indexed offsets are not found in :', this.#notFound, output)
     for (const [path, gaps] of this.#gaps) {
       output.line(`Non-consecutive offsets in ${resolve(path)}`)

@@ -10,7 +10,7 @@ import {
 import { dumpLogAsKafka, type LogScriptOptions } from './script-log.ts'
 import { ScriptReport } from './script-report.ts'
 import { dumpAbortedAsKafka, dumpProducersAsKafka } from './script-state-files.ts'
-import { ReaderGone, TextOutput } from './text-output.ts'
+import { OutputClosedError, TextOutput } from './text-output.ts'
 
 /** The parsed options of `kafka-dump-log.sh`, named in camel case. */
 export interface DumpLogScriptOptions {
@@ -73,7 +73,7 @@ export async function dumpLogScript(
     await report.print(errors)
     return exitCodes.done
   } catch (error) {
-    if (error instanceof ReaderGone) return exitCodes.done
+    if (error instanceof OutputClosedError) return exitCodes.done
     if (!(error instanceof CliError)) throw error
     errors.line(error.message)
     return error.exitCode

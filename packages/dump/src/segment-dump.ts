@@ -12,7 +12,7 @@ import type { BatchItem, RecordItem } from './dump-items.ts'
 import type { DumpRun } from './dump-run.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { classDecoder, part, type RecordDecoder } from './record-decoders.ts'
-import { unpackedBytesMax } from './script-log.ts'
+import { decompressedBytesMax } from './script-log.ts'
 
 type WalkedBatch = Extract<WalkStep, { readonly kind: 'batch' }>
 
@@ -24,7 +24,7 @@ export async function dumpSegment(path: string, run: DumpRun): Promise<void> {
   try {
     const decoder = await decoderFor(path)
     run.put({ kind: 'file', path, sizeBytes: file.sizeBytes })
-    for (const step of walkBatches(file, leastOffsetOf(path))) {
+    for (const step of walkBatches(file, minOffsetOf(path))) {
       if (run.isDone) return
       if (step.kind === 'damage') run.problem(path, step.position, step.problem)
       else if (step.header.lastOffset >= fromOffset) {
@@ -45,7 +45,7 @@ async function dumpRecords(
   run: DumpRun,
 ): Promise<void> {
   try {
-    const cursor = recordCursor(bytes, 0, header, unpackedBytesMax, true)
+    const cursor = recordCursor(bytes, 0, header, decompressedBytesMax, true)
     for (let left = header.recordCount; left > 0; left--) {
       cursor.next()
       const offset = header.baseOffset + cursor.offsetDelta
@@ -111,7 +111,7 @@ function headersOf(cursor: RecordCursor): { key: string; value: string | null }[
 }
 
 /** Returns the offset in the file name, or 0 for renamed files, which may start at any offset. */
-const leastOffsetOf = (path: string): number => Number(/^\d+(?=\.)/.exec(basename(path))?.[0] ?? 0)
+const minOffsetOf = (path: string): number => Number(/^\d+(?=\.)/.exec(basename(path))?.[0] ?? 0)
 
 /** Chooses a decoder by directory name, since internal topics hold binary records. */
 async function decoderFor(path: string): Promise<RecordDecoder> {

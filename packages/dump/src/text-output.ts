@@ -4,11 +4,11 @@ import type { Writable } from 'node:stream'
  * Output is written in chunks of this many characters, since a write costs more than formatting a
  * line.
  */
-const pieceLength = 64 * 1024
+const chunkLength = 64 * 1024
 
 /** The output pipe was closed, as by `| head`. The dump then stops without an error. */
-export class ReaderGone extends Error {
-  override readonly name = 'ReaderGone'
+export class OutputClosedError extends Error {
+  override readonly name = 'OutputClosedError'
 }
 
 /**
@@ -24,7 +24,7 @@ export class TextOutput {
   }
 
   get isFull(): boolean {
-    return this.#text.length >= pieceLength
+    return this.#text.length >= chunkLength
   }
 
   line(text: string): void {
@@ -39,7 +39,7 @@ export class TextOutput {
     await new Promise<void>((resolve, reject) => {
       this.#stream.write(text, error => {
         if (!error) resolve()
-        else if ((error as NodeJS.ErrnoException).code === 'EPIPE') reject(new ReaderGone())
+        else if ((error as NodeJS.ErrnoException).code === 'EPIPE') reject(new OutputClosedError())
         else reject(error)
       })
     })

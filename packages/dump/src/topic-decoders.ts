@@ -54,7 +54,7 @@ const memberFields: ReadonlyMap<string, Message> = new Map<string, Message>([
 ])
 
 /** Also decodes the subscriptions and assignments that are embedded in consumer group metadata. */
-function unpackMembers(type: number, value: string): string {
+function decodeMembers(type: number, value: string): string {
   if (type !== groupMetadataType || !value.includes('"protocolType":"consumer"')) return value
   return value.replaceAll(/"(subscription|assignment)":"([^"]*)"/g, (packed, name, base64) => {
     try {
@@ -67,7 +67,7 @@ function unpackMembers(type: number, value: string): string {
   })
 }
 
-export const offsetsDecoder = coordinatorDecoder(groupMessages, unpackMembers)
+export const offsetsDecoder = coordinatorDecoder(groupMessages, decodeMembers)
 export const transactionLogDecoder = coordinatorDecoder(transactionMessages)
 export const shareGroupStateDecoder = coordinatorDecoder(shareMessages)
 

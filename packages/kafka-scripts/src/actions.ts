@@ -74,7 +74,7 @@ export function checkedOptions(script: Script, typed: ScriptOptions): ScriptOpti
       )
     if (hasNoEffect === true) printNotice(`--${name} has no effect. ${help}`)
   }
-  if (options.rest.length > 0 && commands === undefined && script.takesWords !== true) {
+  if (options.rest.length > 0 && commands === undefined && script.takesPositionals !== true) {
     const words = options.rest.join(' ')
     if (script.lastValueWins === true) throw new UsageError(`unrecognized arguments: '${words}'`)
     printNotice(`"${words}" is not the value of any option and has no effect.`)
@@ -94,13 +94,13 @@ function optionsOfAction(
 ): ScriptOptions {
   const action = table[name] ?? {}
   const named = Object.values(table).flatMap(namedBy)
-  const refused = options.names.find(
+  const rejected = options.names.find(
     each => named.includes(each) && !namedBy(action).includes(each),
   )
-  if (refused !== undefined) {
+  if (rejected !== undefined) {
     const taken = dashed(usedBy(action)) || 'no additional options'
     throw new UsageError(
-      `Option "[${refused}]" can't be used with option "[${name}]". ${title} takes ${taken}.`,
+      `Option "[${rejected}]" can't be used with option "[${name}]". ${title} takes ${taken}.`,
     )
   }
   for (const each of action.needs ?? []) options.need(each)

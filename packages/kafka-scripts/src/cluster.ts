@@ -127,7 +127,7 @@ export function readText(path: string): string {
  * Kafka's clients retry for a minute. Scripts that start a broker and use it immediately rely on
  * that.
  */
-const patienceMs = 60_000
+const connectWaitMs = 60_000
 const pauseMs = 100
 
 /**
@@ -148,7 +148,7 @@ export async function withCluster<T>(
       ...(waitMs === undefined ? {} : { retryTimeoutMs: waitMs }),
     },
     async client => {
-      await untilReached(client, waitMs ?? patienceMs)
+      await waitForBroker(client, waitMs ?? connectWaitMs)
       return work(client)
     },
   ).catch((error: unknown) => {
@@ -171,22 +171,22 @@ const zookeeperAdvice =
  * Resolves when a broker accepts connections. Fails after `waitMs`, or immediately on an unknown
  * host, an authentication failure or a closed client.
  */
-export async function untilReached(
+export async function waitForBroker(
   client: ClusterClient,
-  waitMs: number = patienceMs,
+  waitMs: number = connectWaitMs,
 ): Promise<void> {
   const deadlineMs = performance.now() + waitMs
-  let isTold = false
+  let hasWarned = false
   for (;;) {
     try {
       await client.anyBroker()
       return
     } catch (error) {
       const message = messageOf(error)
-      const mayCome = error instanceof BrokersDownError && !client.isClosed
-      if (!mayCome || performance.now() >= deadlineMs) throw error
-      if (!isTold) process.stderr.write(`WARN ${message} Retrying.\n`)
-      isTold = true
+      const mayBeStarting = error instanceof BrokersDownError && !client.isClosed
+      if (!mayBeStarting || performance.now() >= deadlineMs) throw error
+      if (!hasWarned) process.stderr.write(`WARN ${message} Retrying.\n`)
+      hasWarned = true
       await sleep(pauseMs)
     }
   }

@@ -26,7 +26,7 @@ const messages: Readonly<Record<number, string>> = {
 }
 
 /** An error code returned by a broker, with the message that Kafka's tools would print. */
-export class Refusal extends Error {
+export class KafkaApiError extends Error {
   override readonly name = 'KafkaApiError'
   readonly errorCode: number
 
@@ -48,15 +48,15 @@ export class Refusal extends Error {
   }
 }
 
-export const refusalOf = (status: ItemStatus): Refusal =>
-  new Refusal(status.errorCode, reasonOf(status))
+export const apiErrorOf = (status: ItemStatus): KafkaApiError =>
+  new KafkaApiError(status.errorCode, reasonOf(status))
 
-export function throwIfRefused(outcome: ItemStatus): void {
-  if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
+export function throwIfError(outcome: ItemStatus): void {
+  if (outcome.errorCode !== errorCodes.NONE) throw apiErrorOf(outcome)
 }
 
 /** Returns an error as Kafka's tools print it. */
 export function exceptionText(error: unknown): string {
-  if (error instanceof ResponseError) return refusalOf(error.status).asException
-  return error instanceof Refusal ? error.asException : messageOf(error)
+  if (error instanceof ResponseError) return apiErrorOf(error.status).asException
+  return error instanceof KafkaApiError ? error.asException : messageOf(error)
 }

@@ -36,12 +36,12 @@ export interface RunningNode {
 }
 
 /** Identifies a process. The pid alone is not enough, since pids are reused. */
-interface ProcessName {
+interface ProcessIdentity {
   readonly pid: number
   readonly startedAt: string
 }
 
-interface Entry extends RunningNode, ProcessName {}
+interface Entry extends RunningNode, ProcessIdentity {}
 
 const directory = (): string => join(tmpdir(), 'trimaran-nodes')
 const fileOf = (pid: number): string => join(directory(), `${pid}.json`)
@@ -51,7 +51,7 @@ export function announceNode(node: RunningNode): void {
   try {
     makeDirectory()
     const entry: Entry = { ...node, startedAt: startOf(node.pid) }
-    renameSync(draft(entry), fileOf(node.pid))
+    renameSync(writeTemporary(entry), fileOf(node.pid))
   } catch {
     // On a read-only file system the node still runs, but scripts need --bootstrap-server.
     return
@@ -60,7 +60,7 @@ export function announceNode(node: RunningNode): void {
 }
 
 /** Writes a temporary file, so that the caller can publish it atomically. */
-function draft(content: ProcessName): string {
+function writeTemporary(content: ProcessIdentity): string {
   const path = join(directory(), `${content.pid}.draft`)
   writeFileSync(path, `${JSON.stringify(content)}\n`, { mode: 0o644 })
   return path
@@ -79,10 +79,10 @@ function makeDirectory(): void {
 export function isFirst(cluster: string): boolean {
   const name = createHash('sha256').update(cluster).digest('hex').slice(0, 16)
   const file = join(directory(), `${name}.first`)
-  const own: ProcessName = { pid: process.pid, startedAt: startOf(process.pid) }
+  const own: ProcessIdentity = { pid: process.pid, startedAt: startOf(process.pid) }
   try {
     makeDirectory()
-    const written = draft(own)
+    const written = writeTemporary(own)
     try {
       linkSync(written, file)
     } finally {
@@ -121,7 +121,7 @@ function readEntry(file: string): Entry | null {
 }
 
 /** Also compares the start time, because pids are reused. */
-function isAlive({ pid, startedAt }: ProcessName): boolean {
+function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
   try {
     process.kill(pid, 0)
   } catch (error) {

@@ -16,7 +16,7 @@ export interface Script {
    */
   readonly lastValueWins?: boolean
   /** True if the script takes positional arguments. */
-  readonly takesWords?: boolean
+  readonly takesPositionals?: boolean
   /**
    * True if the arguments are not parsed, because they are passed to another program or ignored.
    */

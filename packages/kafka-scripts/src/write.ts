@@ -47,8 +47,8 @@ function writeSamples(directory: string): void {
  */
 function wrapper(name: string): string {
   const program = resolve(process.argv[1] ?? '')
-  const isThere = statSync(program, { throwIfNoEntry: false })?.isFile() === true
-  if (!isThere) throw new Error(`${program} does not exist`)
+  const exists = statSync(program, { throwIfNoEntry: false })?.isFile() === true
+  if (!exists) throw new Error(`${program} does not exist`)
   return `#!/bin/sh
 # Kafka's ${name}, implemented by Trimaran.
 TRIMARAN_SCRIPT_DIRECTORY=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, beforeEach, expect, test } from 'vitest'
 import { commitOffsets, fetchCommitted, GroupMember } from '@trimaran/client'
-import { durationMs, momentMs } from '../src/admin/moments.ts'
+import { durationMs, parseDateTimeMs } from '../src/admin/moments.ts'
 import { fill, kafkaScript } from './support/kafka-script.ts'
 import { sharedCluster, scratchDirectory } from '../../cli/test/support/fixtures.ts'
 
@@ -176,8 +176,8 @@ test('times default to UTC, and durations use Java syntax', () => {
     '14:00:00.000+0200',
     '14:00+02',
   ]
-  expect(zones.map(time => momentMs(`2026-01-31T${time}`))).toEqual(zones.map(() => noonMs))
-  expect(() => momentMs('yesterday')).toThrow('"yesterday" is not a time')
+  expect(zones.map(time => parseDateTimeMs(`2026-01-31T${time}`))).toEqual(zones.map(() => noonMs))
+  expect(() => parseDateTimeMs('yesterday')).toThrow('"yesterday" is not a time')
   expect(['PT1.5S', 'P1DT2H', '-PT1M', 'PT-1M'].map(durationMs)).toEqual([
     1500, 93_600_000, -60_000, -60_000,
   ])

@@ -159,8 +159,8 @@ export class ScheduledSource implements BatchSource {
     if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + fullPauseMs
     if (this.#options.lingerMs > 0 && this.#waitingBytes > 0) {
       for (const queue of this.#queues) {
-        const ripeMs = (queue.dueMs[0] ?? Infinity) + this.#options.lingerMs
-        if (ripeMs > nowMs && ripeMs < nextMs) nextMs = ripeMs
+        const lingerEndMs = (queue.dueMs[0] ?? Infinity) + this.#options.lingerMs
+        if (lingerEndMs > nowMs && lingerEndMs < nextMs) nextMs = lingerEndMs
       }
     }
     return nextMs

@@ -11,7 +11,7 @@ import { GroupReader } from './group-reader.ts'
 import { LoadCluster } from './load-cluster.ts'
 import { LoadConsumer, type ConsumerHost } from './load-consumer.ts'
 import type { CheckedConsume } from './options.ts'
-import { Tally, type Beat } from './tally.ts'
+import { Tally, type ProgressSample } from './tally.ts'
 import { sharesOf, type Membership, type Share, type Work, type WorkOutcome } from './work.ts'
 
 /** One consumer with a direct assignment, or this thread's share of the group members. */
@@ -30,10 +30,10 @@ export class ConsumeWork implements Work {
   /** The end offsets at the start of the run, by topic and partition. */
   #ends: Map<string, number> | null = null
 
-  constructor(options: CheckedConsume, share: Share, tell: (membership: Membership) => void) {
+  constructor(options: CheckedConsume, share: Share, onJoined: (membership: Membership) => void) {
     this.#options = options
     this.#share = share
-    this.#notify = tell
+    this.#notify = onJoined
     this.#cluster = new LoadCluster(options)
     this.#settle = Promise.withResolvers<void>()
     this.done = this.#settle.promise
@@ -101,7 +101,7 @@ export class ConsumeWork implements Work {
       onFatal: error => this.#settle.reject(error),
       onRead: (records, bytes) => this.#read(records, bytes),
       onThrottled: ms => (this.#tally.throttledMs += ms),
-      onTrouble: name => this.#tally.error(name),
+      onError: name => this.#tally.error(name),
       reader: (events: FetchEvents) => new FetchParser(settings.version, events),
     }
   }
@@ -194,7 +194,7 @@ export class ConsumeWork implements Work {
     if (this.#members.length > 0 && this.#isAtEnd()) this.#settle.resolve()
   }
 
-  beat(): Beat {
+  beat(): ProgressSample {
     return this.#tally.beat()
   }
 

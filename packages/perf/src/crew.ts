@@ -3,15 +3,15 @@ import { beside } from '@trimaran/common'
 import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
 import { moved } from './report.ts'
-import type { Beat } from './tally.ts'
+import type { ProgressSample } from './tally.ts'
 import type { Assignment } from './serve.ts'
 import type { Membership, WorkCommand, WorkMessage, WorkOutcome } from './work.ts'
 
 const progressMs = 1000
 /** How long a worker has to close its sockets and leave its group before it is terminated. */
-const farewellMs = 2000
+const shutdownTimeoutMs = 2000
 
-export interface CrewResult {
+export interface WorkerPoolResult {
   readonly outcomes: readonly WorkOutcome[]
   readonly cpuMs: number
   readonly aborted: boolean
@@ -23,9 +23,9 @@ interface Thread {
   readonly ready: PromiseWithResolvers<void>
   readonly done: PromiseWithResolvers<void>
   readonly exited: Promise<void>
-  beat: Beat | null
+  beat: ProgressSample | null
   /** True while a progress request to this thread is outstanding. */
-  owesBeat: boolean
+  isSamplePending: boolean
   isDone: boolean
 }
 
@@ -33,7 +33,7 @@ interface Thread {
  * The worker threads of one load test. They start together, report once a second, and stop
  * together.
  */
-export class Crew {
+export class WorkerPool {
   readonly #options: LoadOptions
   readonly #threads: readonly Thread[]
   readonly #outcomes: WorkOutcome[] = []
@@ -43,7 +43,7 @@ export class Crew {
   #cpuMs = 0
   #startedMs = 0
   #groupFormedMs: number | null = null
-  #onBeats: (() => void) | null = null
+  #onAllSamples: (() => void) | null = null
 
   constructor(
     options: LoadOptions,
@@ -70,7 +70,7 @@ export class Crew {
       done: Promise.withResolvers<void>(),
       exited: new Promise(settle => worker.once('exit', () => settle())),
       beat: null,
-      owesBeat: false,
+      isSamplePending: false,
       isDone: false,
     }
     // A failure rejects both, and `run` waits for only one of them at a time.
@@ -80,19 +80,19 @@ export class Crew {
       thread.ready.reject(error)
       thread.done.reject(error)
     }
-    worker.on('message', (message: WorkMessage) => this.#hear(thread, message, fail))
+    worker.on('message', (message: WorkMessage) => this.#onMessage(thread, message, fail))
     worker.on('error', error => fail(error instanceof Error ? error : new Error(String(error))))
     worker.on('exit', () => fail(new Error('a load generator thread exited unexpectedly')))
     return thread
   }
 
-  #hear(thread: Thread, message: WorkMessage, fail: (error: Error) => void): void {
+  #onMessage(thread: Thread, message: WorkMessage, fail: (error: Error) => void): void {
     switch (message.type) {
       case 'ready':
         thread.ready.resolve()
         return
       case 'beat':
-        this.#beat(thread, message.beat)
+        this.#onSample(thread, message.beat)
         return
       case 'joined':
         this.#joined(message.membership)
@@ -108,18 +108,19 @@ export class Crew {
         this.#outcomes.push(message.outcome)
         this.#cpuMs += message.cpuMs
         thread.isDone = true
-        this.#beat(thread, message.beat)
+        this.#onSample(thread, message.beat)
         thread.done.resolve()
         if (this.#endsTogether) this.#notifyAll('stop')
     }
   }
 
   /** Reports progress once every thread has responded. */
-  #beat(thread: Thread, beat: Beat): void {
-    const isAwaited = thread.owesBeat
+  #onSample(thread: Thread, beat: ProgressSample): void {
+    const isAwaited = thread.isSamplePending
     thread.beat = beat
-    thread.owesBeat = false
-    if (isAwaited && this.#threads.every(({ owesBeat }) => !owesBeat)) this.#onBeats?.()
+    thread.isSamplePending = false
+    if (isAwaited && this.#threads.every(({ isSamplePending: owesBeat }) => !owesBeat))
+      this.#onAllSamples?.()
   }
 
   /** A group has formed when all of its members have joined the same generation. */
@@ -136,7 +137,7 @@ export class Crew {
     for (const { worker } of this.#threads) worker.postMessage(command)
   }
 
-  async run(): Promise<CrewResult> {
+  async run(): Promise<WorkerPoolResult> {
     const { signal } = this.#options
     const abort = (): void => this.#notifyAll('abort')
     signal?.addEventListener('abort', abort)
@@ -157,7 +158,7 @@ export class Crew {
     } finally {
       signal?.removeEventListener('abort', abort)
       if (progress !== null) clearInterval(progress)
-      await this.#dismiss()
+      await this.#shutDown()
     }
   }
 
@@ -166,7 +167,7 @@ export class Crew {
     if (onProgress === undefined) return null
     const startMs = performance.now()
     let last = { atMs: startMs, ...totals([]) }
-    this.#onBeats = () => {
+    this.#onAllSamples = () => {
       const now = { atMs: performance.now(), ...totals(this.#threads.map(({ beat }) => beat)) }
       const waited = now.latencyCount - last.latencyCount
       onProgress({
@@ -179,24 +180,24 @@ export class Crew {
     }
     return setInterval(() => {
       for (const thread of this.#threads) {
-        if (thread.isDone || thread.owesBeat) continue
-        thread.owesBeat = true
+        if (thread.isDone || thread.isSamplePending) continue
+        thread.isSamplePending = true
         thread.worker.postMessage('beat' satisfies WorkCommand)
       }
     }, progressMs)
   }
 
-  async #dismiss(): Promise<void> {
+  async #shutDown(): Promise<void> {
     this.#notifyAll('abort')
     const late = setTimeout(() => {
       for (const { worker } of this.#threads) void worker.terminate()
-    }, farewellMs)
+    }, shutdownTimeoutMs)
     await Promise.all(this.#threads.map(({ exited }) => exited))
     clearTimeout(late)
   }
 }
 
-function totals(beats: readonly (Beat | null)[]): Beat {
+function totals(beats: readonly (ProgressSample | null)[]): ProgressSample {
   const total = { records: 0, bytes: 0, latencySumMs: 0, latencyCount: 0, intervalMsMax: 0 }
   for (const beat of beats) {
     if (beat === null) continue

@@ -6,7 +6,7 @@ import { LoadConsumer } from './load-consumer.ts'
 import { stampBytes, type CheckedEndToEnd } from './options.ts'
 import { ProduceWork } from './produce-work.ts'
 import { RecordReader } from './record-reader.ts'
-import { Tally, type Beat } from './tally.ts'
+import { Tally, type ProgressSample } from './tally.ts'
 import type { Share, Work, WorkOutcome } from './work.ts'
 
 /** An acknowledged record that is not read within this time counts as lost. */
@@ -23,7 +23,7 @@ export class EndToEndWork implements Work {
   readonly #tally = new Tally()
   readonly #settle: PromiseWithResolvers<void>
   /** Each value starts with this random run id, followed by its scheduled send time. */
-  readonly #mark = randomBytes(timeAt)
+  readonly #runId = randomBytes(timeAt)
   #consumer: LoadConsumer | null = null
   #isProduced = false
   #late: NodeJS.Timeout | null = null
@@ -45,7 +45,7 @@ export class EndToEndWork implements Work {
 
   #value(dueMs: number): Buffer {
     const value = Buffer.alloc(this.#options.recordSizeBytes ?? stampBytes, 65)
-    this.#mark.copy(value)
+    this.#runId.copy(value)
     value.writeDoubleBE(dueMs, timeAt)
     return value
   }
@@ -73,7 +73,7 @@ export class EndToEndWork implements Work {
         onFatal: error => this.#settle.reject(error),
         onRead: () => this.#tally.requests++,
         onThrottled: ms => (this.#tally.throttledMs += ms),
-        onTrouble: name => this.#tally.error(name),
+        onError: name => this.#tally.error(name),
         reader: events =>
           new RecordReader(version, events, (bytes, at, length) => this.#read(bytes, at, length)),
       },
@@ -90,12 +90,13 @@ export class EndToEndWork implements Work {
   /** Counts a record if it belongs to this run. */
   #read(bytes: Uint8Array, at: number, length: number): void {
     if (length < stampBytes) return
-    for (let index = 0; index < timeAt; index++) if (bytes[at + index] !== this.#mark[index]) return
+    for (let index = 0; index < timeAt; index++)
+      if (bytes[at + index] !== this.#runId[index]) return
     const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(timeAt)
     const nowMs = performance.now()
     this.#tally.count(1, length, dueMs)
     this.#tally.lastMs = nowMs
-    this.#tally.delay(nowMs - dueMs, 1, dueMs)
+    this.#tally.recordLatency(nowMs - dueMs, 1, dueMs)
     this.#check()
   }
 
@@ -133,7 +134,7 @@ export class EndToEndWork implements Work {
     this.#consumer?.checkTimeouts(nowMs)
   }
 
-  beat(): Beat {
+  beat(): ProgressSample {
     return this.#tally.beat()
   }
 

@@ -11,7 +11,7 @@ import {
   errorCodes,
 } from '@trimaran/protocol'
 import { ConnectionError } from '@trimaran/client'
-import type { Caller } from './raw-socket.ts'
+import type { ClientSettings } from './raw-socket.ts'
 
 /** The first flexible Fetch version (Kafka 2.7). Earlier versions have different headers. */
 export const fetchVersionMin = 12
@@ -34,7 +34,7 @@ export interface FetchPosition {
   highWatermark: number
 }
 
-export interface FetchSettings extends Caller {
+export interface FetchSettings extends ClientSettings {
   readonly version: number
   readonly maxWaitMs: number
   readonly minBytes: number
@@ -138,10 +138,10 @@ export interface FetchEvents {
  */
 const fieldsBytesMax = 64 * 1024
 /** How many bytes of a new chunk are copied at a time to complete fields that span chunks. */
-const pieceBytes = 1024
+const copyBytes = 1024
 
 /** Thrown when a field needs more bytes. It is only control flow, so one instance is reused. */
-const cutOff = new Error('incomplete field')
+const incompleteField = new Error('incomplete field')
 
 /**
  * A streaming parser for Fetch responses. It reads the surrounding fields and each batch header,
@@ -179,7 +179,7 @@ export class FetchParser {
     while (this.#restBytes > 0) {
       // Parse fields that span chunks from a copy, extended with the start of this chunk.
       const kept = this.#restBytes
-      const added = Math.min(end - at, pieceBytes, fieldsBytesMax - kept)
+      const added = Math.min(end - at, copyBytes, fieldsBytesMax - kept)
       if (added === 0 && at < end)
         throw new ConnectionError('malformed Fetch response: a field is too long')
       bytes.copy(this.#rest, kept, at, at + added)
@@ -225,7 +225,7 @@ export class FetchParser {
       try {
         this.#step()
       } catch (error) {
-        if (error !== cutOff) throw error
+        if (error !== incompleteField) throw error
         this.#at = begunAt
         return begunAt
       }
@@ -234,7 +234,7 @@ export class FetchParser {
 
   #need(count: number): number {
     const at = this.#at
-    if (at + count > this.#end) throw cutOff
+    if (at + count > this.#end) throw incompleteField
     this.#at = at + count
     return at
   }
@@ -321,7 +321,7 @@ export class FetchParser {
 
   #batch(): void {
     if (this.#recordsLeft < BATCH_OVERHEAD) {
-      this.#passOver(this.#recordsLeft)
+      this.#skipRecords(this.#recordsLeft)
       return
     }
     const at = this.#need(BATCH_OVERHEAD)
@@ -341,10 +341,10 @@ export class FetchParser {
     }
     const taken = Math.min(sizeBytes, this.#recordsLeft)
     this.#recordsLeft -= BATCH_OVERHEAD
-    this.#passOver(taken - BATCH_OVERHEAD)
+    this.#skipRecords(taken - BATCH_OVERHEAD)
   }
 
-  #passOver(count: number): void {
+  #skipRecords(count: number): void {
     this.#skip = count
     this.#recordsLeft -= count
     if (this.#recordsLeft <= 0) this.#step = this.#endPartition

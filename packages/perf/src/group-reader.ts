@@ -1,9 +1,9 @@
 import { ClusterClient, GroupMember, partitionName } from '@trimaran/client'
 import type { FetchPosition } from './fetch-format.ts'
 import type { LoadConsumer } from './load-consumer.ts'
-import type { Caller } from './raw-socket.ts'
+import type { ClientSettings } from './raw-socket.ts'
 
-export interface GroupReaderOptions extends Caller {
+export interface GroupReaderOptions extends ClientSettings {
   readonly bootstrapServers: string
   readonly group: string
   readonly topics: readonly string[]
@@ -49,12 +49,12 @@ export class GroupReader {
   }
 
   start(): void {
-    this.#look()
+    this.#advance()
   }
 
   formed(): void {
     this.#isFormed = true
-    this.#look()
+    this.#advance()
   }
 
   checkTimeouts(nowMs: number): void {
@@ -62,7 +62,7 @@ export class GroupReader {
   }
 
   /** Rejoins if necessary and starts fetching once the group has formed. Calls never overlap. */
-  #look(): void {
+  #advance(): void {
     if (this.#isClosed || this.#working !== null) return
     if (this.#check !== null) clearTimeout(this.#check)
     this.#working = this.#step()
@@ -71,7 +71,7 @@ export class GroupReader {
       })
       .finally(() => {
         this.#working = null
-        if (!this.#isClosed) this.#check = setTimeout(() => this.#look(), rejoinCheckMs)
+        if (!this.#isClosed) this.#check = setTimeout(() => this.#advance(), rejoinCheckMs)
       })
   }
 

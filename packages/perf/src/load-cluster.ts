@@ -4,9 +4,9 @@ import { newProducerId } from '@trimaran/client/producer-id'
 import type { FetchTopic } from './fetch-format.ts'
 import type { Layout } from './load-producer.ts'
 import { notIdempotent, type ProducerIdentity } from './prepared-batch.ts'
-import type { Caller } from './raw-socket.ts'
+import type { ClientSettings } from './raw-socket.ts'
 
-const nowhere: Layout = { leaders: new Map(), addresses: new Map() }
+const emptyLayout: Layout = { leaders: new Map(), addresses: new Map() }
 
 /** A worker thread's cached cluster metadata: leaders, addresses and API versions. */
 export class LoadCluster {
@@ -19,7 +19,7 @@ export class LoadCluster {
     bootstrapServers,
     clientId,
     security,
-  }: Caller & { readonly bootstrapServers: string }) {
+  }: ClientSettings & { readonly bootstrapServers: string }) {
     this.client = new ClusterClient({ bootstrapServers, clientId, security })
   }
 
@@ -37,7 +37,7 @@ export class LoadCluster {
   }
 
   layout(topic: string): Layout {
-    return this.#layouts.get(topic) ?? nowhere
+    return this.#layouts.get(topic) ?? emptyLayout
   }
 
   partitions(topic: string): number[] {
@@ -65,11 +65,11 @@ export class LoadCluster {
 
   /** Concurrent callers share one Metadata request. */
   refresh(): Promise<void> {
-    this.#refreshing ??= this.#ask().finally(() => (this.#refreshing = null))
+    this.#refreshing ??= this.#fetchMetadata().finally(() => (this.#refreshing = null))
     return this.#refreshing
   }
 
-  async #ask(): Promise<void> {
+  async #fetchMetadata(): Promise<void> {
     const response = await this.client.metadata([...this.#topics.keys()])
     const addresses = new Map(
       response.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }] as const),

@@ -25,7 +25,7 @@ export interface ConsumerHost {
   /** Called after each response with the number of new records and bytes. */
   readonly onRead: (records: number, bytes: number) => void
   readonly onThrottled: (ms: number) => void
-  readonly onTrouble: (name: string) => void
+  readonly onError: (name: string) => void
   /** Creates the response parser for one connection. */
   readonly reader: (events: FetchEvents) => { push(bytes: Buffer, end: number): void }
 }
@@ -164,7 +164,7 @@ export class LoadConsumer {
       else link.socket = socket
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
-      this.#host.onTrouble('disconnected')
+      this.#host.onError('disconnected')
       this.#search.request()
     } finally {
       link.isOpening = false
@@ -239,7 +239,7 @@ export class LoadConsumer {
 
   #onError(position: FetchPosition | undefined, errorCode: number): void {
     const info = errorInfo(errorCode)
-    this.#host.onTrouble(info.name)
+    this.#host.onError(info.name)
     const isDeleted = errorCode === errorCodes.OFFSET_OUT_OF_RANGE && position !== undefined
     if (isDeleted && this.#host.resetOffset !== undefined) {
       this.#outOfRange.add(position)
@@ -262,7 +262,7 @@ export class LoadConsumer {
     link.socket = null
     link.sentMs = null
     this.#notify(link)
-    this.#host.onTrouble('disconnected')
+    this.#host.onError('disconnected')
     this.#search.request()
   }
 }

@@ -5,7 +5,7 @@ import type { Channel } from '@trimaran/client/channel'
 import type { BatchSource, LoadBatch } from './batch-source.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { ProduceFormat } from './produce-format.ts'
-import { FrameAssembler, openChannel, type Caller } from './raw-socket.ts'
+import { FrameAssembler, openChannel, type ClientSettings } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
 
 export interface Layout {
@@ -13,7 +13,7 @@ export interface Layout {
   readonly addresses: ReadonlyMap<number, HostPort>
 }
 
-export interface LoadProducerOptions extends Caller {
+export interface LoadProducerOptions extends ClientSettings {
   readonly topic: string
   readonly format: ProduceFormat
   readonly acks: -1 | 0 | 1
@@ -49,10 +49,10 @@ interface Lane {
    * Batches to retry, in sequence order. They are sent one at a time and before new batches, to
    * preserve order.
    */
-  readonly again: Sending[]
+  readonly again: PendingBatch[]
 }
 
-interface Sending {
+interface PendingBatch {
   readonly lane: Lane
   readonly batch: LoadBatch
   readonly sequence: number
@@ -65,7 +65,7 @@ interface Slot {
   readonly head: Buffer
   correlationId: number
   sentMs: number
-  sendings: readonly Sending[]
+  sendings: readonly PendingBatch[]
 }
 
 interface Link {
@@ -76,7 +76,7 @@ interface Link {
   socket: Channel | null
   isOpening: boolean
   free: Slot[]
-  readonly underWay: Slot[]
+  readonly inFlightSlots: Slot[]
 }
 
 /** This limit is Kafka's max.request.size. */
@@ -125,7 +125,7 @@ export class LoadProducer {
     }))
   }
 
-  get hasUnderWay(): boolean {
+  get hasInFlight(): boolean {
     for (const lane of this.#lanes) if (lane.inFlight > 0 || lane.again.length > 0) return true
     return false
   }
@@ -169,7 +169,7 @@ export class LoadProducer {
         socket: null,
         isOpening: false,
         free: [],
-        underWay: [],
+        inFlightSlots: [],
       }
       this.#links.set(nodeId, link)
     }
@@ -183,7 +183,7 @@ export class LoadProducer {
       const address = this.#host.layout().addresses.get(link.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${link.nodeId} is not in the list of live brokers`)
-      const frames = new FrameAssembler((bytes, at, end) => this.#answered(link, bytes, at, end))
+      const frames = new FrameAssembler((bytes, at, end) => this.#onResponse(link, bytes, at, end))
       const socket = await openChannel(address, this.#options, {
         onBytes: (bytes, end) => {
           frames.push(bytes, end)
@@ -221,7 +221,10 @@ export class LoadProducer {
   }
 
   #fill(link: Link): void {
-    while (link.free.length > 0 && link.socket?.mayWrite(link.underWay.length === 0) === true) {
+    while (
+      link.free.length > 0 &&
+      link.socket?.mayWrite(link.inFlightSlots.length === 0) === true
+    ) {
       const nowMs = performance.now()
       const sendings = this.#collect(link, nowMs)
       if (sendings.length === 0) return
@@ -230,9 +233,9 @@ export class LoadProducer {
   }
 
   /** Collects at most one batch per partition, round-robin. */
-  #collect(link: Link, nowMs: number): Sending[] {
+  #collect(link: Link, nowMs: number): PendingBatch[] {
     const { lanes } = link
-    const sendings: Sending[] = []
+    const sendings: PendingBatch[] = []
     const countMax = Math.min(lanes.length, this.#options.partitionsPerRequest)
     let bytes = 0
     for (let step = 0; step < lanes.length && sendings.length < countMax; step++) {
@@ -249,7 +252,7 @@ export class LoadProducer {
     return sendings
   }
 
-  #next(lane: Lane, nowMs: number): Sending | null {
+  #next(lane: Lane, nowMs: number): PendingBatch | null {
     if (lane.again.length > 0) return lane.inFlight > 0 ? null : (lane.again.shift() ?? null)
     const batch = this.#source.take(lane.at, lane.nextSequence, nowMs)
     if (batch === null) return null
@@ -258,7 +261,7 @@ export class LoadProducer {
     return { lane, batch, sequence, sinceMs: nowMs }
   }
 
-  #send(link: Link, socket: Channel, sendings: readonly Sending[], nowMs: number): void {
+  #send(link: Link, socket: Channel, sendings: readonly PendingBatch[], nowMs: number): void {
     const slot = link.free.pop() as Slot
     const { format, acks } = this.#options
     const { head } = slot
@@ -283,16 +286,16 @@ export class LoadProducer {
     at = format.end(head, at, bodyBytes)
     parts.push(head.subarray(from, at))
     this.#host.tally.requests++
-    link.underWay.push(slot)
+    link.inFlightSlots.push(slot)
     if (acks === 0) socket.write(parts, error => void (error ?? this.#written(link, slot)))
     else socket.write(parts)
   }
 
   /** With acks=0, a batch counts as sent once the kernel has accepted it. */
   #written(link: Link, slot: Slot): void {
-    const at = link.underWay.indexOf(slot)
+    const at = link.inFlightSlots.indexOf(slot)
     if (at < 0) return
-    link.underWay.splice(at, 1)
+    link.inFlightSlots.splice(at, 1)
     const nowMs = performance.now()
     for (const sending of slot.sendings) this.#outcome(sending, 0, null, nowMs)
     this.#release(link, slot)
@@ -304,14 +307,14 @@ export class LoadProducer {
     link.free.push(slot)
   }
 
-  #answered(link: Link, bytes: Buffer, at: number, end: number): void {
-    const slot = link.underWay[0]
+  #onResponse(link: Link, bytes: Buffer, at: number, end: number): void {
+    const slot = link.inFlightSlots[0]
     if (slot === undefined || bytes.readInt32BE(at) !== slot.correlationId)
       throw new ConnectionError('received a response with an unexpected correlation id')
-    link.underWay.shift()
+    link.inFlightSlots.shift()
     const { sendings } = slot
     const nowMs = performance.now()
-    let told = 0
+    let resultCount = 0
     const throttleMs = this.#options.format.readResponse(
       bytes,
       at,
@@ -319,11 +322,11 @@ export class LoadProducer {
       (partition, code, message) => {
         const sending = sendings.find(one => one.lane.partition === partition)
         if (sending === undefined) return
-        told++
+        resultCount++
         this.#outcome(sending, code, message, nowMs)
       },
     )
-    if (told !== sendings.length) {
+    if (resultCount !== sendings.length) {
       this.#host.onFatal(new ClientError('A Produce response is missing a requested partition.'))
     }
     this.#host.tally.throttledMs += throttleMs
@@ -331,19 +334,19 @@ export class LoadProducer {
     this.#release(link, slot)
   }
 
-  #outcome(sending: Sending, code: number, message: string | null, nowMs: number): void {
+  #outcome(sending: PendingBatch, code: number, message: string | null, nowMs: number): void {
     const { lane, batch } = sending
     lane.inFlight--
     if (code === errorCodes.NONE || code === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
       const { tally } = this.#host
       if (batch.dueMs === null) {
         tally.count(batch.recordCount, batch.payloadBytes, nowMs)
-        tally.delay(nowMs - sending.sinceMs, batch.recordCount, nowMs)
+        tally.recordLatency(nowMs - sending.sinceMs, batch.recordCount, nowMs)
       } else {
         const recordBytes = batch.payloadBytes / batch.recordCount
         for (const dueMs of batch.dueMs) {
           tally.count(1, recordBytes, dueMs)
-          tally.delay(nowMs - dueMs, 1, dueMs)
+          tally.recordLatency(nowMs - dueMs, 1, dueMs)
         }
         tally.lastMs = Math.max(tally.lastMs, nowMs)
       }
@@ -359,10 +362,10 @@ export class LoadProducer {
       this.#host.onFatal(new ClientError(`Partition ${lane.partition}: ${text}`))
       return
     }
-    this.#sendAgain(sending, outcomeText(code, message), nowMs)
+    this.#retry(sending, outcomeText(code, message), nowMs)
   }
 
-  #sendAgain(sending: Sending, why: string, nowMs: number): void {
+  #retry(sending: PendingBatch, why: string, nowMs: number): void {
     const { again } = sending.lane
     if (nowMs - sending.sinceMs > this.#options.deliveryTimeoutMs) {
       this.#host.onFatal(
@@ -374,7 +377,7 @@ export class LoadProducer {
     }
     this.#host.tally.retries++
     let at = again.length
-    while (at > 0 && isBefore(sending.sequence, (again[at - 1] as Sending).sequence)) at--
+    while (at > 0 && isBefore(sending.sequence, (again[at - 1] as PendingBatch).sequence)) at--
     again.splice(at, 0, sending)
     this.#search.request()
   }
@@ -384,10 +387,10 @@ export class LoadProducer {
     link.socket = null
     this.#host.tally.error('disconnected')
     const nowMs = performance.now()
-    for (const slot of link.underWay.splice(0)) {
+    for (const slot of link.inFlightSlots.splice(0)) {
       for (const sending of slot.sendings) {
         sending.lane.inFlight--
-        this.#sendAgain(sending, error.message, nowMs)
+        this.#retry(sending, error.message, nowMs)
       }
     }
     this.#search.request()
@@ -396,7 +399,7 @@ export class LoadProducer {
   /** Runs once a second, and treats a request timeout as a broken connection. */
   checkTimeouts(nowMs: number): void {
     for (const link of this.#links.values()) {
-      const oldest = link.underWay[0]
+      const oldest = link.inFlightSlots[0]
       if (oldest === undefined) continue
       const sinceMs = Math.max(oldest.sentMs, link.socket?.throttledUntilMs ?? 0)
       if (nowMs - sinceMs < this.#options.requestTimeoutMs) continue
@@ -406,13 +409,13 @@ export class LoadProducer {
       const first = again[0]
       if (first !== undefined && nowMs - first.sinceMs > this.#options.deliveryTimeoutMs) {
         again.shift()
-        this.#sendAgain(first, 'its partition has no leader', nowMs)
+        this.#retry(first, 'its partition has no leader', nowMs)
       }
     }
   }
 
   #settle(): void {
-    if (this.#isDone || !this.#source.isDone || this.hasUnderWay) return
+    if (this.#isDone || !this.#source.isDone || this.hasInFlight) return
     this.#isDone = true
     this.#host.onDone()
   }

@@ -109,14 +109,19 @@ export interface EndToEndOptions extends Omit<
   readonly fetchMaxWaitMs?: number
 }
 
-const wrong = (text: string): never => {
+const fail = (text: string): never => {
   throw new ClientError(text, { kind: 'badOption' })
 }
 
-function whole(name: string, value: number | undefined, min: number, max = 2 ** 31 - 1): void {
+function requireInteger(
+  name: string,
+  value: number | undefined,
+  min: number,
+  max = 2 ** 31 - 1,
+): void {
   if (value === undefined) return
   if (!Number.isInteger(value) || value < min || value > max)
-    wrong(`${name} must be a whole number from ${min} to ${max}, not ${value}.`)
+    fail(`${name} must be a whole number from ${min} to ${max}, not ${value}.`)
 }
 
 /** Brokers reject larger batches (socket.request.max.bytes is 100 MiB, message.max.bytes 1 MiB). */
@@ -126,7 +131,7 @@ const workersMax = 64
 
 function checkLoad(options: LoadOptions): void {
   parseBootstrap(options.bootstrapServers)
-  whole('workers', options.workers, 1, workersMax)
+  requireInteger('workers', options.workers, 1, workersMax)
 }
 
 type WithoutDefault =
@@ -170,57 +175,57 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
   checkSizes(checked)
   checkTransactions(checked)
   checkEnd('numRecords or durationMs', checked.numRecords, checked.durationMs)
-  if (![-1, 0, 1].includes(acks)) wrong(`acks must be -1, 0 or 1, not ${acks}.`)
+  if (![-1, 0, 1].includes(acks)) fail(`acks must be -1, 0 or 1, not ${acks}.`)
   if (!compressions.includes(checked.compression))
-    wrong(`compression must be one of ${compressions.join(', ')}, not ${checked.compression}.`)
-  if (checked.idempotence && acks !== -1) wrong('idempotence needs acks -1 (all).')
+    fail(`compression must be one of ${compressions.join(', ')}, not ${checked.compression}.`)
+  if (checked.idempotence && acks !== -1) fail('idempotence needs acks -1 (all).')
   if (checked.idempotence && checked.maxInFlight > 5)
-    wrong(
+    fail(
       'idempotence allows at most 5 requests in flight, because brokers track only the last 5 batches.',
     )
   const { throughput } = checked
   if (throughput !== -1 && !(Number.isFinite(throughput) && throughput > 0))
-    wrong(`throughput must be -1 (unlimited) or above 0, not ${throughput}.`)
+    fail(`throughput must be -1 (unlimited) or above 0, not ${throughput}.`)
   if (checked.workers > checked.producers)
-    wrong(`${checked.workers} workers need at least as many producers, not ${checked.producers}.`)
+    fail(`${checked.workers} workers need at least as many producers, not ${checked.producers}.`)
   return checked
 }
 
 function checkSizes(checked: CheckedProduce): void {
   const { recordSizeBytes, payloadFile } = checked
-  whole('recordSizeBytes', recordSizeBytes, 1, batchBytesMax)
-  whole('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
-  whole('durationMs', checked.durationMs, 1)
-  whole('warmUpMs', checked.warmUpMs, 0)
-  whole('batchBytes', checked.batchBytes, 1, batchBytesMax)
-  whole('lingerMs', checked.lingerMs, 0)
-  whole('maxInFlight', checked.maxInFlight, 1, 1000)
-  whole('partitionsPerRequest', checked.partitionsPerRequest, 1)
-  whole('producers', checked.producers, 1, 10_000)
-  whole('requestTimeoutMs', checked.requestTimeoutMs, 1)
-  whole('deliveryTimeoutMs', checked.deliveryTimeoutMs, 1)
-  whole('retryBackoffMs', checked.retryBackoffMs, 0)
+  requireInteger('recordSizeBytes', recordSizeBytes, 1, batchBytesMax)
+  requireInteger('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
+  requireInteger('durationMs', checked.durationMs, 1)
+  requireInteger('warmUpMs', checked.warmUpMs, 0)
+  requireInteger('batchBytes', checked.batchBytes, 1, batchBytesMax)
+  requireInteger('lingerMs', checked.lingerMs, 0)
+  requireInteger('maxInFlight', checked.maxInFlight, 1, 1000)
+  requireInteger('partitionsPerRequest', checked.partitionsPerRequest, 1)
+  requireInteger('producers', checked.producers, 1, 10_000)
+  requireInteger('requestTimeoutMs', checked.requestTimeoutMs, 1)
+  requireInteger('deliveryTimeoutMs', checked.deliveryTimeoutMs, 1)
+  requireInteger('retryBackoffMs', checked.retryBackoffMs, 0)
   if (recordSizeBytes === undefined && payloadFile === undefined)
-    wrong('recordSizeBytes or payloadFile is required.')
+    fail('recordSizeBytes or payloadFile is required.')
   if (recordSizeBytes !== undefined && payloadFile !== undefined)
-    wrong('recordSizeBytes and payloadFile are mutually exclusive.')
-  if (checked.payloadDelimiter === '') wrong('payloadDelimiter must not be empty.')
+    fail('recordSizeBytes and payloadFile are mutually exclusive.')
+  if (checked.payloadDelimiter === '') fail('payloadDelimiter must not be empty.')
   if (payloadFile !== undefined && !existsSync(payloadFile))
-    wrong(`The payload file ${payloadFile} does not exist.`)
+    fail(`The payload file ${payloadFile} does not exist.`)
 }
 
 function checkTransactions({ transactions, idempotence, producers }: CheckedProduce): void {
   if (transactions === undefined) return
-  if (transactions.id === '') wrong('The transactional id must not be empty.')
-  whole('transactions.durationMs', transactions.durationMs, 1)
-  whole('transactions.timeoutMs', transactions.timeoutMs, 1)
-  if (!idempotence) wrong('transactions need idempotence and acks -1 (all).')
-  if (producers > 1) wrong(`A transactional id requires a single producer, not ${producers}.`)
+  if (transactions.id === '') fail('The transactional id must not be empty.')
+  requireInteger('transactions.durationMs', transactions.durationMs, 1)
+  requireInteger('transactions.timeoutMs', transactions.timeoutMs, 1)
+  if (!idempotence) fail('transactions need idempotence and acks -1 (all).')
+  if (producers > 1) fail(`A transactional id requires a single producer, not ${producers}.`)
 }
 
 function checkEnd(what: string, ...ends: readonly (number | boolean | undefined)[]): void {
   if (ends.every(end => end === undefined || end === false))
-    wrong(`The test needs a stop condition: set ${what}.`)
+    fail(`The test needs a stop condition: set ${what}.`)
 }
 
 export type CheckedConsume = Required<
@@ -244,18 +249,18 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
     fetchMaxWaitMs: 500,
     ...plain,
   }
-  if (checked.topics.length === 0) wrong('topics must name at least one topic.')
-  if (checked.group === undefined && checked.members > 1) wrong('members above 1 need a group.')
-  if (checked.group === undefined && checked.workers > 1) wrong('workers above 1 need a group.')
-  whole('members', checked.members, 1, 10_000)
+  if (checked.topics.length === 0) fail('topics must name at least one topic.')
+  if (checked.group === undefined && checked.members > 1) fail('members above 1 need a group.')
+  if (checked.group === undefined && checked.workers > 1) fail('workers above 1 need a group.')
+  requireInteger('members', checked.members, 1, 10_000)
   if (checked.workers > checked.members)
-    wrong(`${checked.workers} workers need at least as many members, not ${checked.members}.`)
-  whole('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
-  whole('durationMs', checked.durationMs, 1)
-  whole('fetchMaxBytes', checked.fetchMaxBytes, 1)
-  whole('partitionMaxBytes', checked.partitionMaxBytes, 1)
-  whole('fetchMinBytes', checked.fetchMinBytes, 0)
-  whole('fetchMaxWaitMs', checked.fetchMaxWaitMs, 0)
+    fail(`${checked.workers} workers need at least as many members, not ${checked.members}.`)
+  requireInteger('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
+  requireInteger('durationMs', checked.durationMs, 1)
+  requireInteger('fetchMaxBytes', checked.fetchMaxBytes, 1)
+  requireInteger('partitionMaxBytes', checked.partitionMaxBytes, 1)
+  requireInteger('fetchMinBytes', checked.fetchMinBytes, 0)
+  requireInteger('fetchMaxWaitMs', checked.fetchMaxWaitMs, 0)
   checkEnd(
     'numRecords, durationMs or untilEnd',
     checked.numRecords,
@@ -274,10 +279,10 @@ export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number
 export function checkEndToEnd(options: EndToEndOptions): CheckedEndToEnd {
   const checked = checkProduce(options)
   if (checked.throughput === -1)
-    wrong('throughput must be above 0: at an unlimited rate, latency would only measure queueing.')
-  if (checked.acks === 0) wrong('acks must not be 0: there would be no acknowledgement to measure.')
+    fail('throughput must be above 0: at an unlimited rate, latency would only measure queueing.')
+  if (checked.acks === 0) fail('acks must not be 0: there would be no acknowledgement to measure.')
   if ((checked.recordSizeBytes ?? 0) < stampBytes)
-    wrong(`recordSizeBytes must be at least ${stampBytes}: each value contains a timestamp.`)
-  whole('fetchMaxWaitMs', options.fetchMaxWaitMs, 0)
+    fail(`recordSizeBytes must be at least ${stampBytes}: each value contains a timestamp.`)
+  requireInteger('fetchMaxWaitMs', options.fetchMaxWaitMs, 0)
   return { ...checked, fetchMaxWaitMs: options.fetchMaxWaitMs ?? 500 }
 }

@@ -85,7 +85,7 @@ export class ProduceFormat {
     bytes: Buffer,
     at: number,
     end: number,
-    tell: (partition: number, errorCode: number, message: string | null) => void,
+    onPartition: (partition: number, errorCode: number, message: string | null) => void,
   ): number {
     // Skip the correlation id, the empty tags and the one topic.
     const partitionsAt = at + 6 + this.#topicNameBytes
@@ -97,22 +97,22 @@ export class ProduceFormat {
       // A partition without record errors, message or tags has 33 bytes. Topic tags, throttle time
       // and tags follow.
       partitionsAt + 1 + count * plainPartitionBytes + 6 === end
-    if (!isPlain) return this.#decode(bytes.subarray(at, end), tell)
+    if (!isPlain) return this.#decode(bytes.subarray(at, end), onPartition)
     for (let index = 0; index < count; index++) {
       const partitionAt = partitionsAt + 1 + index * plainPartitionBytes
-      tell(int32At(bytes, partitionAt), int16At(bytes, partitionAt + 4), null)
+      onPartition(int32At(bytes, partitionAt), int16At(bytes, partitionAt + 4), null)
     }
     return int32At(bytes, end - 5)
   }
 
   #decode(
     frame: Uint8Array,
-    tell: (partition: number, errorCode: number, message: string | null) => void,
+    onPartition: (partition: number, errorCode: number, message: string | null) => void,
   ): number {
     const { body } = decodeResponse(apis.produce, this.#version, responseReader(frame))
     for (const topic of body.responses) {
       for (const { index, errorCode, errorMessage } of topic.partitionResponses)
-        tell(index, errorCode, errorMessage)
+        onPartition(index, errorCode, errorMessage)
     }
     return body.throttleTimeMs
   }

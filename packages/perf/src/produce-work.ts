@@ -6,7 +6,7 @@ import type { CheckedProduce } from './options.ts'
 import { payloads, prepareBatches, prepareRest } from './payload.ts'
 import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
 import { ProduceFormat, produceVersionMin } from './produce-format.ts'
-import { Tally, type Beat } from './tally.ts'
+import { Tally, type ProgressSample } from './tally.ts'
 import { sharesOf, type Share, type Work, type WorkOutcome } from './work.ts'
 
 /** The Produce request's `timeout_ms`: how long the broker waits for replication. */
@@ -172,7 +172,7 @@ export class ProduceWork implements Work {
   #sleepUntil(nextMs: number): void {
     const leftMs = nextMs - performance.now()
     const isIdle =
-      this.#producers.every(producer => !producer.hasUnderWay) && this.#extras.isQuiet?.() !== false
+      this.#producers.every(producer => !producer.hasInFlight) && this.#extras.isQuiet?.() !== false
     if (leftMs > 0 && leftMs < sleptMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
     const timerMs = nextMs - performance.now()
     if (timerMs <= 0) setImmediate(() => this.#advance())
@@ -195,7 +195,7 @@ export class ProduceWork implements Work {
     for (const producer of this.#producers) producer.checkTimeouts(nowMs)
   }
 
-  beat(): Beat {
+  beat(): ProgressSample {
     return this.tally.beat()
   }
 

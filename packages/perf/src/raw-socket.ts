@@ -14,14 +14,14 @@ const receiveBytes = 256 * 1024
 const readBuffer = Buffer.allocUnsafeSlow(receiveBytes)
 
 /** The client id and security settings of a load test's connections. */
-export interface Caller {
+export interface ClientSettings {
   readonly clientId: string
   readonly security?: ClientSecurity | undefined
 }
 
 export const openChannel = (
   address: HostPort,
-  { clientId, security }: Caller,
+  { clientId, security }: ClientSettings,
   events: ChannelEvents,
 ): Promise<Channel> => Channel.open({ ...address, clientId, security, readBuffer }, events)
 

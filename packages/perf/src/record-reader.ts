@@ -25,14 +25,14 @@ export class RecordReader {
     this.#version = version
     this.#events = events
     this.#onValue = onValue
-    this.#frames = new FrameAssembler((bytes, at, end) => this.#answer(bytes.subarray(at, end)))
+    this.#frames = new FrameAssembler((bytes, at, end) => this.#onResponse(bytes.subarray(at, end)))
   }
 
   push(bytes: Buffer, end: number): void {
     this.#frames.push(bytes, end)
   }
 
-  #answer(frame: Uint8Array): void {
+  #onResponse(frame: Uint8Array): void {
     const { correlationId, body } = decodeResponse(apis.fetch, this.#version, responseReader(frame))
     for (const topic of body.responses) {
       const key = topicKey(this.#version, topic)

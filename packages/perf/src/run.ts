@@ -1,4 +1,4 @@
-import { Crew } from './crew.ts'
+import { WorkerPool } from './crew.ts'
 import {
   checkConsume,
   checkEndToEnd,
@@ -29,7 +29,7 @@ const retriesOf = (tallies: readonly { readonly retries: number }[]): number =>
  */
 export async function runProduce(options: ProduceOptions): Promise<ProduceReport> {
   const checked = checkProduce(options)
-  const result = await new Crew(
+  const result = await new WorkerPool(
     options,
     shares(checked.workers).map(share => ({ kind: 'produce', share, options: checked })),
   ).run()
@@ -57,7 +57,7 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
   const checked = checkConsume(options)
   const isShared = checked.workers > 1 && checked.numRecords !== undefined
   const readTotal = isShared ? new BigInt64Array(new SharedArrayBuffer(8)) : null
-  const result = await new Crew(
+  const result = await new WorkerPool(
     options,
     shares(checked.workers, readTotal).map(share => ({ kind: 'consume', share, options: checked })),
     {
@@ -83,7 +83,7 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
  */
 export async function runEndToEnd(options: EndToEndOptions): Promise<EndToEndReport> {
   const checked = checkEndToEnd(options)
-  const result = await new Crew(
+  const result = await new WorkerPool(
     options,
     shares(1).map(share => ({ kind: 'e2e', share, options: checked })),
   ).run()

@@ -4,7 +4,7 @@ import { LatencyHistogram, type HistogramData } from './histogram.ts'
  * What a thread reports once a second: totals so far, and the highest latency since the last
  * report.
  */
-export interface Beat {
+export interface ProgressSample {
   readonly records: number
   readonly bytes: number
   readonly latencySumMs: number
@@ -44,7 +44,7 @@ export class Tally {
   }
 
   /** Records a latency. `atMs` determines whether it falls in the measurement window. */
-  delay(latencyMs: number, records: number, atMs: number): void {
+  recordLatency(latencyMs: number, records: number, atMs: number): void {
     this.#latencySumMs += latencyMs * records
     this.#latencyCount += records
     if (latencyMs > this.#intervalMsMax) this.#intervalMsMax = latencyMs
@@ -55,7 +55,7 @@ export class Tally {
     this.errors[name] = (this.errors[name] ?? 0) + 1
   }
 
-  beat(): Beat {
+  beat(): ProgressSample {
     const intervalMsMax = this.#intervalMsMax
     this.#intervalMsMax = 0
     return {

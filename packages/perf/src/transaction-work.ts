@@ -3,7 +3,7 @@ import { TransactionalProducer } from '@trimaran/client'
 import { LoadCluster } from './load-cluster.ts'
 import type { CheckedProduce } from './options.ts'
 import { fill, payloads } from './payload.ts'
-import { Tally, type Beat } from './tally.ts'
+import { Tally, type ProgressSample } from './tally.ts'
 import type { Work, WorkOutcome } from './work.ts'
 
 type Transactions = NonNullable<CheckedProduce['transactions']>
@@ -98,7 +98,7 @@ export class TransactionWork implements Work {
       const ackedMs = performance.now()
       for (const [at, { length }] of values.entries()) {
         this.#tally.count(1, length, ackedMs)
-        this.#tally.delay(ackedMs - dueMs - at * intervalMs, 1, ackedMs)
+        this.#tally.recordLatency(ackedMs - dueMs - at * intervalMs, 1, ackedMs)
       }
     }
   }
@@ -111,7 +111,7 @@ export class TransactionWork implements Work {
 
   tick(): void {}
 
-  beat(): Beat {
+  beat(): ProgressSample {
     return this.#tally.beat()
   }
 

@@ -1,5 +1,5 @@
 import type { ClientProblem } from '@trimaran/client'
-import type { TallyData, Beat } from './tally.ts'
+import type { TallyData, ProgressSample } from './tally.ts'
 
 /** The workload of one thread. `WorkerPool` opens all of them, then starts them together. */
 export interface Work {
@@ -11,7 +11,7 @@ export interface Work {
   formed(): void
   /** Called once a second to check for request timeouts. */
   tick(nowMs: number): void
-  beat(): Beat
+  beat(): ProgressSample
   /** Resolves when the work is complete, and rejects on a fatal error. */
   readonly done: Promise<void>
   close(): Promise<void>
@@ -34,13 +34,13 @@ export interface Membership {
 
 export type WorkMessage =
   | { readonly type: 'ready' }
-  | { readonly type: 'beat'; readonly beat: Beat }
+  | { readonly type: 'beat'; readonly beat: ProgressSample }
   | { readonly type: 'joined'; readonly membership: Membership }
   | { readonly type: 'failed'; readonly message: string; readonly problem: ClientProblem | null }
   | {
       readonly type: 'done'
       readonly outcome: WorkOutcome
-      readonly beat: Beat
+      readonly beat: ProgressSample
       readonly cpuMs: number
     }
 

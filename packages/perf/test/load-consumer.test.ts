@@ -54,7 +54,7 @@ async function readFromZero(host: Partial<ConsumerHost>) {
         if (position.nextOffset === 1000) resolve()
       },
       onThrottled: () => {},
-      onTrouble: name => troubles.push(name),
+      onError: name => troubles.push(name),
       reader: events => new FetchParser(version, events),
       ...host,
     },

@@ -17,9 +17,12 @@ const urlKey = `${prefix}token.endpoint.url`
 const unsecuredLifetimeSeconds = 3600
 
 /** Reads the OAUTHBEARER properties. `jaas` holds the options of the JAAS login module. */
-export async function bearerLoginOf(reader: PropertyReader, jaas: Options): Promise<BearerLogin> {
+export async function bearerCredentialsOf(
+  reader: PropertyReader,
+  jaas: Options,
+): Promise<BearerLogin> {
   const { settings } = reader
-  refuseAssertions(settings)
+  rejectAssertions(settings)
   const config = pairsOf(settings(`${prefix}config`)?.value, /\s+/)
   const extensions = new Map([
     ...pairsOf(settings(`${prefix}extensions`)?.value, /,/),
@@ -44,7 +47,7 @@ export async function bearerLoginOf(reader: PropertyReader, jaas: Options): Prom
   return { mechanism: 'OAUTHBEARER', token, extensions: Object.fromEntries(extensions) }
 }
 
-function refuseAssertions(settings: Settings): void {
+function rejectAssertions(settings: Settings): void {
   const retriever = filled(settings(`${prefix}jwt.retriever.class`))
   const isKnown = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
   const other =

@@ -4,7 +4,7 @@ import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/secur
 import { filled } from '@trimaran/security/settings'
 import type { BearerLogin, PasswordLogin } from '../security.ts'
 import { firstOf, wrongProperty, type PropertyReader } from '../tls-properties.ts'
-import { bearerLoginOf } from './bearer-properties.ts'
+import { bearerCredentialsOf } from './bearer-properties.ts'
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
 const jaasFileKey = 'java.security.auth.login.config'
@@ -13,7 +13,8 @@ const jaasFileKey = 'java.security.auth.login.config'
  * Kafka's built-in login modules and callback handlers, which this client reimplements. The pattern
  * also covers the `secured` subpackage of Kafka 3.
  */
-const ownClass = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./
+const builtInClass =
+  /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./
 const classKeys = [
   'sasl.login.class',
   'sasl.login.callback.handler.class',
@@ -21,7 +22,7 @@ const classKeys = [
 ]
 
 /** Reads the `sasl.*` properties. */
-export async function loginOf(reader: PropertyReader): Promise<PasswordLogin | BearerLogin> {
+export async function credentialsOf(reader: PropertyReader): Promise<PasswordLogin | BearerLogin> {
   const { settings } = reader
   const named = firstOf(settings, 'sasl.mechanism', 'sasl.mechanisms')
   const mechanism = mechanisms.find(each => each === named?.value.trim().toUpperCase())
@@ -35,11 +36,11 @@ export async function loginOf(reader: PropertyReader): Promise<PasswordLogin | B
       `${problem}; use one of ${mechanisms.join(', ')}.`,
     )
   }
-  for (const key of classKeys) requireOwn(key, filled(settings(key))?.value.trim())
+  for (const key of classKeys) requireBuiltIn(key, filled(settings(key))?.value.trim())
   const username = filled(settings('sasl.username'))?.value
   const hasOwn = username !== undefined && mechanism !== 'OAUTHBEARER'
   const { key, options } = await jaasOf(reader, hasOwn)
-  if (mechanism === 'OAUTHBEARER') return bearerLoginOf(reader, options)
+  if (mechanism === 'OAUTHBEARER') return bearerCredentialsOf(reader, options)
   const login = {
     mechanism,
     username: username ?? options.get('username') ?? '',
@@ -61,8 +62,8 @@ export async function loginOf(reader: PropertyReader): Promise<PasswordLogin | B
   return { ...login, isDelegationToken: true }
 }
 
-function requireOwn(key: string, className: string | undefined): void {
-  if (className === undefined || ownClass.test(className)) return
+function requireBuiltIn(key: string, className: string | undefined): void {
+  if (className === undefined || builtInClass.test(className)) return
   // Print only what looks like a class name: after a missing quote, this could be a password.
   const name = /^(\w+\.){2,}\w+$/.test(className) ? className : 'the configured class'
   throw wrongProperty(
@@ -90,7 +91,7 @@ async function jaasOf(
     text === undefined
       ? await moduleOfFile(path ?? '', systemProperties)
       : parseJaasConfig(key, text.value)
-  requireOwn(key, module?.className)
+  requireBuiltIn(key, module?.className)
   return module === undefined
     ? { key: 'sasl.jaas.config', options: new Map() }
     : { key, options: module.options }

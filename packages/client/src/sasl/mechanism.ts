@@ -6,4 +6,4 @@
 export type Mechanism = (send: (message: string) => Promise<string>) => Promise<void>
 
 /** A failed SASL exchange. The message is the reason, which the caller embeds in its own error. */
-export class LoginFailure extends Error {}
+export class SaslFailure extends Error {}

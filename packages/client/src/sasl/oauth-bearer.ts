@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { textOfFile } from '@trimaran/common/text-file'
 import { authenticationError } from '../errors.ts'
 import type { BearerLogin, UnsecuredToken } from '../security.ts'
-import { LoginFailure, type Mechanism } from './mechanism.ts'
+import { SaslFailure, type Mechanism } from './mechanism.ts'
 import { grantedToken } from './token-endpoint.ts'
 
 const separator = '\u0001'
@@ -24,7 +24,7 @@ export async function oauthBearer({ token, extensions = {} }: BearerLogin): Prom
     // A non-empty response is the reason for rejecting the token. The broker then disconnects.
     if (reply === '') return
     await send(separator).catch(() => {})
-    throw new LoginFailure(reply)
+    throw new SaslFailure(reply)
   }
 }
 

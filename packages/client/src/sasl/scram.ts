@@ -2,7 +2,7 @@
 import { createHash, createHmac, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { PasswordLogin } from '../security.ts'
-import { LoginFailure, type Mechanism } from './mechanism.ts'
+import { SaslFailure, type Mechanism } from './mechanism.ts'
 
 /**
  * With fewer iterations, a malicious broker could cheaply brute-force the password from the proof.
@@ -37,11 +37,11 @@ export const scram =
     const signature = hmac(createHash(hash).update(clientKey).digest(), signed)
     const proof = Buffer.from(clientKey.map((byte, at) => byte ^ (signature[at] as number)))
     const serverFinal = await send(`${final},p=${proof.toString('base64')}`)
-    if (serverFinal.startsWith('e=')) throw new LoginFailure(serverFinal.slice(2))
-    const told = Buffer.from(/^v=([^,]*)/.exec(serverFinal)?.[1] ?? '', 'base64')
+    if (serverFinal.startsWith('e=')) throw new SaslFailure(serverFinal.slice(2))
+    const received = Buffer.from(/^v=([^,]*)/.exec(serverFinal)?.[1] ?? '', 'base64')
     const expected = hmac(hmac(salted, 'Server Key'), signed)
-    if (told.length !== expected.length || !timingSafeEqual(told, expected))
-      throw new LoginFailure(
+    if (received.length !== expected.length || !timingSafeEqual(received, expected))
+      throw new SaslFailure(
         'the server signature is invalid, so the broker does not know the password and may be an impostor',
       )
   }
@@ -53,12 +53,12 @@ const hashOf = ({ mechanism }: PasswordLogin): string =>
 export function parseChallenge(text: string, clientNonce: string): Challenge {
   const [, nonce, salt, digits] = /^r=([^,]+),s=([A-Za-z0-9+/]+=*),i=(\d+)(?:,|$)/.exec(text) ?? []
   if (nonce === undefined || salt === undefined)
-    throw new LoginFailure('the response is not a SCRAM message')
+    throw new SaslFailure('the response is not a SCRAM message')
   if (!nonce.startsWith(clientNonce) || nonce.length === clientNonce.length)
-    throw new LoginFailure('the server nonce does not extend the client nonce')
+    throw new SaslFailure('the server nonce does not extend the client nonce')
   const iterations = Number(digits)
   if (iterations < iterationsMin || iterations > iterationsMax)
-    throw new LoginFailure(
+    throw new SaslFailure(
       `the broker requested ${iterations} iterations, outside the range ${iterationsMin} to ${iterationsMax}`,
     )
   return { nonce, salt, iterations }

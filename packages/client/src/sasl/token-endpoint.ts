@@ -22,7 +22,7 @@ const lifetimeShareUsed = 0.7
 const unknownLifetimeMs = 60_000
 
 const grants = new WeakMap<TokenEndpoint, Grant>()
-const asking = new WeakMap<TokenEndpoint, Promise<Grant>>()
+const pendingGrants = new WeakMap<TokenEndpoint, Promise<Grant>>()
 
 /**
  * Returns the token shared by all connections. If a refresh fails, the previous token is used until
@@ -31,10 +31,12 @@ const asking = new WeakMap<TokenEndpoint, Promise<Grant>>()
 export async function grantedToken(endpoint: TokenEndpoint): Promise<string> {
   const last = grants.get(endpoint)
   if (last !== undefined && Date.now() < last.renewMs) return last.token
-  const asked = asking.get(endpoint) ?? ask(endpoint).finally(() => asking.delete(endpoint))
-  asking.set(endpoint, asked)
+  const pending =
+    pendingGrants.get(endpoint) ??
+    requestGrant(endpoint).finally(() => pendingGrants.delete(endpoint))
+  pendingGrants.set(endpoint, pending)
   try {
-    const grant = await asked
+    const grant = await pending
     grants.set(endpoint, grant)
     return grant.token
   } catch (error) {
@@ -43,7 +45,7 @@ export async function grantedToken(endpoint: TokenEndpoint): Promise<string> {
   }
 }
 
-async function ask(endpoint: TokenEndpoint): Promise<Grant> {
+async function requestGrant(endpoint: TokenEndpoint): Promise<Grant> {
   // Other parts of the URL may contain secrets.
   const { origin, pathname } = new URL(endpoint.url)
   const name = `${origin}${pathname}`

@@ -13,13 +13,13 @@ import {
 import { onTestFinished } from 'vitest'
 
 /** Handlers that return response fields, by API name. */
-export type Answers = Record<string, (body: any, socket: Socket) => object | Promise<object>>
+export type Handlers = Record<string, (body: any, socket: Socket) => object | Promise<object>>
 
 /** Starts a mock broker with scripted responses. It records requests and handles one at a time. */
-export async function standInBroker(answers: Answers = {}, tls?: TlsOptions) {
+export async function standInBroker(handlers: Handlers = {}, tls?: TlsOptions) {
   const heard: { name: string; body: any; atMs: number }[] = []
   const sockets: Socket[] = []
-  const all: Answers = {
+  const all: Handlers = {
     ApiVersions: () => ({
       apiKeys: [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate, apis.metadata].map(
         ({ key, versions }) => ({
@@ -32,7 +32,7 @@ export async function standInBroker(answers: Answers = {}, tls?: TlsOptions) {
     SaslHandshake: () => ({ mechanisms: [] }),
     SaslAuthenticate: () => says(''),
     Metadata: () => ({}),
-    ...answers,
+    ...handlers,
   }
   const serve = (socket: Socket): void => {
     const frames = new FrameReader()

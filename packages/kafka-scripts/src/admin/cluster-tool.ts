@@ -7,7 +7,7 @@ import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, hosts, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, widthsFor } from './columns.ts'
-import { throwIfRefused } from '../errors.ts'
+import { throwIfError } from '../errors.ts'
 
 const commands = {
   'cluster-id': {},
@@ -42,7 +42,7 @@ async function unregister(client: ClusterClient, options: ScriptOptions): Promis
   const brokerId = options.wholeNumber('id') ?? -1
   if (brokerId < 0) throw new UsageError('--id must be a broker id.')
   const outcome = await client.request(apis.unregisterBroker, { brokerId })
-  throwIfRefused(outcome)
+  throwIfError(outcome)
   printLine(`Broker ${brokerId} is no longer registered.`)
 }
 

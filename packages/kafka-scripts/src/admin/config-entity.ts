@@ -41,12 +41,12 @@ export const entityOptions = [
  */
 export function entitiesOf(options: ScriptOptions, args: readonly string[]): Entity[] {
   const short = shortEntities(options)
-  const asked = [...options.all('entity-type').map(typeOf), ...short.map(({ type }) => type)]
-  const [type] = asked
+  const requested = [...options.all('entity-type').map(typeOf), ...short.map(({ type }) => type)]
+  const [type] = requested
   if (type === undefined) throw new UsageError('At least one entity type must be specified')
-  if (new Set(asked).size < asked.length)
-    throw new UsageError(`Duplicate entity type(s) specified: ${asked.join(',')}`)
-  if (asked.length > 1 && asked.toSorted().join() !== 'clients,users')
+  if (new Set(requested).size < requested.length)
+    throw new UsageError(`Duplicate entity type(s) specified: ${requested.join(',')}`)
+  if (requested.length > 1 && requested.toSorted().join() !== 'clients,users')
     throw new UsageError("Only 'users' and 'clients' entity types may be specified together")
   if (short.length > 0 && options.names.some(name => name.startsWith('entity-')))
     throw new UsageError(
@@ -60,10 +60,10 @@ export function entitiesOf(options: ScriptOptions, args: readonly string[]): Ent
   const defaults = args.filter(arg => /^--?entity-d/.test(arg)).map(() => '')
   const isDefaultFirst = options.names.find(name => /^entity-[nd]/.test(name)) === 'entity-default'
   if (options.has('entity-default')) names.splice(isDefaultFirst ? 0 : Infinity, 0, ...defaults)
-  const isAllNamed = names.length === asked.length
-  if (options.has('alter') ? !isAllNamed : asked.length > 1 && names.length > asked.length)
+  const isAllNamed = names.length === requested.length
+  if (options.has('alter') ? !isAllNamed : requested.length > 1 && names.length > requested.length)
     throw new UsageError('An entity name must be specified for every entity type, and only one')
-  if (asked.length > 1) return asked.map((each, at) => ({ type: each, name: names[at] }))
+  if (requested.length > 1) return requested.map((each, at) => ({ type: each, name: names[at] }))
   return names.length === 0 ? [{ type, name: undefined }] : names.map(name => ({ type, name }))
 }
 

@@ -9,7 +9,7 @@ import { printLine, printWarning } from '@trimaran/terminal/output'
 import { printable } from '@trimaran/common/printable'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
-import { exceptionText, Refusal, refusalOf, throwIfRefused } from '../errors.ts'
+import { exceptionText, KafkaApiError, apiErrorOf, throwIfError } from '../errors.ts'
 import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { alterClient, describeClient, isClientPart } from './client-configs.ts'
@@ -83,7 +83,7 @@ export const configs: Script = {
       })
       return 0
     } catch (error) {
-      if (!(error instanceof Refusal || error instanceof ResponseError)) throw error
+      if (!(error instanceof KafkaApiError || error instanceof ResponseError)) throw error
       process.stderr.write(
         `Error while executing config command with args '${context.args.map(withoutSecrets).join(' ')}'\n${exceptionText(error)}\n`,
       )
@@ -150,7 +150,10 @@ export function settingsOf(text: string | undefined): [string, string][] {
 }
 
 /** Per-broker config requests must go to that broker. */
-async function askedFor(client: ClusterClient, { type, name }: Entity): Promise<KafkaConnection> {
+async function connectionFor(
+  client: ClusterClient,
+  { type, name }: Entity,
+): Promise<KafkaConnection> {
   if (type !== 'brokers' || name === undefined || name === '') return client.anyBroker()
   if (!/^\d+$/.test(name))
     throw new UsageError(
@@ -166,9 +169,9 @@ async function alter(
 ): Promise<void> {
   checkSupported(entity)
   const { type, name = '' } = entity
-  const broker = await askedFor(client, entity)
+  const broker = await connectionFor(client, entity)
   const responses = await alterConfigs(broker, [resourceOf(type, name)], changes)
-  for (const each of responses) throwIfRefused(each)
+  for (const each of responses) throwIfError(each)
   const setKeys = changes.filter(([, value]) => value !== null).map(([key]) => key)
   for (const warning of staticAccessWarnings(setKeys)) printWarning(warning)
   printLine(
@@ -243,20 +246,20 @@ async function describeOne(
   options: ScriptOptions,
 ): Promise<void> {
   const { type, name } = entity
-  const isThere = type !== 'brokers' || !/^\d+$/.test(name) || (await isLive(client, name))
-  if (!isThere) {
+  const exists = type !== 'brokers' || !/^\d+$/.test(name) || (await isLive(client, name))
+  if (!exists) {
     printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`)
     return
   }
   const resource = resourceOf(type, name)
-  const broker = await askedFor(client, entity)
+  const broker = await connectionFor(client, entity)
   const [result] = await describeConfigs(broker, [resource], { includeSynonyms: true })
   if (result?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     printLine(`The topic '${name}' doesn't exist and doesn't have dynamic config.`)
     return
   }
   if (result === undefined || result.errorCode !== errorCodes.NONE)
-    throw refusalOf(result ?? { errorCode: errorCodes.UNKNOWN_SERVER_ERROR })
+    throw apiErrorOf(result ?? { errorCode: errorCodes.UNKNOWN_SERVER_ERROR })
   const isAll = options.has('all')
   printLine(
     name === ''

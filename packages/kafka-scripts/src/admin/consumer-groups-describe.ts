@@ -5,7 +5,7 @@ import { printLine } from '@trimaran/terminal/output'
 import { assignmentText } from '@trimaran/admin/group-members'
 import type { DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags } from '@trimaran/admin/lag'
-import { Refusal } from '../errors.ts'
+import { KafkaApiError } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 import { missing, paddedTable, without, type Row } from './columns.ts'
 import { consumerGroup } from './groups.ts'
@@ -32,7 +32,7 @@ export async function describeGroups(
 async function knownGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup> {
   const group = await consumerGroup(client, groupId)
   if (group !== null) return group
-  throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+  throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
 }
 
 function printState({ groupId: name, state }: DescribedGroup): void {

@@ -14,7 +14,7 @@ import {
   newOffsets,
   resetFromLines,
   scenarios,
-  type Choice,
+  type ResetStrategy,
 } from './new-offsets.ts'
 import { csvLine } from './offsets-file.ts'
 
@@ -22,7 +22,7 @@ import { csvLine } from './offsets-file.ts'
 const isOfOneGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
 
 /** Validates the options before connecting, and returns the reset strategy. */
-export function resetChoice(options: ScriptOptions): Choice {
+export function resetChoice(options: ScriptOptions): ResetStrategy {
   atMostOneOf(options, ['execute', 'dry-run'])
   const scenario = atMostOneOf(options, scenarios)
   if (scenario === undefined) {
@@ -47,7 +47,7 @@ export function resetChoice(options: ScriptOptions): Choice {
 export async function resetOffsets(
   client: ClusterClient,
   groupIds: readonly string[],
-  { options, choice }: { readonly options: ScriptOptions; readonly choice: Choice },
+  { options, choice }: { readonly options: ScriptOptions; readonly choice: ResetStrategy },
 ): Promise<void> {
   if (!options.has('execute') && !options.has('dry-run'))
     process.stderr.write(

@@ -9,7 +9,7 @@ import { deleteGroup, deleteOffsets } from '@trimaran/admin/groups'
 import { byPartition } from '@trimaran/admin/partitions'
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { exceptionText, Refusal } from '../errors.ts'
+import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, missing } from './columns.ts'
@@ -83,7 +83,7 @@ export const consumerGroups: Script = {
       // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
       const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
       printLine(`\nError: Executing consumer group command failed due to ${printable(why)}`)
-      if (error instanceof Refusal && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
+      if (error instanceof KafkaApiError && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
         process.stderr.write(
           `Consumer group '${printable(options.one('group') ?? '')}' does not exist.\n`,
         )
@@ -175,7 +175,7 @@ async function remove(
     )
   const outcomes = groupIds.map(async groupId => {
     const errorCode = await deleteGroup(client, groupId)
-    const failure = errorCode === errorCodes.NONE ? null : new Refusal(errorCode).asException
+    const failure = errorCode === errorCodes.NONE ? null : new KafkaApiError(errorCode).asException
     return { groupId, failure }
   })
   printDeletions('consumer', await Promise.all(outcomes))
@@ -192,7 +192,7 @@ async function removeOffsets(
     try {
       partitions.push(...(await partitionsNamed(client, name)))
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
+      if (!(error instanceof KafkaApiError)) throw error
       rows.push({ topic: name, partition: -1, error: error.asException })
     }
   }
@@ -202,8 +202,11 @@ async function removeOffsets(
     )
   const { errorCode, outcomes } = await deleteOffsets(client, groupId, partitions)
   for (const { errorCode: code, ...place } of outcomes)
-    rows.push({ ...place, error: code === errorCodes.NONE ? null : new Refusal(code).asException })
-  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new Refusal(errorCode).message}`)
+    rows.push({
+      ...place,
+      error: code === errorCodes.NONE ? null : new KafkaApiError(code).asException,
+    })
+  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new KafkaApiError(errorCode).message}`)
   else if (outcomes.some(each => each.errorCode !== errorCodes.NONE))
     printLine('\nError: Encountered some partition-level error, see the follow-up details.')
   else printLine(`Request succeeded for deleting offsets from group ${printable(groupId)}.`)

@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type AssignedPartition } from '@trimaran/client'
 import { printLine } from '@trimaran/terminal/output'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { exceptionText, Refusal } from '../errors.ts'
+import { exceptionText, KafkaApiError } from '../errors.ts'
 import { one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { knownTopic } from './groups.ts'
@@ -20,11 +20,11 @@ export const deleteRecords: Script = {
     ),
   },
   run: async (options, context) => {
-    const asked = partitionsIn(options.need('offset-json-file'), ['offset'])
+    const requested = partitionsIn(options.need('offset-json-file'), ['offset'])
     await withCluster(options, context, async client => {
       printLine('Executing records delete operation')
       const outcomes = await Promise.all(
-        byTopic(asked, each => each).map(({ name, partitions }) =>
+        byTopic(requested, each => each).map(({ name, partitions }) =>
           removeFrom(client, name, partitions),
         ),
       )
@@ -34,13 +34,13 @@ export const deleteRecords: Script = {
   },
 }
 
-type Place = AssignedPartition & { readonly offset: number }
+type PartitionOffset = AssignedPartition & { readonly offset: number }
 
 /** Returns a line for each partition. */
 async function removeFrom(
   client: ClusterClient,
   name: string,
-  places: readonly Place[],
+  places: readonly PartitionOffset[],
 ): Promise<string[]> {
   const lineOf = (partition: number, outcome: string): string =>
     `partition: ${partitionName(name, partition)}\t${outcome}`
@@ -61,11 +61,11 @@ async function removeFrom(
         partition,
         errorCode === errorCodes.NONE
           ? `low_watermark: ${lowWatermark}`
-          : `error: ${new Refusal(errorCode).asException}`,
+          : `error: ${new KafkaApiError(errorCode).asException}`,
       )
     })
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error
+    if (!(error instanceof KafkaApiError)) throw error
     return places.map(({ partition }) => lineOf(partition, `error: ${exceptionText(error)}`))
   }
 }

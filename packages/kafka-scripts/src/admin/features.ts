@@ -5,7 +5,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine, printNotice } from '@trimaran/terminal/output'
 import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { refusalOf } from '../errors.ts'
+import { apiErrorOf } from '../errors.ts'
 import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import {
@@ -63,13 +63,13 @@ export const features: Script = {
       const nodeId = options.wholeNumber('node-id')
       return withCluster(options, context, client => describe(client, nodeId))
     }
-    const levels = levelsAskedFor(command, options)
+    const levels = requestedLevels(command, options)
     return withCluster(options, context, client => change(client, command, levels, options))
   },
 }
 
-const featuresOf = (asked: Pick<ClusterClient, 'request'>) =>
-  asked.request(apis.apiVersions, softwareOf('kafka-features'))
+const featuresOf = (requested: Pick<ClusterClient, 'request'>) =>
+  requested.request(apis.apiVersions, softwareOf('kafka-features'))
 
 async function describe(client: ClusterClient, nodeId: number | undefined): Promise<void> {
   const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await featuresOf(
@@ -88,7 +88,7 @@ async function describe(client: ClusterClient, nodeId: number | undefined): Prom
   }
 }
 
-function levelsAskedFor(command: Change, options: ScriptOptions): Map<string, number> {
+function requestedLevels(command: Change, options: ScriptOptions): Map<string, number> {
   const release = options.one('release-version')
   const metadata = options.one('metadata')
   const named = options.all('feature')
@@ -116,10 +116,12 @@ function levelsAskedFor(command: Change, options: ScriptOptions): Map<string, nu
 async function change(
   client: ClusterClient,
   command: Change,
-  asked: ReadonlyMap<string, number>,
+  requested: ReadonlyMap<string, number>,
   options: ScriptOptions,
 ): Promise<void> {
-  const levels = options.has('release-version') ? await withoutAbsent(client, asked) : [...asked]
+  const levels = options.has('release-version')
+    ? await withoutAbsent(client, requested)
+    : [...requested]
   const validateOnly = options.has('dry-run')
   const downgrade = options.has('unsafe')
     ? upgradeTypes.unsafeDowngrade
@@ -139,7 +141,7 @@ async function change(
     const target = command === 'disable' ? '' : ` to ${level}`
     const line = isDone
       ? `${name} ${validateOnly ? 'can be' : 'was'} ${command}d${target}.`
-      : `${validateOnly ? 'Can' : 'Could'} not ${command} ${name}${target}. ${refusalOf(outcome).message}`
+      : `${validateOnly ? 'Can' : 'Could'} not ${command} ${name}${target}. ${apiErrorOf(outcome).message}`
     printLine(printable(line))
   }
   if (!isDone) throw new CliError(`${levels.length} out of ${levels.length} operation(s) failed.`)

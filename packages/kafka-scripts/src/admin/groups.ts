@@ -11,7 +11,7 @@ import {
   type ListedGroup,
 } from '@trimaran/admin/groups'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
-import { Refusal, throwIfRefused } from '../errors.ts'
+import { KafkaApiError, throwIfError } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 
 /** Returns every group, with its state and its type as Kafka's tools spell them. */
@@ -30,15 +30,18 @@ export async function consumerGroup(
   const group = await describeGroup(client, groupId)
   if (group === null || isOfConsumers(group)) return group
   if (group.type === 'share')
-    throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`)
+    throw new KafkaApiError(
+      errorCodes.GROUP_ID_NOT_FOUND,
+      `Group ${groupId} is not a consumer group.`,
+    )
   throw new Error(`GroupId ${groupId} is not a consumer group (${group.protocolType}).`)
 }
 
 /** @throws KafkaApiError if the topic does not exist */
 export async function knownTopic(client: ClusterClient, name: string): Promise<TopicMetadata> {
   const [topic] = (await client.metadata([name])).topics
-  if (topic === undefined) throw new Refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  throwIfRefused(topic)
+  if (topic === undefined) throw new KafkaApiError(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  throwIfError(topic)
   return topic
 }
 

@@ -8,10 +8,10 @@ const smallestCapacity = 16
 export function inJavaOrder<T extends { readonly name: string }>(entries: readonly T[]): T[] {
   let capacity = smallestCapacity
   while (entries.length > capacity * loadFactor) capacity *= 2
-  const place = ({ name }: T): number => {
+  const bucket = ({ name }: T): number => {
     let hash = 0
     for (let at = 0; at < name.length; at++) hash = (31 * hash + name.charCodeAt(at)) | 0
     return (hash ^ (hash >>> 16)) & (capacity - 1)
   }
-  return entries.toSorted((a, b) => place(a) - place(b))
+  return entries.toSorted((a, b) => bucket(a) - bucket(b))
 }

@@ -5,7 +5,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { Refusal, throwIfRefused } from '../errors.ts'
+import { KafkaApiError, throwIfError } from '../errors.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { partitionsIn } from './partition-file.ts'
@@ -91,7 +91,7 @@ async function elect(
   partitions: readonly AssignedPartition[] | null,
 ): Promise<PartitionOutcome[]> {
   const response = await electLeaders(client, type === 'UNCLEAN', partitions)
-  throwIfRefused(response)
+  throwIfError(response)
   return response.outcomes
 }
 
@@ -107,7 +107,7 @@ function printResult(type: string, outcomes: readonly PartitionOutcome[]): void 
   const unneeded = namesWith(errorCodes.ELECTION_NOT_NEEDED)
   if (unneeded !== '') printLine(`Valid replica already elected for partitions ${unneeded}`)
   for (const outcome of outcomes.filter(({ errorCode }) => isFailure(errorCode))) {
-    const why = new Refusal(outcome.errorCode, outcome.errorMessage).asException
+    const why = new KafkaApiError(outcome.errorCode, outcome.errorMessage).asException
     printLine(
       `Error completing leader election (${type}) for partition: ${nameOf(outcome)}: ${why}`,
     )

@@ -4,7 +4,7 @@ import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { Refusal } from '../errors.ts'
+import { KafkaApiError } from '../errors.ts'
 import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
 
@@ -59,7 +59,9 @@ async function directoriesOf(
           isFuture,
         })),
       error:
-        errorCode === errorCodes.NONE ? null : new Refusal(errorCode).asException.split(':')[0],
+        errorCode === errorCodes.NONE
+          ? null
+          : new KafkaApiError(errorCode).asException.split(':')[0],
       logDir,
     })),
   }

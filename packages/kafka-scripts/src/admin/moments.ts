@@ -2,7 +2,7 @@ import { parseTimestamp } from '@trimaran/common/time'
 import { UsageError } from '@trimaran/common/tool'
 
 /** Parses `2026-01-31T10:00:00.000`, in UTC unless a zone follows. */
-export function momentMs(text: string): number {
+export function parseDateTimeMs(text: string): number {
   // Kafka's tool requires a time of day, after a `T`.
   const timestampMs = text[10] === 'T' ? parseTimestamp(text, 'utc') : null
   if (timestampMs !== null) return timestampMs

@@ -11,8 +11,8 @@ import {
 import { leadersOf } from '@trimaran/admin/partitions'
 import { readText } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
-import { durationMs, momentMs } from './moments.ts'
-import { parseOffsetsFile, type FiledOffset } from './offsets-file.ts'
+import { durationMs, parseDateTimeMs } from './moments.ts'
+import { parseOffsetsFile, type OffsetFileEntry } from './offsets-file.ts'
 
 export const scenarioOptions = {
   'to-offset': one('Reset to this offset.'),
@@ -28,13 +28,15 @@ export type Scenario = keyof typeof scenarioOptions
 export const scenarios = Object.keys(scenarioOptions) as Scenario[]
 
 /** A file names the partitions as well as their offsets. */
-export type Choice = ResetTarget | { readonly kind: 'file'; readonly lines: readonly FiledOffset[] }
+export type ResetStrategy =
+  | ResetTarget
+  | { readonly kind: 'file'; readonly lines: readonly OffsetFileEntry[] }
 
 /**
  * Parses the value or file of a reset scenario without connecting, so that invalid input fails
  * early.
  */
-export function choiceOf(options: ScriptOptions, scenario: Scenario): Choice {
+export function choiceOf(options: ScriptOptions, scenario: Scenario): ResetStrategy {
   switch (scenario) {
     case 'to-earliest':
       return { kind: 'time', timestampMs: earliest }
@@ -47,7 +49,7 @@ export function choiceOf(options: ScriptOptions, scenario: Scenario): Choice {
     case 'shift-by':
       return { kind: 'shift', by: options.wholeNumber(scenario) ?? 0 }
     case 'to-datetime':
-      return since(momentMs(options.need(scenario)))
+      return since(parseDateTimeMs(options.need(scenario)))
     case 'by-duration':
       return since(Date.now() - durationMs(options.need(scenario)))
     case 'from-file': {
@@ -65,7 +67,7 @@ const since = (timestampMs: number): ResetTarget => ({
 
 /** Returns the partitions and offsets from the lines that apply to a group. */
 export function resetFromLines(
-  lines: readonly FiledOffset[],
+  lines: readonly OffsetFileEntry[],
   groupId: string,
 ): Pick<Reset, 'partitions' | 'target'> {
   const partitions = lines.filter(line => (line.groupId ?? groupId) === groupId)

@@ -13,7 +13,7 @@ import { listedGroups } from './groups.ts'
  * A tool for a feature that Trimaran does not support. Listing still succeeds, with an empty
  * result.
  */
-interface Absence {
+interface UnsupportedTool {
   readonly purpose: string
   /** The options or subcommands that request a listing. */
   readonly lists: readonly string[]
@@ -28,7 +28,7 @@ interface Absence {
 const isChange = (arg: string): boolean =>
   /^--(?:add|remove|create|renew|expire|alter|delete|delete-offsets|reset-offsets)$/.test(arg)
 
-const absent = ({ purpose, lists, apiKey, why }: Absence): Script => ({
+const unsupportedScript = ({ purpose, lists, apiKey, why }: UnsupportedTool): Script => ({
   purpose,
   takesAnything: true,
   options: clusterOptions,
@@ -36,7 +36,7 @@ const absent = ({ purpose, lists, apiKey, why }: Absence): Script => ({
     const { args } = context
     if (!args.some(arg => lists.includes(arg)) || args.some(isChange))
       throw new CliError(args.includes('--help') ? `${purpose} ${why}` : why)
-    await withCluster(placeIn(args), context, async client => {
+    await withCluster(connectionOptionsIn(args), context, async client => {
       const { apiKeys } = await client.request(apis.apiVersions, softwareOf(context.name))
       if (apiKeys.some(each => each.apiKey === apiKey))
         throw new CliError(
@@ -47,7 +47,7 @@ const absent = ({ purpose, lists, apiKey, why }: Absence): Script => ({
 })
 
 /** Parses only the connection options and ignores the rest. */
-function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
+function connectionOptionsIn(args: readonly string[]): ReturnType<typeof parseOptions> {
   const names = Object.keys(clusterOptions).map(name => `--${name}`)
   const known = args.flatMap((arg, at) => {
     if (names.some(name => arg.startsWith(`${name}=`))) return [arg]
@@ -57,7 +57,7 @@ function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
   return parseOptions(clusterOptions, known)
 }
 
-export const clientMetrics = absent({
+export const clientMetrics = unsupportedScript({
   purpose: 'Describes and alters client metrics subscriptions.',
   lists: ['--list', '--describe'],
   apiKey: 71,
@@ -75,7 +75,7 @@ export const streamsGroups: Script = {
       throw new CliError(
         'Streams groups are not supported. Kafka Streams applications run as consumer groups; use kafka-consumer-groups.sh.',
       )
-    await withCluster(placeIn(args), context, async client => {
+    await withCluster(connectionOptionsIn(args), context, async client => {
       const groups = (await listedGroups(client)).filter(group => group.type === 'Streams')
       const hasState = args.includes('--state')
       const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length)) + 10

@@ -2,7 +2,7 @@
 import type { AssignedPartition } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 
-export interface FiledOffset extends AssignedPartition {
+export interface OffsetFileEntry extends AssignedPartition {
   /** Null in a single-group file, which has no group column. */
   readonly groupId: string | null
   readonly offset: number
@@ -29,7 +29,7 @@ const titles = /^(?:group,)?topic,partition,(?:new-)?offset$/i
  * Parses lines of `topic,partition,offset`, or of `group,topic,partition,offset`. One invalid line
  * rejects the file, because a partial reset is worse than none.
  */
-export function parseOffsetsFile(text: string, file: string): FiledOffset[] {
+export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] {
   const readings = separators.map(separator => rowsOf(text, separator))
   const all = readings.find(([first]) => (first?.fields.length ?? 0) >= 3) ?? readings[0] ?? []
   const rows = all.filter(({ fields }, at) => at > 0 || !titles.test(fields.join(',')))

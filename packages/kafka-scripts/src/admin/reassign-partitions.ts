@@ -14,7 +14,7 @@ import {
 import { printLine, messageOf } from '@trimaran/terminal/output'
 import { actionOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
-import { Refusal } from '../errors.ts'
+import { KafkaApiError } from '../errors.ts'
 import { flag, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { knownTopic } from './groups.ts'
@@ -135,7 +135,7 @@ async function topicOf(client: ClusterClient, name: string): ReturnType<typeof k
   try {
     return await knownTopic(client, name)
   } catch (error) {
-    if (error instanceof Refusal && error.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    if (error instanceof KafkaApiError && error.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       throw new CliError(`Topic ${name} not found.`)
     throw error
   }
@@ -188,7 +188,7 @@ async function execute(
 function checkOutcomes(outcomes: readonly PartitionOutcome[], title: string): void {
   const failed = outcomes
     .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
-    .map(each => `${nameOf(each)}: ${new Refusal(each.errorCode, each.errorMessage).message}`)
+    .map(each => `${nameOf(each)}: ${new KafkaApiError(each.errorCode, each.errorMessage).message}`)
   if (failed.length > 0) throw new CliError(`${title}\n${failed.join('\n')}`)
 }
 

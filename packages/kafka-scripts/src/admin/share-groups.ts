@@ -9,7 +9,7 @@ import { executeReset } from '@trimaran/admin/offset-reset'
 import { deleteShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { exceptionText, Refusal } from '../errors.ts'
+import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, many, one, optional, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { missing, paddedTable, without, type Row } from './columns.ts'
@@ -118,7 +118,7 @@ function listing(options: ScriptOptions): Work {
 async function shareGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup | null> {
   const group = await describeGroup(client, groupId)
   if (group === null || group.type === 'share') return group
-  throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a share group.`)
+  throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a share group.`)
 }
 
 async function describe(
@@ -130,7 +130,7 @@ async function describe(
   for (const groupId of groupIds.toSorted()) {
     const group = await shareGroup(client, groupId)
     if (group === null)
-      throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+      throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
     const isOfOffsets = !options.has('members') && !options.has('state')
     if (group.state === 'Empty' && !isOfOffsets)
       process.stderr.write(`\nShare group '${printable(groupId)}' has no active members.\n`)
@@ -209,7 +209,7 @@ async function remove(
     const errorCode = await deleteGroup(client, groupId)
     const isInUse = errorCode === errorCodes.NON_EMPTY_GROUP
     const message = isInUse ? `Share group '${groupId}' is not EMPTY.` : undefined
-    return errorCode === errorCodes.NONE ? null : new Refusal(errorCode, message).asException
+    return errorCode === errorCodes.NONE ? null : new KafkaApiError(errorCode, message).asException
   }
   const outcomes = groupIds.map(async groupId => ({ groupId, failure: await failureOf(groupId) }))
   printDeletions('share', await Promise.all(outcomes))
@@ -255,12 +255,12 @@ async function removeOffsets(
       `Without --dry-run the offsets of these topics would be deleted: ${printable(topics.join(', '))}`,
     )
   const { errorCode, outcomes } = await deleteShareOffsets(client, groupId, topics)
-  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new Refusal(errorCode).message}`)
+  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new KafkaApiError(errorCode).message}`)
   const rows = outcomes
     .toSorted((a, b) => (a.topic < b.topic ? -1 : 1))
     .map(({ topic, errorCode: code }) => [
       topic,
-      code === errorCodes.NONE ? 'Successful' : `Error: ${new Refusal(code).message}`,
+      code === errorCodes.NONE ? 'Successful' : `Error: ${new KafkaApiError(code).message}`,
     ])
   printLine(`\n${paddedTable([15, 0], [['TOPIC', 'STATUS'], ...rows]).join('\n')}`)
 }

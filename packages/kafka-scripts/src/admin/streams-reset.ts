@@ -7,7 +7,7 @@ import { removeMembers } from '@trimaran/admin/groups'
 import { executeReset, type NewOffset } from '@trimaran/admin/offset-reset'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { throwIfRefused } from '../errors.ts'
+import { throwIfError } from '../errors.ts'
 import {
   flag,
   hosts,
@@ -27,7 +27,7 @@ import {
   resetFromLines,
   scenarioOptions,
   scenarios,
-  type Choice,
+  type ResetStrategy,
 } from './new-offsets.ts'
 
 /** kafka-streams-application-reset.sh makes a Kafka Streams application reprocess its input. */
@@ -71,13 +71,13 @@ export const streamsReset: Script = {
         printLine(
           '----Dry run displays the actions which will be performed when running Streams Reset Tool----',
         )
-      const isWhole = await resetTopics(client, application, choice)
+      const allFound = await resetTopics(client, application, choice)
       const how = options.has('internal-topics') ? 'specified' : 'inferred'
       printLine(`Deleting ${how} internal topics [${internal.join(', ')}]`)
       if (!options.has('dry-run') && internal.length > 0)
-        for (const each of await deleteTopics(client, internal)) throwIfRefused(each)
+        for (const each of await deleteTopics(client, internal)) throwIfError(each)
       printLine('Done.')
-      return isWhole ? 0 : 1
+      return allFound ? 0 : 1
     })
   },
 }
@@ -107,28 +107,28 @@ async function checkStopped(
 async function resetTopics(
   client: ClusterClient,
   { groupId, options, known }: Application,
-  ofInput: Choice,
+  ofInput: ResetStrategy,
 ): Promise<boolean> {
   const kinds = [
     { kind: 'input', choice: ofInput, what: 'Reset-offsets' },
     { kind: 'intermediate', choice: { kind: 'time', timestampMs: latest }, what: 'Seek-to-end' },
   ] as const
-  const asked = kinds.map(each => ({ ...each, topics: options.list(`${each.kind}-topics`) }))
-  if (asked.every(({ topics }) => topics.length === 0)) {
+  const requested = kinds.map(each => ({ ...each, topics: options.list(`${each.kind}-topics`) }))
+  if (requested.every(({ topics }) => topics.length === 0)) {
     printLine('No input or intermediate topics specified. Skipping seek.')
     return true
   }
-  let isWhole = true
-  for (const { kind, choice, what, topics } of asked) {
+  let allFound = true
+  for (const { kind, choice, what, topics } of requested) {
     if (topics.length === 0) continue
     printLine(`${what} for ${kind} topics [${topics.join(', ')}]`)
     const absent = topics.filter(topic => !known.includes(topic))
     if (absent.length > 0) printLine(`Following ${kind} topics are not found, skipping them`)
     for (const topic of absent) printLine(`Topic: ${topic}`)
-    isWhole &&= absent.length === 0
-    const there = topics.filter(topic => known.includes(topic))
-    if (there.length === 0) continue
-    const offsets = await offsetsOfTopics(client, groupId, there, choice)
+    allFound &&= absent.length === 0
+    const existing = topics.filter(topic => known.includes(topic))
+    if (existing.length === 0) continue
+    const offsets = await offsetsOfTopics(client, groupId, existing, choice)
     process.stdout.write(fallbackWarnings(offsets))
     const end = kind === 'input' ? 'to' : 'to end'
     printLine(
@@ -139,14 +139,14 @@ async function resetTopics(
     if (!options.has('dry-run')) await executeReset(client, groupId, offsets)
   }
   printLine('Done.')
-  return isWhole
+  return allFound
 }
 
 async function offsetsOfTopics(
   client: ClusterClient,
   groupId: string,
   topics: readonly string[],
-  choice: Choice,
+  choice: ResetStrategy,
 ): Promise<NewOffset[]> {
   const committed = await fetchCommitted(client, groupId, null)
   if (choice.kind !== 'file') {

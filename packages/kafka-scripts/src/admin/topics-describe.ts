@@ -7,7 +7,7 @@ import { inJavaOrder } from './java-order.ts'
 import { describePartitions } from '@trimaran/admin/partitions'
 import { configSources, topicResource, describeConfigs } from '@trimaran/admin/configs'
 import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
-import { throwIfRefused } from '../errors.ts'
+import { throwIfError } from '../errors.ts'
 import { type ResponseStatus } from '@trimaran/admin/client'
 
 export const filters = [
@@ -36,7 +36,7 @@ async function configsOf(
   const results = await describeConfigs(client, names.map(topicResource))
   return new Map(
     results.map(({ resourceName, configs, ...outcome }) => {
-      throwIfRefused({ ...outcome, resourceName })
+      throwIfError({ ...outcome, resourceName })
       const known = configs.map(({ name, value, configSource }) => ({
         name,
         value,
@@ -87,7 +87,7 @@ export async function describeTopics(
  * reassignments.
  */
 function throwUnlessDenied(status: ResponseStatus): void {
-  if (status.errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED) throwIfRefused(status)
+  if (status.errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED) throwIfError(status)
 }
 
 /**

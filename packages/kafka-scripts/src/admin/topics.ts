@@ -4,7 +4,7 @@ import { deleteTopics } from '@trimaran/client/delete-topics'
 import { UsageError } from '@trimaran/common/tool'
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { exceptionText, throwIfRefused } from '../errors.ts'
+import { exceptionText, throwIfError } from '../errors.ts'
 import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { topicPattern } from './topic-pattern.ts'
@@ -181,9 +181,9 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   const configs = options.all('config').map(settingOf)
   const wanted = { name, partitions, replicationFactor, assignments, configs }
   for (const topic of await createTopics(client, [wanted])) {
-    const isThere = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
-    if (isThere && options.has('if-not-exists')) continue
-    throwIfRefused(topic)
+    const exists = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
+    if (exists && options.has('if-not-exists')) continue
+    throwIfError(topic)
     process.stdout.write(`Created topic ${name}.\n`)
   }
 }
@@ -222,7 +222,7 @@ async function alter(
   if (changes.length > 0) {
     const resources = found.map(({ name }) => topicResource(name ?? ''))
     const responses = await alterConfigs(client, resources, changes)
-    for (const each of responses) throwIfRefused(each)
+    for (const each of responses) throwIfError(each)
     for (const { name } of found) process.stdout.write(`Updated config for topic ${name}.\n`)
   }
   if (count === undefined) return
@@ -231,10 +231,10 @@ async function alter(
     count,
     assignments: added.length === 0 ? null : added.slice(partitions.length),
   }))
-  for (const each of await createPartitions(client, wanted)) throwIfRefused(each)
+  for (const each of await createPartitions(client, wanted)) throwIfError(each)
 }
 
 async function remove(client: ClusterClient, found: readonly TopicMetadata[]): Promise<void> {
   const names = found.map(({ name }) => name ?? '')
-  for (const each of await deleteTopics(client, names)) throwIfRefused(each)
+  for (const each of await deleteTopics(client, names)) throwIfError(each)
 }

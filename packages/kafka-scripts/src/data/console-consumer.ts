@@ -1,12 +1,12 @@
 import { ClusterClient, type ConsumedRecord } from '@trimaran/client'
-import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, many, noEffect, one, type OptionTable, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { recordSource } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
-import { pollPatiently } from './patience.ts'
+import { pollWithRetry } from './patience.ts'
 import { RecordPrinter } from './record-printer.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
@@ -103,7 +103,7 @@ async function consume({ options, context, settings, printer, stop }: Work): Pro
   const client = new ClusterClient(clientOptions)
   const source = recordSource(client, clientOptions, options, settings)
   try {
-    if ((await stop.orDone(untilReached(client, timeoutMs))) === 'stopped') return
+    if ((await stop.orDone(waitForBroker(client, timeoutMs))) === 'stopped') return
     const limits = { messages: options.limit('max-messages'), timeoutMs }
     const print = (records: readonly ConsumedRecord[]): Promise<void> =>
       printer.print(records, record => source.done(record))
@@ -134,7 +134,7 @@ export async function printAll<Polled>(
   // Start with no wait, so that idle partitions do not delay records that are already available.
   let waitMs = 0
   for (let left = limits.messages; left > 0;) {
-    const polled = await pollPatiently(() => source.poll(waitMs), stop)
+    const polled = await pollWithRetry(() => source.poll(waitMs), stop)
     if (polled === 'stopped') return
     lastMs ??= performance.now()
     if (polled.length > 0) {

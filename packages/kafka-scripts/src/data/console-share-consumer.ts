@@ -9,14 +9,14 @@ import {
 import { UsageError } from '@trimaran/common/tool'
 import { messageOf, writeOut } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { formatterOf, formatterOptions, printAll, printSummary } from './console-consumer.ts'
 import { groupOf } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
-import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
+import { settingsOf, warnUnsupported, wholeSetting } from './settings.ts'
 import { namedTopics } from './topic-search.ts'
 
 const files = ['consumer-config', 'command-config'] as const
@@ -68,7 +68,7 @@ export const consoleShareConsumer: Script = {
       return consumer.poll(waitMs)
     }
     try {
-      if ((await stop.orDone(untilReached(client, limits.timeoutMs))) !== 'stopped')
+      if ((await stop.orDone(waitForBroker(client, limits.timeoutMs))) !== 'stopped')
         await printAll({ poll, print: records => printer.print(records, consumer) }, stop, limits)
     } finally {
       warnOf(await consumer.close())
@@ -95,7 +95,7 @@ function checkSettings(settings: ReadonlyMap<string, string>, groupId: string): 
       `${name} cannot be set by a share consumer. Set it for the group: kafka-configs.sh --alter --entity-type groups --entity-name ${groupId} --add-config ${ofGroup}=${settings.get(name)}`,
     )
   }
-  warnOfOthers(settings, ['client.id', 'group.id', 'max.poll.records'])
+  warnUnsupported(settings, ['client.id', 'group.id', 'max.poll.records'])
 }
 
 /**

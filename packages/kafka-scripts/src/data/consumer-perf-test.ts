@@ -2,11 +2,11 @@ import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { atMostOneOf } from '../actions.ts'
-import { clusterFor, clusterOptions, untilReached, type ScriptCluster } from '../cluster.ts'
+import { clusterFor, clusterOptions, waitForBroker, type ScriptCluster } from '../cluster.ts'
 import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
+import { settingsOf, warnUnsupported, wholeSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -95,7 +95,7 @@ async function topicsOf(
   const expression = options.one('include')
   const client = new ClusterClient(cluster)
   try {
-    await untilReached(client)
+    await waitForBroker(client)
     const find =
       expression === undefined
         ? namedTopics(client, [options.need('topic')])
@@ -114,7 +114,7 @@ function consumerSettings(
   readonly group?: string
   readonly partitionMaxBytes?: number
 } {
-  warnOfOthers(settings, ['group.id', 'max.partition.fetch.bytes'])
+  warnUnsupported(settings, ['group.id', 'max.partition.fetch.bytes'])
   const group = options.one('group') ?? settings.get('group.id')
   const partitionMaxBytes =
     options.wholeNumber('fetch-size') ?? wholeSetting(settings, 'max.partition.fetch.bytes')

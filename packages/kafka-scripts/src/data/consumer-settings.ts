@@ -1,6 +1,6 @@
 import { earliest, latest } from '@trimaran/client'
 import type { AssignorName } from '@trimaran/client/assignors'
-import type { GroupTerms, StartAt } from '@trimaran/client/subscription'
+import type { GroupOptions, StartAt } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import { durationMs } from '../admin/moments.ts'
 import { logLine } from './log.ts'
@@ -50,7 +50,7 @@ const foreignSettings = {
   consumer: ['partition.assignment.strategy', 'session.timeout.ms'],
 }
 
-export function memberTermsOf(settings: ReadonlyMap<string, string>): GroupTerms {
+export function groupOptionsOf(settings: ReadonlyMap<string, string>): GroupOptions {
   const typed = settings.get('group.protocol') ?? 'classic'
   const protocol = typed.trim().toLowerCase()
   if (protocol !== 'classic' && protocol !== 'consumer')

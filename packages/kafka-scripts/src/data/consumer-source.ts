@@ -11,10 +11,10 @@ import {
 import { type StartAt, Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
-import { groupSettings, memberTermsOf, startAtOf } from './consumer-settings.ts'
+import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
 import { logLine } from './log.ts'
-import { booleanSetting, isReadCommitted, warnOfOthers, wholeSetting } from './settings.ts'
-import { withShownGroup } from './shown-group.ts'
+import { booleanSetting, isReadCommitted, warnUnsupported, wholeSetting } from './settings.ts'
+import { withPlaceholderGroup } from './shown-group.ts'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
 export interface RecordSource {
@@ -45,8 +45,8 @@ export function recordSource(
   options: ScriptOptions,
   settings: Settings,
 ): RecordSource {
-  warnOfOthers(settings, [...groupSettings, ...ownSettings])
-  const [startAt, member] = [resetOf(options, settings), memberTermsOf(settings)]
+  warnUnsupported(settings, [...groupSettings, ...ownSettings])
+  const [startAt, member] = [resetOf(options, settings), groupOptionsOf(settings)]
   const groupId = groupOf(options, settings)
   const partition = options.wholeNumber('partition')
   if (partition === undefined && options.has('offset'))
@@ -76,16 +76,19 @@ export function recordSource(
     autoCommitMs: commits
       ? (wholeSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
       : null,
-    onGone: printGone,
+    onGone: logOffsetReset,
   })
   return groupId !== null
     ? subscription
-    : withShownGroup(subscription, clientOptions, member, other =>
+    : withPlaceholderGroup(subscription, clientOptions, member, other =>
         topicsOf(other, options, settings)(),
       )
 }
 
-export function printGone({ topic, partition, nextOffset }: Readonly<Position>, to: number): void {
+export function logOffsetReset(
+  { topic, partition, nextOffset }: Readonly<Position>,
+  to: number,
+): void {
   logLine(
     'WARN',
     `Fetch position ${nextOffset} is out of range for partition ${topic}-${partition}, resetting offset to ${to}`,
@@ -158,7 +161,7 @@ class OnePartition implements RecordSource {
   readonly #client: ClusterClient
   readonly #wanted: WantedPartition
   readonly #reader: PartitionReader
-  #isPlaced = false
+  #isAssigned = false
 
   constructor(client: ClusterClient, wanted: WantedPartition) {
     this.#client = client
@@ -166,16 +169,16 @@ class OnePartition implements RecordSource {
     const to = wanted.start === earliest ? earliest : latest
     this.#reader = new PartitionReader(client, {
       readCommitted: wanted.readCommitted,
-      whenGone: { to, tell: printGone },
+      whenGone: { to, tell: logOffsetReset },
     })
   }
 
   async poll(waitMs: number): Promise<readonly ConsumedRecord[]> {
-    if (!this.#isPlaced) await this.#place()
+    if (!this.#isAssigned) await this.#assign()
     return this.#reader.poll(waitMs)
   }
 
-  async #place(): Promise<void> {
+  async #assign(): Promise<void> {
     const { topic, partition, start, readCommitted } = this.#wanted
     const { partitions } = await this.#client.topic(topic, true)
     if (!partitions.some(({ partitionIndex }) => partitionIndex === partition))
@@ -189,7 +192,7 @@ class OnePartition implements RecordSource {
             partition,
           ) ?? 0)
     this.#reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
-    this.#isPlaced = true
+    this.#isAssigned = true
   }
 
   done(): void {}

@@ -23,7 +23,7 @@ function floatText(value: number): string {
   return javaDecimal(value, String(Number(value.toPrecision(9))))
 }
 
-const asTheyAre: Deserializer = bytes => bytes
+const identity: Deserializer = bytes => bytes
 
 /** Keeps printable characters as they are, and writes the others as `\x0A`. */
 const escaped: Deserializer = bytes =>
@@ -37,11 +37,11 @@ const escaped: Deserializer = bytes =>
 
 /** Kafka's deserializers, by the name of their class without its package. */
 const deserializers: Readonly<Record<string, Deserializer>> = {
-  StringDeserializer: asTheyAre,
-  UUIDDeserializer: asTheyAre,
+  StringDeserializer: identity,
+  UUIDDeserializer: identity,
   // Java would print only the object identity of these, so print the raw bytes instead.
-  ByteArrayDeserializer: asTheyAre,
-  ByteBufferDeserializer: asTheyAre,
+  ByteArrayDeserializer: identity,
+  ByteBufferDeserializer: identity,
   BytesDeserializer: escaped,
   ShortDeserializer: number('Short', 2, view => String(view.getInt16(0))),
   IntegerDeserializer: number('Integer', 4, view => String(view.getInt32(0))),

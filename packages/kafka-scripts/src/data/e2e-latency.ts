@@ -1,13 +1,13 @@
 import { errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { clientSettings, clusterAt, clusterOptions, untilReached } from '../cluster.ts'
+import { clientSettings, clusterAt, clusterOptions, waitForBroker } from '../cluster.ts'
 import { noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { producerOptionsOf } from './producer-settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { createTopics } from '@trimaran/admin/topics'
-import { throwIfRefused } from '../errors.ts'
+import { throwIfError } from '../errors.ts'
 
 const reportEvery = 1000
 const waitMs = 60_000
@@ -16,7 +16,7 @@ const names = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'rec
 /** kafka-e2e-latency.sh sends a record, waits until it is read, and sends the next one. */
 export const e2eLatency: Script = {
   purpose: 'Measures end-to-end latency, one record at a time.',
-  takesWords: true,
+  takesPositionals: true,
   options: {
     ...clusterOptions,
     topic: one('The topic; its first partition is used.'),
@@ -32,7 +32,7 @@ export const e2eLatency: Script = {
     const wanted = argumentsOf(options)
     const client = new ClusterClient(await clusterAt(wanted['bootstrap-server'], wanted.settings))
     try {
-      await untilReached(client)
+      await waitForBroker(client)
       const { topic } = wanted
       await ensureTopic(client, topic)
       const settings = new Map([...wanted.settings, ['acks', wanted['producer-acks']]])
@@ -61,7 +61,7 @@ async function ensureTopic(client: ClusterClient, name: string): Promise<void> {
     `Topic "${name}" does not exist. Will create topic with 1 partition(s) and replication factor = 1\n`,
   )
   for (const topic of await createTopics(client, [{ name, partitions: 1, replicationFactor: 1 }]))
-    if (topic.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) throwIfRefused(topic)
+    if (topic.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) throwIfError(topic)
   await client.topic(name, true)
 }
 

@@ -1,6 +1,6 @@
 import type { RecordHeader } from '@trimaran/protocol'
 import type { OutgoingRecord } from '@trimaran/client'
-import { isOn, warnOfOthers } from './settings.ts'
+import { isOn, warnUnsupported } from './settings.ts'
 
 export type LineReader = (line: Buffer, lineNumber: number) => OutgoingRecord
 
@@ -28,7 +28,7 @@ const defaults = {
  * present only with parse.headers and parse.key. Bytes pass through without decoding.
  */
 export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
-  warnOfOthers(settings, [...switches, 'null.marker', ...Object.keys(defaults)])
+  warnUnsupported(settings, [...switches, 'null.marker', ...Object.keys(defaults)])
   const textOf = (name: string): string | undefined =>
     settings.get(name) ?? defaults[name as keyof typeof defaults]
   for (const [one, other] of different) {

@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@trimaran/client'
 import { deserializerOf, type Deserializer } from './deserializers.ts'
 import { logLine } from './log.ts'
-import { isOn, warnOfOthers } from './settings.ts'
+import { isOn, warnUnsupported } from './settings.ts'
 
 /** Only the records of a share group have a delivery count. */
 type PrintedRecord = ConsumedRecord & { readonly deliveryCount?: number }
@@ -74,7 +74,7 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
     ['print.key', ({ key }) => [keyBytes(key)]],
     ['print.value', ({ value }) => [valueBytes(value)]],
   ]
-  warnOfOthers(settings, [...textSettings, ...parts.map(([name]) => name)])
+  warnUnsupported(settings, [...textSettings, ...parts.map(([name]) => name)])
   const wanted = parts
     .filter(([name]) => isOn(settings, name, name === 'print.value'))
     .map(([, part]) => part)

@@ -1,12 +1,12 @@
 import { ClusterClient, earliest, latest, type ConsumedRecord } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { clusterAt, untilReached } from '../cluster.ts'
+import { clusterAt, waitForBroker } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { printGone } from './consumer-source.ts'
+import { logOffsetReset } from './consumer-source.ts'
 import { logLine } from './log.ts'
-import { pollPatiently } from './patience.ts'
+import { pollWithRetry } from './patience.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
 import { isReadCommitted, settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
@@ -51,12 +51,12 @@ export const mirrorMaker: Script = {
       readCommitted: isReadCommitted(from.get('isolation.level')),
       startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
       autoCommitMs: options.wholeNumber('offset.commit.interval.ms') ?? commitIntervalMs,
-      onGone: printGone,
+      onGone: logOffsetReset,
     })
     try {
-      const reached = Promise.all([untilReached(source), untilReached(target)])
+      const reached = Promise.all([waitForBroker(source), waitForBroker(target)])
       if ((await stop.orDone(reached)) !== 'stopped') {
-        await refuseItself(source, target)
+        await rejectSameCluster(source, target)
         warnOfLosses(from)
         await copyAll(subscription, new Target(target, to, options), stop)
       }
@@ -101,7 +101,7 @@ async function clientOf(
 }
 
 /** Mirroring a cluster to itself would grow its topics without bound. */
-async function refuseItself(source: ClusterClient, target: ClusterClient): Promise<void> {
+async function rejectSameCluster(source: ClusterClient, target: ClusterClient): Promise<void> {
   const [from, to] = await Promise.all([source.metadata([]), target.metadata([])])
   if (from.clusterId !== null && from.clusterId === to.clusterId)
     throw new UsageError(`Source and target are the same cluster, ${from.clusterId}.`)
@@ -113,7 +113,7 @@ async function copyAll(
   stop: StopSignal,
 ): Promise<void> {
   while (!stop.isStopped) {
-    const records = await pollPatiently(() => subscription.poll(), stop)
+    const records = await pollWithRetry(() => subscription.poll(), stop)
     if (records === 'stopped') return
     if (records.length === 0) continue
     await target.write(records)

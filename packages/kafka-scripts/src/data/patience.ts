@@ -11,7 +11,7 @@ const isOutage = (error: unknown): boolean =>
   (error instanceof CliError && error.exitCode === exitCodes.unreachable)
 
 /** Polls once, and returns no records during an outage, so that consumers retry indefinitely. */
-export async function pollPatiently<T>(
+export async function pollWithRetry<T>(
   poll: () => Promise<readonly T[]>,
   stop: StopSignal,
 ): Promise<readonly T[] | 'stopped'> {

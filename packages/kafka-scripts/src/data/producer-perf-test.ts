@@ -6,11 +6,11 @@ import { ClusterClient } from '@trimaran/client'
 import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
-import { clusterFor, clusterOptions, readText, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, readText, waitForBroker } from '../cluster.ts'
 import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
+import { settingsOf, warnUnsupported, wholeSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
 /**
@@ -23,7 +23,7 @@ const transactionDurationMs = 3000
 export const producerPerfTest: Script = {
   purpose: 'Measures producer throughput and latency.',
   lastValueWins: true,
-  takesWords: true,
+  takesPositionals: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to write to.'),
@@ -95,7 +95,7 @@ async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<P
   }
   const transactions = takeTransactions(options, settings)
   const known = [...settings].filter(([key]) => isProducerProperty(key))
-  warnOfOthers(
+  warnUnsupported(
     settings,
     known.map(([key]) => key),
   )
@@ -142,7 +142,7 @@ function takeTransactions(
 async function ensureTopic({ bootstrapServers, security, topic }: ProduceOptions): Promise<void> {
   const client = new ClusterClient({ bootstrapServers, security })
   try {
-    await untilReached(client)
+    await waitForBroker(client)
     await client.topic(topic, true)
   } finally {
     await client.close()

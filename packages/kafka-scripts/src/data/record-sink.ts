@@ -1,7 +1,7 @@
 import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
-import { untilReached } from '../cluster.ts'
+import { waitForBroker } from '../cluster.ts'
 import { isRoundRobin, producerOptionsOf, producerSettings } from './producer-settings.ts'
-import { warnOfOthers, wholeSetting } from './settings.ts'
+import { warnUnsupported, wholeSetting } from './settings.ts'
 import { messageOf } from '@trimaran/terminal/output'
 
 /** Returns how long a producer waits for its topic; a minute by default, as in Kafka. */
@@ -32,7 +32,12 @@ export class RecordSink {
     // Validate the properties now, before the user types the first line.
     producerOptionsOf(settings)
     isRoundRobin(settings)
-    warnOfOthers(settings, [...producerSettings, 'client.id', 'max.block.ms', 'partitioner.class'])
+    warnUnsupported(settings, [
+      ...producerSettings,
+      'client.id',
+      'max.block.ms',
+      'partitioner.class',
+    ])
     this.#client = client
     this.#topic = topic
     this.#settings = settings
@@ -57,7 +62,7 @@ export class RecordSink {
   }
 
   async #open(): Promise<Producer> {
-    await untilReached(this.#client, maxBlockMsOf(this.#settings))
+    await waitForBroker(this.#client, maxBlockMsOf(this.#settings))
     const producer = new Producer(this.#client, {
       topic: this.#topic,
       ...producerOptionsOf(this.#settings),

@@ -57,7 +57,7 @@ interface Partition {
 }
 
 /** The batches of one replica from the verified offset on. */
-interface Copy {
+interface ReplicaBatches {
   readonly replica: number
   readonly highWatermark: number
   readonly batches: readonly BatchHeader[]
@@ -94,7 +94,7 @@ async function verify(
   let reportMs = performance.now() + intervalMs
   while (!stop.isStopped) {
     const copies = await stop.orDone(
-      Promise.all(brokers.map(broker => copiesOf(client, broker, partitions, maxBytes))),
+      Promise.all(brokers.map(broker => fetchReplicas(client, broker, partitions, maxBytes))),
     )
     if (copies === 'stopped') return
     let worst = { lag: -1, name: '', offset: -1 }
@@ -119,13 +119,13 @@ async function verify(
 }
 
 /** Moves the verified offset past the batches that every replica has, and reports differences. */
-function compare(partition: Partition, copies: readonly Copy[]): void {
+function compare(partition: Partition, copies: readonly ReplicaBatches[]): void {
   const [first, ...others] = copies
   if (first === undefined || copies.length < partition.replicas.length) return
   for (const [at, batch] of first.batches.entries()) {
     for (const copy of copies) {
-      const there = copy.batches[at]
-      if (there === undefined || there.lastOffset >= copy.highWatermark) return
+      const theirs = copy.batches[at]
+      if (theirs === undefined || theirs.lastOffset >= copy.highWatermark) return
     }
     for (const other of others) printDifference(partition, { first, batch }, other, at)
     partition.verifiedOffset = batch.lastOffset + 1
@@ -134,19 +134,19 @@ function compare(partition: Partition, copies: readonly Copy[]): void {
 
 function printDifference(
   { name }: Partition,
-  { first, batch }: { readonly first: Copy; readonly batch: BatchHeader },
-  other: Copy,
+  { first, batch }: { readonly first: ReplicaBatches; readonly batch: BatchHeader },
+  other: ReplicaBatches,
   at: number,
 ): void {
-  const there = other.batches[at] as BatchHeader
-  if (there.lastOffset !== batch.lastOffset) {
+  const theirs = other.batches[at] as BatchHeader
+  if (theirs.lastOffset !== batch.lastOffset) {
     throw new Error(
-      `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${there.lastOffset}`,
+      `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${theirs.lastOffset}`,
     )
   }
-  if (there.crc === batch.crc) return
+  if (theirs.crc === batch.crc) return
   process.stdout.write(
-    `${timeText()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${there.crc}\n`,
+    `${timeText()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${theirs.crc}\n`,
   )
 }
 
@@ -154,14 +154,14 @@ function printDifference(
  * Fetches from the replicas on one broker. Returns none if the broker does not respond, which
  * pauses the verification of those partitions.
  */
-async function copiesOf(
+async function fetchReplicas(
   client: ClusterClient,
   replica: number,
   partitions: readonly Partition[],
   partitionMaxBytes: number,
-): Promise<ReadonlyMap<string, Copy>> {
+): Promise<ReadonlyMap<string, ReplicaBatches>> {
   const held = partitions.filter(({ replicas }) => replicas.includes(replica))
-  const found = new Map<string, Copy>()
+  const found = new Map<string, ReplicaBatches>()
   try {
     const connection = await client.broker(replica)
     const response = await connection.request(apis.fetch, {
@@ -184,15 +184,15 @@ async function copiesOf(
     })
     for (const { topic, topicId, partitions: answered } of response.responses) {
       for (const { partitionIndex, errorCode, highWatermark, records } of answered) {
-        const asked = held.find(
+        const requested = held.find(
           each =>
             each.partition === partitionIndex &&
             (each.topic.name === topic || each.topic.topicId === topicId),
         )
-        if (asked === undefined || errorCode !== errorCodes.NONE) continue
+        if (requested === undefined || errorCode !== errorCodes.NONE) continue
         const batches: BatchHeader[] = []
         if (records !== null) forEachBatch(records, header => batches.push(header))
-        found.set(asked.name, { replica, highWatermark, batches })
+        found.set(requested.name, { replica, highWatermark, batches })
       }
     }
   } catch (error) {

@@ -25,7 +25,10 @@ export function settingsOf(
 }
 
 /** Warns about unsupported properties. Most of them apply only to the Java client. */
-export function warnOfOthers(settings: ReadonlyMap<string, string>, read: readonly string[]): void {
+export function warnUnsupported(
+  settings: ReadonlyMap<string, string>,
+  read: readonly string[],
+): void {
   const others = [...settings.keys()].filter(
     name => !read.includes(name) && !isConnectionProperty(name),
   )

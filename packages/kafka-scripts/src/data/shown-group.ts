@@ -6,7 +6,7 @@ import {
   type TopicMetadata,
 } from '@trimaran/client'
 import { ConsumerMember } from '@trimaran/client/consumer-member'
-import type { GroupTerms } from '@trimaran/client/subscription'
+import type { GroupOptions } from '@trimaran/client/subscription'
 import type { RecordSource } from './consumer-source.ts'
 
 /** Short-lived consumers do not join a group, since nobody would have time to list it. */
@@ -15,17 +15,17 @@ const joinAfterMs = 1000
  * The timeout for leaving. A broker can block a join for seconds, and the session timeout removes
  * the member anyway.
  */
-const farewellMs = 500
+const leaveTimeoutMs = 500
 
 /**
  * Without --group, the console consumer reads by direct assignment, which starts faster. Kafka's
  * consumer joins a generated group, and users expect to see it in kafka-consumer-groups. So this
  * joins such a group in the background, only to be listed.
  */
-export function withShownGroup(
+export function withPlaceholderGroup(
   source: RecordSource,
   options: ClientOptions,
-  { protocol, remoteAssignor }: GroupTerms,
+  { protocol, remoteAssignor }: GroupOptions,
   findTopics: (client: ClusterClient) => Promise<readonly TopicMetadata[]>,
 ): RecordSource {
   const client = new ClusterClient(options)
@@ -54,7 +54,7 @@ export function withShownGroup(
     close: async () => {
       clearInterval(timer)
       const leaving = member?.leave().catch(() => {}) ?? Promise.resolve()
-      await Promise.race([leaving, sleep(farewellMs, undefined, { ref: false })])
+      await Promise.race([leaving, sleep(leaveTimeoutMs, undefined, { ref: false })])
       await client.close()
       await source.close()
     },

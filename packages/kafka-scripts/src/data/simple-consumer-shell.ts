@@ -3,7 +3,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { flag, many, noEffect, one } from '../options.ts'
 import type { Script } from '../script.ts'
-import { printGone } from './consumer-source.ts'
+import { logOffsetReset } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
@@ -45,7 +45,7 @@ export const simpleConsumerShell: Script = {
       const to = start === latest ? latest : earliest
       const reader = new PartitionReader(client, {
         readCommitted: false,
-        whenGone: { to, tell: printGone },
+        whenGone: { to, tell: logOffsetReset },
       })
       reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
       const stop = stopSignal()

@@ -1,10 +1,10 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { topicPattern } from '../admin/topic-pattern.ts'
-import { refusalOf } from '../errors.ts'
+import { apiErrorOf } from '../errors.ts'
 import { logLine } from './log.ts'
 
-const isThere = ({ errorCode, partitions }: TopicMetadata): boolean =>
+const exists = ({ errorCode, partitions }: TopicMetadata): boolean =>
   errorCode === errorCodes.NONE && partitions.length > 0
 
 /** Auto-creation finishes within this time, so warn about a topic that is still missing. */
@@ -22,8 +22,8 @@ export function namedTopics(
     const { topics } = await client.metadata(names, true)
     for (const topic of topics) {
       const { name, errorCode } = topic
-      if (isThere(topic)) continue
-      if (errorCode !== errorCodes.NONE && !errorInfo(errorCode).retriable) throw refusalOf(topic)
+      if (exists(topic)) continue
+      if (errorCode !== errorCodes.NONE && !errorInfo(errorCode).retriable) throw apiErrorOf(topic)
       if (performance.now() < reportAtMs) continue
       reportAtMs = Infinity
       logLine(
@@ -31,7 +31,7 @@ export function namedTopics(
         `{${name}=${errorInfo(errorCode).name}}: waiting for the topic to be created.`,
       )
     }
-    return topics.filter(isThere)
+    return topics.filter(exists)
   }
 }
 
@@ -46,7 +46,7 @@ export function matchingTopics(
     const { topics } = await client.metadata(null)
     return topics.filter(
       topic =>
-        isThere(topic) && pattern.test(topic.name ?? '') && (withInternal || !topic.isInternal),
+        exists(topic) && pattern.test(topic.name ?? '') && (withInternal || !topic.isInternal),
     )
   }
 }

@@ -5,14 +5,14 @@ import {
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { groupSettings, memberTermsOf, startAtOf } from './consumer-settings.ts'
-import { printGone } from './consumer-source.ts'
+import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
+import { logOffsetReset } from './consumer-source.ts'
 import { printEvent } from './events.ts'
-import { pollPatiently } from './patience.ts'
-import { isReadCommitted, settingsOf, warnOfOthers } from './settings.ts'
+import { pollWithRetry } from './patience.ts'
+import { isReadCommitted, settingsOf, warnUnsupported } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { namedTopics } from './topic-search.ts'
 
@@ -56,7 +56,7 @@ export const verifiableConsumer: Script = {
       const value = options.one(option)
       if (value !== undefined) settings.set(name, value)
     }
-    warnOfOthers(settings, groupSettings)
+    warnUnsupported(settings, groupSettings)
     const client = new ClusterClient(await clusterFor(options, context, settings))
     const stop = stopSignal()
     const printPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
@@ -68,15 +68,15 @@ export const verifiableConsumer: Script = {
       groupId,
       readCommitted: isReadCommitted(settings.get('isolation.level')),
       startAt: startAtOf(settings.get('auto.offset.reset') ?? 'earliest'),
-      member: memberTermsOf(settings),
+      member: groupOptionsOf(settings),
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
-      onGone: printGone,
+      onGone: logOffsetReset,
       onAssigned: printPartitions('partitions_assigned'),
       onRevoked: printPartitions('partitions_revoked'),
     })
     try {
       printEvent('startup_complete')
-      await stop.orDone(untilReached(client, Infinity))
+      await stop.orDone(waitForBroker(client, Infinity))
       await consume(subscription, options, stop)
     } finally {
       await subscription.close()
@@ -94,7 +94,7 @@ async function consume(
 ): Promise<void> {
   const limit = options.limit('max-messages')
   for (let consumed = 0; consumed < limit && !stop.isStopped;) {
-    const polled = await pollPatiently(() => subscription.poll(), stop)
+    const polled = await pollWithRetry(() => subscription.poll(), stop)
     if (polled === 'stopped') return
     if (polled.length === 0) continue
     const records = polled.slice(0, limit - consumed)

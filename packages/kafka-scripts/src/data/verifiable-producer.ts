@@ -9,7 +9,7 @@ import { settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 
 /** Yield to the event loop after this many records, so that broker responses are processed. */
-const recordsPerTurn = 500
+const recordsPerYield = 500
 
 /** kafka-verifiable-producer.sh produces increasing integers and prints each result as JSON. */
 export const verifiableProducer: Script = {
@@ -81,7 +81,7 @@ async function sendNumbers(
   for (let number = 0; number < limit && !stop.isStopped; number++) {
     const aheadMs = throughput <= 0 ? 0 : (number * 1000) / throughput - performance.now() + startMs
     if (aheadMs > 1) await stop.orDone(sleep(aheadMs))
-    else if (number % recordsPerTurn === 0) await yieldToOthers()
+    else if (number % recordsPerYield === 0) await yieldToOthers()
     await send({
       key: keyCount === undefined ? null : Buffer.from(String(number % keyCount)),
       value: Buffer.from(prefix === undefined ? `${number}` : `${prefix}.${number}`),

@@ -1,6 +1,6 @@
 import type { ScriptLoaders } from '../script.ts'
 
-const notHere = () => import('./not-here.ts')
+const stubs = () => import('./not-here.ts')
 const apache = () => import('./apache-programs.ts')
 
 export const serverScripts: ScriptLoaders = {
@@ -10,10 +10,10 @@ export const serverScripts: ScriptLoaders = {
   'kafka-dump-log': async () => (await import('./dump-log.ts')).dumpLog,
   'kafka-run-class': async () => (await import('./run-class.ts')).runClass,
   'zookeeper-shell': async () => (await import('./zookeeper-shell.ts')).zookeeperShell,
-  'zookeeper-server-start': async () => (await notHere()).zookeeperStart,
-  'zookeeper-server-stop': async () => (await notHere()).zookeeperStop,
-  'kafka-metadata-shell': async () => (await notHere()).metadataShell,
-  'kafka-jmx': async () => (await notHere()).jmx,
+  'zookeeper-server-start': async () => (await stubs()).zookeeperStart,
+  'zookeeper-server-stop': async () => (await stubs()).zookeeperStop,
+  'kafka-metadata-shell': async () => (await stubs()).metadataShell,
+  'kafka-jmx': async () => (await stubs()).jmx,
   trogdor: async () => (await apache()).trogdor,
   'connect-distributed': async () => (await apache()).connectDistributed,
   'connect-standalone': async () => (await apache()).connectStandalone,

@@ -4,7 +4,7 @@ import { shellWord } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { messageOf } from '@trimaran/terminal/output'
 import type { ScriptContext } from '../script.ts'
-import { besideBin } from './folders.ts'
+import { siblingOfBin } from './folders.ts'
 
 /** The release of Apache Kafka whose programs are fetched. */
 export const kafkaVersion = '4.3.1'
@@ -50,7 +50,7 @@ ${dependencies.join('\n')}
  */
 export function classPathOf(context: ScriptContext): string[] {
   const given = (context.environment['CLASSPATH'] ?? '').split(delimiter)
-  return [...given.filter(entry => entry !== ''), join(besideBin(context, 'libs'), '*')]
+  return [...given.filter(entry => entry !== ''), join(siblingOfBin(context, 'libs'), '*')]
 }
 
 function namesIn(directory: string): string[] {

@@ -8,7 +8,7 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { CliError } from '@trimaran/common/tool'
 import { isUnderNohup } from '../nohup.ts'
 import type { ScriptContext } from '../script.ts'
-import { besideBin, logDirectory } from './folders.ts'
+import { siblingOfBin, logDirectory } from './folders.ts'
 import { classPathOf, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
 
 type Environment = ScriptContext['environment']
@@ -106,7 +106,7 @@ function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {
 }
 
 function logOption({ logSettings, logLevel }: JavaProgram, context: ScriptContext): string {
-  const file = logSettings === undefined ? null : join(besideBin(context, 'config'), logSettings)
+  const file = logSettings === undefined ? null : join(siblingOfBin(context, 'config'), logSettings)
   return file !== null && existsSync(file)
     ? `-Dlog4j2.configurationFile=${file}`
     : `-Dorg.apache.logging.log4j.level=${logLevel}`
@@ -165,7 +165,7 @@ function missingText(
   const path = context.environment['PATH']
   const needsMaven = !hasJars && findProgram('mvn', path) === null
   const programs = [...(hasJava ? [] : ['Java 17 or later']), ...(needsMaven ? ['Maven'] : [])]
-  const libs = besideBin(context, 'libs')
+  const libs = siblingOfBin(context, 'libs')
   const jars = `the Apache Kafka ${kafkaVersion} jars, in ${shellWord(libs)} or in CLASSPATH`
   const needs = [...programs, ...(hasJars ? [] : [jars])].join('; ')
   const text = `${title} is a Java program. Missing dependencies: ${needs}.`

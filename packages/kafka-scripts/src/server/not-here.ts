@@ -3,7 +3,7 @@ import type { Script } from '../script.ts'
 /** Stubs for Kafka scripts that do not apply to Trimaran. They only print an explanation. */
 
 /** Exits with 0, so that a tutorial or startup script that calls it continues. */
-const needless = (purpose: string, text: string): Script => ({
+const noOpScript = (purpose: string, text: string): Script => ({
   purpose,
   options: {},
   takesAnything: true,
@@ -12,18 +12,18 @@ const needless = (purpose: string, text: string): Script => ({
   },
 })
 
-export const zookeeperStart = needless(
+export const zookeeperStart = noOpScript(
   'There is no ZooKeeper to start.',
   'there is no ZooKeeper to start: the nodes store the metadata themselves. Continue with kafka-server-start.sh.',
 )
 
-export const zookeeperStop = needless(
+export const zookeeperStop = noOpScript(
   'There is no ZooKeeper to stop.',
   'there is no ZooKeeper to stop: the nodes store the metadata themselves.',
 )
 
 /** A stub for a Java tool that inspects the internals of an Apache Kafka broker. */
-const isElsewhere = (name: string, advice: string): Script => ({
+const unsupportedScript = (name: string, advice: string): Script => ({
   purpose: `${name} is not part of Trimaran.`,
   options: {},
   takesAnything: true,
@@ -33,12 +33,12 @@ const isElsewhere = (name: string, advice: string): Script => ({
   },
 })
 
-export const jmx = isElsewhere(
+export const jmx = unsupportedScript(
   'JmxTool',
   'Each node serves the same beans over HTTP: /metrics and /jolokia.',
 )
 
-export const metadataShell = isElsewhere(
+export const metadataShell = unsupportedScript(
   'The metadata shell',
   'trimaran dump-log --metadata prints the metadata log of a node.',
 )

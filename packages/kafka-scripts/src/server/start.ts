@@ -16,7 +16,11 @@ import { announceNode, runningNodes, type RunningNode } from '../running-nodes.t
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './folders.ts'
 import { formatArgumentsOf } from '@trimaran/config/format-arguments'
-import { meetsAtZookeeper, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
+import {
+  usesZookeeperDiscovery,
+  noticeOfOtherMachines,
+  localPeerSettings,
+} from './zookeeper-era.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 
 /**
@@ -34,7 +38,7 @@ const servesWithinMs = 5_000
 export const serverStart: Script = {
   purpose:
     'Starts a node: kafka-server-start.sh [-daemon] server.properties [--override key=value]*',
-  takesWords: true,
+  takesPositionals: true,
   options: {
     daemon: flag('Run the node in the background, and return once it has started.'),
     override: many('A setting that overrides the file: key=value.'),
@@ -54,7 +58,7 @@ export const serverStart: Script = {
     const given = new StaticResolver(
       new Map([...inFile, ...Object.entries(overrides)]),
     ).properties()
-    const hasMet = await meetsAtZookeeper(given)
+    const hasMet = await usesZookeeperDiscovery(given)
     const notice = hasMet ? null : noticeOfOtherMachines(given)
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
@@ -91,7 +95,7 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
     await sleep(pollEveryMs)
   }
   const last = readFileSync(outFile, 'utf8').trimEnd().split('\n').at(-1) ?? ''
-  process.stderr.write(`The node exited: ${wordsOf(last)}\nSee ${outFile} for the full log.\n`)
+  process.stderr.write(`The node exited: ${logMessageOf(last)}\nSee ${outFile} for the full log.\n`)
   return 1
 }
 
@@ -104,14 +108,14 @@ async function printIfWaiting({
   // A secured node would log this request as an authentication failure.
   if (!isBroker || isSecured === true) return
   const client = { bootstrapServer, retryTimeoutMs: servesWithinMs }
-  await withClient(client, asked => asked.metadata([])).catch((error: unknown) => {
+  await withClient(client, connected => connected.metadata([])).catch((error: unknown) => {
     if (error instanceof RetriableError)
       process.stderr.write(`The node is running. ${error.message}\n`)
   })
 }
 
 /** Extracts the human-readable message from a JSON log line. */
-function wordsOf(line: string): string {
+function logMessageOf(line: string): string {
   try {
     const { err, msg } = JSON.parse(line) as { err?: { message?: string }; msg?: string }
     return err?.message ?? msg ?? line
@@ -137,19 +141,19 @@ async function runInForeground({
   logs,
   hasMet,
 }: Foreground): Promise<void> {
-  const beside = hasMet ? {} : await settingsBeside(given)
+  const peerSettings = hasMet ? {} : await localPeerSettings(given)
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({
     configFile: file,
     // `localPeerSettings` has already used zookeeper.connect, so the node must not connect to it.
-    overrides: { ...beside, ...overrides, ...(!hasMet && { 'zookeeper.connect': '' }) },
+    overrides: { ...peerSettings, ...overrides, ...(!hasMet && { 'zookeeper.connect': '' }) },
     // Kafka itself does not take settings from the environment; only its images do.
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onStarted: node => {
       void printIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
-      if (beside['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
+      if (peerSettings['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
     },
   })
 }

@@ -20,20 +20,20 @@ export const serverStop: Script = {
   run: async options => {
     const role = options.one('process-role')
     const id = options.wholeNumber('node-id')
-    const meant = runningNodes().filter(
+    const selected = runningNodes().filter(
       node =>
         (id === undefined || node.nodeId === id) &&
         (role === undefined || (role === 'broker' ? node.isBroker : node.isController)),
     )
-    if (meant.length === 0) {
+    if (selected.length === 0) {
       process.stdout.write('No kafka server to stop\n')
       return 1
     }
-    for (const { pid } of meant) signal(pid, 'SIGTERM')
+    for (const { pid } of selected) signal(pid, 'SIGTERM')
     const deadlineMs = performance.now() + stoppedWithinMs
-    const isThere = ({ pid }: { readonly pid: number }): boolean =>
+    const isRunning = ({ pid }: { readonly pid: number }): boolean =>
       runningNodes().some(node => node.pid === pid)
-    while (meant.some(isThere)) {
+    while (selected.some(isRunning)) {
       if (performance.now() > deadlineMs) {
         process.stderr.write('The node has not stopped yet; check its log for the reason.\n')
         return 1

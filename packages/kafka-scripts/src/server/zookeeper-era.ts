@@ -16,7 +16,7 @@ import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
  */
 const nodePortDistance = 3300
 /** The start of Linux's ephemeral port range, where any port may be in use. */
-const firstPassingPort = 32_768
+const firstEphemeralPort = 32_768
 const firstNodeWithinMs = 30_000
 const tryEveryMs = 100
 const defaultPort = 9092
@@ -27,7 +27,7 @@ const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.ser
  * Returns true if the node discovers its peers through a real ZooKeeper. A cluster keeps the
  * discovery method that it was bootstrapped with.
  */
-export async function meetsAtZookeeper(given: ReadonlyMap<string, string>): Promise<boolean> {
+export async function usesZookeeperDiscovery(given: ReadonlyMap<string, string>): Promise<boolean> {
   const zookeeper = given.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
   const { directoriesOf } = await import('@trimaran/config/server-config')
@@ -51,7 +51,7 @@ const nodesOf = (zookeeper: string): readonly RunningNode[] =>
  * Derives the quorum settings that a ZooKeeper-mode config lacks from the other nodes on this
  * machine. Returns none for other configs.
  */
-export async function settingsBeside(
+export async function localPeerSettings(
   given: ReadonlyMap<string, string>,
 ): Promise<Readonly<Record<string, string>>> {
   const zookeeper = given.get('zookeeper.connect') ?? ''
@@ -111,7 +111,7 @@ export function nodePortOf(given: ReadonlyMap<string, string>): number {
   const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(given.get('listeners') ?? '') ?? []
   const port = Number(inListeners ?? given.get('port') ?? defaultPort)
   const above = port + nodePortDistance
-  return above < firstPassingPort ? above : port - nodePortDistance
+  return above < firstEphemeralPort ? above : port - nodePortDistance
 }
 
 /**
