@@ -25,6 +25,9 @@ export interface MemberTerms {
   readonly sessionTimeoutMs?: number | undefined
 }
 
+/** The standard name of `MemberTerms`. */
+export type GroupMemberOptions = MemberTerms
+
 interface Joined {
   readonly leader: string
   readonly generationId: number

@@ -44,3 +44,6 @@ export function outcomeText(
     ? `${info.name}: ${info.text}`
     : `${message} (${info.name})`
 }
+
+/** Formats a Kafka error code and its optional message. The standard name of `outcomeText`. */
+export const formatKafkaError: typeof outcomeText = outcomeText

@@ -12,5 +12,12 @@ export type {
   Progress,
 } from './options.ts'
 export { MEGABYTE } from './report.ts'
-export type { ConsumeReport, EndToEndReport, LoadReport, Moved, ProduceReport } from './report.ts'
+export type {
+  ConsumeReport,
+  EndToEndReport,
+  LoadReport,
+  Moved,
+  ProduceReport,
+  Throughput,
+} from './report.ts'
 export { runConsume, runEndToEnd, runProduce } from './run.ts'

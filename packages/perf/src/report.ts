@@ -15,6 +15,9 @@ export interface Moved {
   readonly megabytesPerSecond: number
 }
 
+/** The standard name of `Moved`. */
+export type Throughput = Moved
+
 /** The results common to all load tests. */
 export interface LoadReport extends Moved {
   /** Covers the entire run, including the warm-up. */
