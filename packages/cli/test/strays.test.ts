@@ -113,6 +113,29 @@ test('cut tails of two nodes come back once, after what the partition has got si
   expect((await trimaran('strays', 'list', one)).stdout).toMatch(/2 to 5 .* restored/)
 })
 
+test('restore reports the tails that it skips, which may hold acknowledged records', async () => {
+  const name = await topicWith('lagging', 'a=1')
+  const data = dataDirectory()
+  const tail = { reason: 'tail', firstOffset: 1, setAsideAtMs: Date.UTC(2026, 0, 1, 12) }
+  const folder = setAside(data, name, [batch('b=2 c=3'), batch('d=4')], tail)
+  const skipped = await restore(data)
+  expect(skipped.code).toBe(0)
+  expect(skipped.stderr).toContain('Skipped 3 records in 1 folder')
+  expect(skipped.stderr).toContain(`${folder}: 3 records, expires 2026-01-08T12:00:00Z`)
+  expect(skipped.stderr).toMatch(/may have been acknowledged[^]*again with --all/)
+  expect(await contentOf('lagging')).toBe('a=1')
+
+  // The warning also appears with --json, and when other folders are restored.
+  setAside(data, await topicWith('lossy', 'a=1'), [batch('b=2')], { reason: 'cut', firstOffset: 1 })
+  const mixed = await restore(data, '--json')
+  expect(JSON.parse(mixed.stdout)).toHaveLength(1)
+  expect(mixed.stderr).toBe(skipped.stderr)
+
+  expect(await restore(data, '--all')).toMatchObject({ code: 0, stderr: '' })
+  expect(await contentOf('lagging')).toBe('a=1 b=2 c=3 d=4')
+  expect((await restore(data)).stderr).toBe('')
+})
+
 test('aborted transactions are left out, and open ones keep their folder until they are asked for', async () => {
   const name = await topicWith('txn', 'a=1')
   const data = dataDirectory()

@@ -21,6 +21,7 @@ import { type Plan, planFor, type PlanOptions, type Progress, tallyOf } from '..
 import { securityFor } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/typed-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
+import { skippedTailsWarning } from '../strays/skipped-tails.ts'
 import { targetOf, TargetReader } from '../strays/target.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
 import { type ConfirmOptions, nothingAside } from './strays.ts'
@@ -87,7 +88,10 @@ export async function restore(
     say(`Done with ${count(done.length, 'folder')}. Their nodes remove them within a week.`)
   for (const topic of new Set(chosen.filter(isInternal).map(({ note }) => note.topic)))
     process.stderr.write(`${internalAdvice(topic)}\n`)
-  const leftCount = chosen.flatMap(({ folders }) => folders).length - done.length
+  const selected = new Set(chosen.flatMap(({ folders }) => folders))
+  const warning = skippedTailsWarning(found.folders.filter(each => !selected.has(each)))
+  if (warning !== null) printWarning(warning)
+  const leftCount = selected.size - done.length
   if (leftCount === 0 || options.dryRun === true) return
   const left = count(leftCount, 'folder stays', 'folders stay')
   process.stderr.write(

@@ -1,0 +1,35 @@
+import { count } from '@trimaran/common/tool'
+import { Copy } from './copy.ts'
+import type { Folder } from './folders.ts'
+
+/** Must match the retention that nodes apply to expiring stray folders. */
+const retentionMs = 7 * 24 * 3_600_000
+
+/**
+ * Returns a warning about the log tails that a restore skips, or null if there are none. A replica
+ * classifies truncated records by its own high watermark, which lags, and after a crash comes from
+ * a checkpoint. A tail that is not marked as a loss can therefore hold acknowledged records.
+ */
+export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
+  const tails = skipped
+    .filter(({ note }) => note.reason === 'tail' && note.restoredAtMs === null)
+    .map(folder => ({ folder, recordCount: new Copy([folder]).survey.recordCount }))
+    .filter(({ recordCount }) => recordCount > 0)
+  if (tails.length === 0) return null
+  const total = tails.reduce((sum, { recordCount }) => sum + recordCount, 0)
+  return [
+    `Skipped ${count(total, 'record')} in ${count(tails.length, 'folder')}:`,
+    ...tails.map(
+      ({ folder, recordCount }) =>
+        `  ${folder.path}: ${count(recordCount, 'record')}, expires ${expiryOf(folder)}`,
+    ),
+    'These records are not known to be committed, but they may have been acknowledged to producers.',
+    'A folder can expire after only one day if its node is low on disk space or has many strays.',
+    'To restore the records, run this command again with --all (add --dry-run to preview).',
+  ].join('\n')
+}
+
+function expiryOf({ note: { setAsideAtMs } }: Folder): string {
+  const date = new Date((setAsideAtMs ?? Number.NaN) + retentionMs)
+  return Number.isNaN(date.getTime()) ? 'at any time' : date.toISOString().replace(/\.\d+Z$/, 'Z')
+}
