@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// This file must run in any version of Node: an old one has neither a compile cache nor a way to run TypeScript.
+// This file must be plain JavaScript so that old versions of Node, which cannot run TypeScript, can
+// print the version error.
 import module from 'node:module'
 
 const neededMajor = 24
@@ -10,7 +11,8 @@ if (Number.parseInt(process.versions.node, 10) < neededMajor) {
   )
   process.exitCode = 1
 } else {
-  // Enable the cache before the first TypeScript module is loaded: with a warm one, Node does not load the compiler.
+  // Enable the compile cache before loading any TypeScript: with a warm cache, Node skips loading
+  // the compiler.
   module.enableCompileCache()
   await import('../src/main.ts')
 }

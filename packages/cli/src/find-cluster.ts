@@ -1,4 +1,6 @@
-/** Finds the cluster that a command means if none is named: that of `cluster up`, or that of `docker-compose up`. */
+/**
+ * Finds the default cluster of a command, started by either `cluster up` or `docker-compose up`.
+ */
 import { basename, relative, resolve } from 'node:path'
 import type { ClientSecurity } from '@trimaran/client'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
@@ -27,11 +29,14 @@ export type FoundCluster = LocalNodes | ComposeCluster
 
 export interface Search {
   readonly cluster: FoundCluster | null
-  /** Why containers may have been overlooked; null if Docker has answered, or has no engine here. */
+  /**
+   * A warning if containers could not be listed. Null if Docker responded or is not available on
+   * this machine.
+   */
   readonly doubt: string | null
 }
 
-/** An engine answers in a tenth of a second, and in some seconds on an overloaded machine. */
+/** Docker normally responds in 100 ms, but can take seconds on an overloaded machine. */
 const dockerTimeoutMs = 5000
 
 export const isRunning = (cluster: FoundCluster): boolean =>
@@ -40,8 +45,8 @@ export const isRunning = (cluster: FoundCluster): boolean =>
     : cluster.nodes.some(({ state }) => state !== 'down')
 
 /**
- * A directory that the user has named is the cluster. Otherwise one that runs comes before one that does not, and
- * processes come before containers. So Docker is not asked while the nodes of `cluster up` run.
+ * An explicit directory always wins. Otherwise a running cluster is preferred to a stopped one, and
+ * processes to containers, so Docker is not queried while the nodes of `cluster up` are running.
  */
 export async function searchCluster(directory: string | undefined): Promise<Search> {
   if (directory !== undefined)
@@ -62,12 +67,15 @@ export async function searchContainers(): Promise<Search & { cluster: ComposeClu
     return { cluster: nodes.length === 0 ? null : new ComposeCluster(nodes), doubt: null }
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
-    const doubt = `Containers could not be looked for: ${error.message}`
+    const doubt = `Could not list containers: ${error.message}`
     return { cluster: null, doubt: error.reason === 'absent' ? null : doubt }
   }
 }
 
-/** Returns how the cluster's administrator gets in. Properties that the user has typed count before those of its file. */
+/**
+ * Returns the cluster's admin credentials. Command-line properties override those in the cluster's
+ * properties file.
+ */
 export async function securityFor(
   cluster: FoundCluster | null,
   options: PropertyOptions = {},
@@ -89,13 +97,15 @@ export async function requireCluster(directory: string | undefined): Promise<Fou
   throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}`)
 }
 
-/** A cluster of which only brokers are known. */
+/** A cluster known only by its bootstrap servers. */
 export interface RemoteCluster {
   readonly bootstrapServer: string
   readonly security: ClientSecurity | undefined
 }
 
-/** The variables that name brokers count only if there is no cluster here, as in a pod. */
+/**
+ * Falls back to the bootstrap and context variables only if there is no local cluster, as in a pod.
+ */
 export async function requireAnyCluster(
   options: AnyClusterOptions,
 ): Promise<FoundCluster | RemoteCluster> {
@@ -109,7 +119,7 @@ export async function requireAnyCluster(
     if (cluster !== null) return cluster
     if (!env[bootstrapVariable] && !env[contextVariable]) {
       throw new UsageError(
-        `There is no cluster in ${resolve(defaultDirectory)}. Name another with --bootstrap-server. ${howToStart()}`,
+        `There is no cluster in ${resolve(defaultDirectory)}. Use --bootstrap-server to connect to another. ${howToStart()}`,
       )
     }
   }
@@ -128,24 +138,22 @@ export async function requireAnyCluster(
 export const howToStart = (): string =>
   `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up'}`
 
-/** Some verbs are for processes only. `instead` says what does their job for containers. */
+/** For commands that do not support containers. `instead` returns the alternative to suggest. */
 export async function requireLocalNodes(
   directory: string | undefined,
   instead: (compose: string) => string,
 ): Promise<LocalNodes> {
   const cluster = await requireCluster(directory)
   if (cluster instanceof LocalNodes) return cluster
-  throw new UsageError(
-    `The cluster here consists of containers. ${instead(composeCommand(cluster))}`,
-  )
+  throw new UsageError(`This cluster runs in containers. ${instead(composeCommand(cluster))}`)
 }
 
-/** Returns how the user calls compose for this cluster, without the verb. */
+/** Returns the docker-compose invocation for this cluster, without the subcommand. */
 export function composeCommand({ project, nodes }: ComposeCluster): string {
   const directory = nodes[0]?.directory ?? ''
   const isNearest = basename(directory) === basename(composeDirectory() ?? '')
   const file = isNearest ? '' : ` -f ${relative('.', `${directory}/docker-compose.yml`)}`
-  // Compose names a project after its directory, unless it is told otherwise.
+  // By default, Compose names a project after its directory.
   const isNamed =
     project !==
     basename(directory)
@@ -154,6 +162,6 @@ export function composeCommand({ project, nodes }: ComposeCluster): string {
   return `docker-compose${file}${isNamed ? ` -p ${project}` : ''}`
 }
 
-/** Returns the option that names the cluster in a command that is suggested, with a space before it. */
+/** Returns the `--dir` option for a suggested command, with a leading space. */
 export const dirOption = (directory: string | undefined): string =>
   directory === undefined || directory === defaultDirectory ? '' : ` --dir ${directory}`

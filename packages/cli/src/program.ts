@@ -23,7 +23,7 @@ import { firstVerb, verbFirst } from './program/word-order.ts'
 import { bootstrapVariable, chooseBrokers } from './program/which-cluster.ts'
 import type { CommandLine } from '@trimaran/container/image/command-line'
 
-/** The help lists the verbs in this order. */
+/** The help lists the commands in this order. */
 const verbs: readonly Verb[] = [
   cluster,
   consoleVerb,
@@ -55,11 +55,14 @@ const verbs: readonly Verb[] = [
   completion,
 ]
 
-/** If `wanted` names a verb, the program has no other: to declare them all takes longer than to run some. */
+/**
+ * Registers only the command `wanted` if it exists, because registering all of them takes longer
+ * than running some.
+ */
 export function buildProgram(wanted = ''): Command {
   const program = new Command('trimaran')
     .version(productVersion)
-    .showHelpAfterError('(add --help for what is possible)')
+    .showHelpAfterError('(add --help for usage)')
     .exitOverride()
   program.helpInformation = () => firstHelp(program)
   if (wanted === '--version') return program
@@ -77,7 +80,7 @@ const commandLine: CommandLine = {
   },
 }
 
-/** Runs one command line; the result is the exit code. */
+/** Runs one command line and returns the exit code. */
 export async function run(argv: readonly string[]): Promise<number> {
   // The options after `script` are Kafka's; commander would read them as its own.
   if (argv[2] === 'script') {

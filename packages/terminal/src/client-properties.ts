@@ -1,4 +1,4 @@
-/** Kafka's client properties, as commands and scripts take them from files and from the command line. */
+/** Reads Kafka client properties from files and from the command line. */
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { resolveClientProperties } from '@trimaran/client/provider-references'
@@ -14,11 +14,11 @@ import { readText } from './read-text.ts'
 
 export type ClientProperties = ReadonlyMap<string, string>
 
-/** Returns true for the properties that say where and as whom a client connects. */
+/** Returns true for properties that set the bootstrap servers, TLS or authentication. */
 export const isConnectionProperty = (key: string): boolean =>
   key === 'bootstrap.servers' || isSecurityProperty(key)
 
-/** Makes the paths of key stores absolute, by the first of the directories in which they exist. */
+/** Resolves keystore paths against the first directory in which they exist. */
 export const withAbsolutePaths = (
   properties: ClientProperties,
   directories: readonly string[],
@@ -50,27 +50,38 @@ function readProperties(file: string): ClientProperties {
   )
 }
 
-/** Reads a file that the user has named. Its paths begin at the current directory, as in Kafka, or else beside it. */
+/**
+ * Reads a user-specified file. Relative paths resolve against the working directory, as in Kafka,
+ * and then against the file's directory.
+ */
 export const readClientProperties = (file: string): ClientProperties =>
   withAbsolutePaths(readProperties(file), ['.', dirname(file)])
 
-/** Reads the file of a cluster that a command has found; null stands for a cluster without one. */
+/** Reads the properties file of a discovered cluster. `file` is null if the cluster has none. */
 export const readFoundProperties = (file: string | null): ClientProperties =>
   file === null ? new Map() : withAbsolutePaths(readProperties(file), [dirname(file), '.'])
 
-/** Parses the values of `--command-property`. An error does not quote one, since it may be a password. */
+/**
+ * Parses the values of `--command-property`. Errors never quote a value, since it may be a
+ * password.
+ */
 export const parseClientProperties = (lines: readonly string[]): ClientProperties =>
   new Map(
     lines.map(line => {
       const at = line.indexOf('=')
-      if (at < 1) throw new UsageError('A client property is written key=value.')
+      if (at < 1) throw new UsageError('A client property must have the form key=value.')
       return [line.slice(0, at).trim(), line.slice(at + 1)]
     }),
   )
 
-/** Lists keys for a message. A line of a private key or a password that has lost its `\` looks like a key, too. */
+/**
+ * Lists keys for a message, hiding malformed ones: a line of a private key or password with a
+ * missing `\` continuation is parsed as a key.
+ */
 export function keysText(keys: readonly string[]): string {
-  const shown = keys.map(key => (/^[a-z]+$|^[a-z][\w-]*(\.[\w-]+)+$/.test(key) ? key : '(no key)'))
+  const shown = keys.map(key =>
+    /^[a-z]+$|^[a-z][\w-]*(\.[\w-]+)+$/.test(key) ? key : '(invalid key)',
+  )
   return [...new Set(shown)].join(', ')
 }
 
@@ -97,7 +108,7 @@ export async function securityOf(properties: ClientProperties): Promise<ClientSe
   )
   if (unused.length > 0) {
     const protocol = properties.get('security.protocol') ?? 'PLAINTEXT'
-    printWarning(`Without effect while security.protocol is ${protocol}: ${keysText(unused)}.`)
+    printWarning(`Ignored because security.protocol is ${protocol}: ${keysText(unused)}.`)
   }
   const ignored = [...properties.keys()]
     .filter(key => isSecurityProperty(key) && !unused.includes(key))

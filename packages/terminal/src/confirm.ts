@@ -6,8 +6,8 @@ interface Terminal {
 }
 
 /**
- * Asks a user to confirm by typing `yes`. Without a terminal the answer is true: the author of a script has decided
- * already.
+ * Asks the user to confirm by typing `yes`. Returns true without prompting if stdin is not a
+ * terminal, so that scripts are not blocked.
  */
 export async function confirmed(
   question: string,
@@ -16,7 +16,7 @@ export async function confirmed(
   if (input.isTTY !== true) return true
   const terminal = createInterface({ input, output })
   try {
-    return (await terminal.question(`${question} Type yes to go on: `)).trim() === 'yes'
+    return (await terminal.question(`${question} Type yes to continue: `)).trim() === 'yes'
   } finally {
     terminal.close()
   }

@@ -5,11 +5,11 @@ const CR = 13
 const byteOrderMark = Buffer.from('\uFEFF')
 
 /**
- * Yields the lines of a stream as bytes, however they were saved: they end with LF, CR LF or CR, as for Kafka's console
- * producer, and only UTF-16 is converted. Everything else stays as it is, whatever its encoding.
+ * Yields the lines of a stream as bytes. As in Kafka's console producer, lines end with LF, CR LF
+ * or CR. UTF-16 is converted to UTF-8, and any other encoding is passed through.
  */
 export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
-  /** The beginning of a line whose end has not come yet. */
+  /** The chunks of an incomplete line. */
   let rest: Buffer[] = []
   let endedWithCr = false
   for await (const chunk of unicode(input)) {
@@ -42,7 +42,7 @@ async function* unicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
     let chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
     if (start !== null) {
       chunk = Buffer.concat([start, chunk])
-      // A pipe may bring its first bytes one by one; a mark is three of them.
+      // A pipe may deliver the three-byte BOM one byte at a time.
       if (chunk.length < byteOrderMark.length && couldBeMarked(chunk)) {
         start = chunk
         continue
@@ -58,7 +58,7 @@ async function* unicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
   if (decoder !== null) yield Buffer.from(decoder.decode())
 }
 
-/** Tells whether so few bytes may be the beginning of a mark. */
+/** Returns true if these bytes could be the start of a byte-order mark. */
 const couldBeMarked = (chunk: Buffer): boolean =>
   chunk.length === 0 ||
   byteOrderMark.subarray(0, chunk.length).equals(chunk) ||

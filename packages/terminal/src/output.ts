@@ -1,4 +1,4 @@
-/** The output of commands: tables for people, one JSON document with `--json`, errors on stderr with an exit code. */
+/** Command output: tables for people, a JSON document with `--json`, and errors on stderr. */
 import { stripVTControlCharacters } from 'node:util'
 import { printableJson, printableLines } from '@trimaran/common/printable'
 import { textTable, type Cell } from '@trimaran/common/text-table'
@@ -10,8 +10,8 @@ const useColour = process.stdout.isTTY === true && process.env['NO_COLOR'] === u
 const ownColour = /(\u001b\[(?:[012]|3[123])m)/
 
 /**
- * Escapes every control character but line breaks, tabs and our own colours. It cannot tell these from those in a name,
- * so names go through `printable` or `table` first.
+ * Escapes all control characters except line breaks, tabs and our own colour codes. An untrusted
+ * name could contain those too, so pass names through `printable` or `table` first.
  */
 export const screened = (text: string): string =>
   useColour
@@ -25,12 +25,12 @@ export const printLine = (text = ''): void => {
   process.stdout.write(`${screened(text)}\n`)
 }
 
-/** Prints to stderr what is no result: an error, a warning, progress. */
+/** Prints an error, warning or progress message to stderr. */
 export const printNotice = (text: string): void => {
   process.stderr.write(`${screened(text)}\n`)
 }
 
-/** Resolves when the text is written; to false if the reader of stdout is gone. */
+/** Resolves once the text is written, to false if stdout was closed. */
 export const writeOut = (text: string | Uint8Array): Promise<boolean> =>
   new Promise(settle => {
     process.stdout.write(text, error => settle(error === null || error === undefined))
@@ -52,7 +52,7 @@ export const yellow = paint(33)
 
 export const printWarning = (text: string): void => printNotice(`${yellow('warning:')} ${text}`)
 
-/** Returns a cell of a table that has a colour. */
+/** Returns a coloured table cell. */
 export const painted = (colour: (text: string) => string, text: string): Cell => ({
   text,
   paint: colour,
@@ -62,8 +62,8 @@ export const table = (head: readonly string[], rows: readonly (readonly Cell[])[
   textTable(head, rows, { paintTitle: bold }).join('\n')
 
 /**
- * Breaks a line between words. The lines after the first keep its indentation, and that of a label of one or two
- * words before a gap. A word is never broken, so that a path can be copied.
+ * Wraps a line at word boundaries. Continuation lines are indented past the leading whitespace and
+ * any one- or two-word label. Words are never split, so that paths can be copied.
  */
 export function wrap(line: string, columns: number): string[] {
   const plain = stripVTControlCharacters(line)
@@ -93,7 +93,7 @@ export function ago(timestampMs: number, nowMs: number): string {
     : `${Math.round(ms / 3_600_000)} h ago`
 }
 
-/** Returns the message of an error, with advice for the terminal if the client has named its problem. */
+/** Returns an error's message, with a CLI-specific hint for known client errors. */
 export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return printableLines(String(error))
   // `instanceof ClientError` would make every command load the client.
@@ -105,17 +105,17 @@ export function messageOf(error: unknown): string {
 function adviceFor(problem: ClientProblem): string | null {
   switch (problem.kind) {
     case 'unreachable':
-      return 'Is the cluster up, and is --bootstrap-server right?'
+      return 'Check that the cluster is running and that --bootstrap-server is correct.'
     case 'notABroker':
-      return 'Ask a broker, with --bootstrap-server.'
+      return 'Set --bootstrap-server to the address of a broker.'
     case 'noTopic':
       return `Create it with: trimaran topics create ${problem.topic}`
     case 'offsetOutOfRange':
       return 'Use --from-beginning or another --offset.'
     case 'securityProtocol':
-      return 'Client properties are given with --command-config FILE.'
+      return 'Pass client properties with --command-config FILE.'
     case 'unsupported':
-      return 'Every cluster has classic groups.'
+      return 'Use the classic group protocol, which every cluster supports.'
     case 'authentication':
     case 'refused':
     case 'badOption':

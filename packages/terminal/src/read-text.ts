@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { UsageError } from '@trimaran/common/tool'
 import { textOfFile } from '@trimaran/common/text-file'
 
-/** Reads a file that the user has named, however it was saved. */
+/** Reads a user-specified text file, detecting its encoding from the byte-order mark. */
 export function readText(file: string): string {
   try {
     return textOfFile(readFileSync(file))

@@ -1,18 +1,26 @@
-/** Lets a script end in order on Ctrl-C or SIGTERM: it can close what it holds, and its exit code names the signal. */
+/**
+ * Graceful shutdown on Ctrl-C or SIGTERM: lets a command release its resources and exit with the
+ * signal's code.
+ */
 export interface StopSignal {
-  /** 128 plus the number of the signal, as in a shell; 0 without a signal, or if the reader of the output is gone. */
+  /** 128 plus the signal number, as in a shell. 0 if there was no signal or stdout was closed. */
   readonly exitCode: number
   readonly isStopped: boolean
-  /** Resolves with the outcome of the work, or `stopped` if the signal comes first. */
+  /** Resolves with the result of the work, or `stopped` if the signal arrives first. */
   orDone<T>(work: Promise<T>): Promise<T | 'stopped'>
 }
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const
 
-/** Listens from now on. A second signal of the same kind ends the process at once. */
+/**
+ * Installs the signal handlers. A second signal of the same kind terminates the process
+ * immediately.
+ */
 export function stopSignal(): StopSignal {
   const state = { exitCode: 0, isStopped: false }
-  /** Ends the current wait. `Promise.race` with one promise that lives for days would keep every race in memory. */
+  /**
+   * Resolves the current wait. `Promise.race` against one long-lived promise would leak every race.
+   */
   let resolveStopped = (): void => {}
   const stop = (exitCode: number): void => {
     if (state.isStopped) return
@@ -22,7 +30,8 @@ export function stopSignal(): StopSignal {
   for (const [signal, code] of Object.entries(exitCodes)) {
     process.once(signal, () => stop(code))
   }
-  // The reader of a pipe may close it early, as `| head -1` does. For Kafka's tools that is a normal end.
+  // The reader of a pipe may close it early, as `| head -1` does. For Kafka's tools that is a
+  // normal end.
   process.stdout.once('error', () => stop(0))
   return {
     get exitCode() {
@@ -40,7 +49,7 @@ export function stopSignal(): StopSignal {
   }
 }
 
-/** Yields the chunks of a stream until the signal comes. */
+/** Yields the chunks of a stream until the signal arrives. */
 export async function* untilStopped(
   input: AsyncIterable<Uint8Array>,
   stop: StopSignal,

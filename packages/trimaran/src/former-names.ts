@@ -1,4 +1,4 @@
-/** The spellings of 0.1.0, which programs written against it still use. */
+/** Type names from 0.1.0, kept for backward compatibility. */
 import type {
   ClusterReport,
   FailingReport,
@@ -9,17 +9,17 @@ import type {
 } from '@trimaran/testkit'
 import type { LeaderlessReport } from '@trimaran/server'
 
-/** Another name of `ClusterReport`. */
+/** Alias of `ClusterReport`. */
 export type ClusterAccount = ClusterReport
-/** Another name of `FailingReport`. */
+/** Alias of `FailingReport`. */
 export type FailingAccount = FailingReport
-/** Another name of `LeaderlessReport`. */
+/** Alias of `LeaderlessReport`. */
 export type LeaderlessAccount = LeaderlessReport
-/** Another name of `NodeReport`. */
+/** Alias of `NodeReport`. */
 export type NodeAccount = NodeReport
-/** Another name of `OpenTransactionReport`. */
+/** Alias of `OpenTransactionReport`. */
 export type OpenTransactionAccount = OpenTransactionReport
-/** Another name of `PartitionReport`. */
+/** Alias of `PartitionReport`. */
 export type PartitionAccount = PartitionReport
-/** Another name of `TransactionReport`. */
+/** Alias of `TransactionReport`. */
 export type TransactionAccount = TransactionReport

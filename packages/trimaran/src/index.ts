@@ -1,4 +1,6 @@
-/** The package `trimaran` exports a real cluster that runs in the caller's process, and its types. */
+/**
+ * The `trimaran` package exports a real cluster that runs in the caller's process, and its types.
+ */
 export { Cluster } from '@trimaran/testkit'
 export type {
   AclOperation,

@@ -16,7 +16,10 @@ import {
   resourceText,
 } from '@trimaran/admin/acl-words'
 
-/** Decides here, with the code of the brokers and the ACLs and settings that one of them tells. */
+/**
+ * Evaluates the request locally, using the brokers' authorizer code and the ACLs and settings
+ * fetched from a broker.
+ */
 export async function check(
   user: string,
   operations: string,
@@ -33,9 +36,11 @@ export async function check(
   )
   const { host = '' } = options
   if (settings.isHidden)
-    printWarning('The broker does not show its super.users and its default; only ACLs count here.')
+    printWarning(
+      'The broker does not expose super.users or allow.everyone.if.no.acl.found, so only ACLs are evaluated.',
+    )
   if (host === '' && acls.some(acl => acl.host !== '*'))
-    printWarning('Some ACLs hold only for one address. They count if --host names it.')
+    printWarning('Some ACLs apply to a specific client address. Pass --host to evaluate them.')
   const authorizer = new Authorizer(acls, settings)
   const answers = questions.map(question => ({
     operation: operationWord(question.operation),

@@ -65,7 +65,7 @@ export async function list(options: FilterOptions): Promise<void> {
   )
   const acls = await withClient(options, client => describeAcls(client, filters))
   if (options.json === true) printJson(acls.map(aclJson))
-  else printLine(acls.length === 0 ? 'There is no such ACL.' : tableOf(acls))
+  else printLine(acls.length === 0 ? 'No matching ACLs.' : tableOf(acls))
 }
 
 const adding =
@@ -76,9 +76,10 @@ const adding =
     options: PatternOptions & { readonly host: string },
   ): Promise<void> => {
     const { host } = options
-    // Brokers compare addresses, so a DENY for a name or a range would stop nobody.
+    // Brokers compare IP addresses literally, so a DENY for a hostname or CIDR range would never
+    // match.
     if (host !== '*' && isIP(host) === 0)
-      throw new UsageError(`--host takes one IP address, not "${host}".`)
+      throw new UsageError(`--host must be a single IP address, not "${host}".`)
     const entry = { principal: principalOf(user), host, permissionType }
     const resources = resourcesOf(options, options.literal !== true)
     const acls = operationsOn(resources, operations).map(each => ({ ...each, ...entry }))
@@ -100,7 +101,7 @@ async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilt
   const filters = filtersOf(options)
   if (options.recoveryLockdown !== true) return filters
   if (filters.some(filter => Object.keys(filter).length > 0))
-    throw new UsageError('--recovery-lockdown names its ACLs itself; leave out the other filters.')
+    throw new UsageError('--recovery-lockdown cannot be combined with other filters.')
   return (await import('@trimaran/server/recovery/recovery-lockdown')).lockdownAcls
 }
 
@@ -114,30 +115,34 @@ async function warnOfOpenResources(client: ClusterClient, deleted: readonly Acl[
   const authorizer = new Authorizer(left, { ...settings, superUsers: new Set() })
   const open = deleted.filter(acl => authorizer.decide(acl).rule === 'noAclFound')
   for (const name of new Set(open.map(acl => printable(resourceText(acl)))))
-    printWarning(`Without an ACL, everybody may use ${name} (allow.everyone.if.no.acl.found).`)
+    printWarning(
+      `With no ACLs left, all users can access ${name} (allow.everyone.if.no.acl.found).`,
+    )
 }
 
 export async function remove(options: RemoveOptions): Promise<void> {
   const filters = await filtersToRemove(options)
   if (filters.some(filter => Object.keys(filter).length === 0))
     throw new UsageError(
-      'Say which ACLs: --user, --topic, --group, --transactional-id or --cluster.',
+      'Specify the ACLs to delete with --user, --topic, --group, --transactional-id or --cluster.',
     )
   const acls = await withClient(options, async client => {
     const found = await describeAcls(client, filters)
     if (found.length === 0)
-      throw new CliError('No ACL has these names; trimaran acls list shows all.')
+      throw new CliError('No ACLs match these filters. To see all ACLs: trimaran acls list')
     await warnOfOpenResources(client, found)
     if (options.dryRun === true) return found
     const question = `${tableOf(found)}\nThis deletes ${count(found.length, 'ACL')}.`
     if (options.yes !== true && !(await confirmed(question)))
       throw new CliError('Nothing was deleted.')
-    // Only what was shown is deleted, whatever has been added since.
+    // Delete only the ACLs that were shown, not matching ones added since.
     return deleteAcls(client, found)
   })
   if (options.json === true) return printJson(acls.map(aclJson))
   const done = options.dryRun === true ? 'Would delete' : 'Deleted'
   for (const acl of acls) printLine(printable(`${done}: ${aclText(acl)}`))
   if (options.dryRun !== true && acls.some(acl => acl.permissionType === aclPermissions.deny))
-    printNotice('What these ACLs denied is allowed again where another ACL allows it.')
+    printNotice(
+      'DENY rules were deleted. The operations are now permitted wherever another ACL allows them.',
+    )
 }

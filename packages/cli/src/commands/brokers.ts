@@ -3,7 +3,7 @@ import { green, painted, printJson, printLine, red, table } from '@trimaran/term
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 
-/** Metadata lists only live brokers. One that is down shows in the replicas that are assigned to it. */
+/** Metadata lists only live brokers, so offline brokers are inferred from replica assignments. */
 export async function list(options: ClientVerbOptions): Promise<void> {
   const { clusterId, brokers, topics } = await withClient(options, client => client.metadata(null))
   const partitions = topics.flatMap(topic => topic.partitions)
@@ -36,5 +36,5 @@ export async function list(options: ClientVerbOptions): Promise<void> {
     each.leaderOf,
     each.replicaOf,
   ])
-  printLine(table(['BROKER', 'STATE', 'HOST', 'PORT', 'RACK', 'LEADS', 'REPLICAS'], rows))
+  printLine(table(['BROKER', 'STATE', 'HOST', 'PORT', 'RACK', 'LEADERS', 'REPLICAS'], rows))
 }

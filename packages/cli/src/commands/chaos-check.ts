@@ -4,7 +4,7 @@ import { exitCodes } from '@trimaran/common/tool'
 import { verdictLines } from './chaos-report.ts'
 import { printJson, printLine } from '@trimaran/terminal/output'
 
-/** Judges a history of `chaos run`, or of any other client. */
+/** Checks a history recorded by `chaos run` or any other client for violated guarantees. */
 export async function check(
   file: string,
   options: { readonly countAcks1?: boolean; readonly json?: boolean },

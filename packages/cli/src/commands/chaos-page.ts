@@ -1,4 +1,7 @@
-/** The report of a chaos run as one HTML file: the verdict, the faults, and what the nodes' journals tell of them. */
+/**
+ * Writes the HTML report of a chaos run: the verdict, the injected faults and the nodes' journal
+ * events.
+ */
 import { writeFile } from 'node:fs/promises'
 import { describeEvents } from '@trimaran/admin/events'
 import type { Verdict } from '@trimaran/chaos/history'
@@ -21,7 +24,7 @@ export interface PlayedRun {
   readonly sinceMs: number
 }
 
-/** The cluster must still run, since its nodes are asked for their journals. */
+/** The cluster must still be running, because the journals are fetched from its nodes. */
 export async function writeReport(path: string, run: PlayedRun): Promise<void> {
   const { scenario, seed, stage, verdict, sinceMs } = run
   const { events, notes } = await journalOf(run)
@@ -51,8 +54,8 @@ async function journalOf({
     )
     const missing = [...silent, ...unable]
     const notes = [
-      ...(missing.length === 0 ? [] : [`No journal came from ${nodes(missing)}.`]),
-      ...(isCut ? ['The oldest events are left out.'] : []),
+      ...(missing.length === 0 ? [] : [`No journal was received from ${nodes(missing)}.`]),
+      ...(isCut ? ['The oldest events are omitted.'] : []),
     ]
     return { events, notes }
   } catch (error) {
@@ -76,19 +79,19 @@ function figuresOf({
     ...(transactions.committed === 0 ? [] : [['Commits', figure(transactions.committed)] as const]),
     ['Faults', figure(progress.faults)],
     ['No progress, median', duration(progress.silenceMedianMs)],
-    ['At most', duration(progress.silenceMaxMs)],
+    ['No progress, max', duration(progress.silenceMaxMs)],
   ]
 }
 
 const tablesOf = ({ evidence, progress }: Verdict): ReportTable[] => [
   ...evidence.map(({ id, what, operations }) => ({
     title: `${id}: ${what}`,
-    head: ['Into the run', 'Client', 'Operation'],
+    head: ['Elapsed', 'Client', 'Operation'],
     rows: operations.map(each => [clock(each.at).trim(), each.process, each.what]),
   })),
   {
     title: 'Faults',
-    head: ['Into the run', 'Fault', 'Node', 'Longest time without an acknowledgement'],
+    head: ['Elapsed', 'Fault', 'Node', 'Longest time without an acknowledgement'],
     rows: progress.each.map(({ fault, silenceMs }) => [
       clock(fault.at).trim(),
       fault.what,

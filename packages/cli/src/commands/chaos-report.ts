@@ -18,7 +18,7 @@ const colours = { good: green, bad: red, warn: yellow }
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
 
-/** Returns the verdict as lines for a terminal: the answer first, then what it rests on. */
+/** Formats the verdict for a terminal: the headline first, then the figures and evidence. */
 export function verdictLines(
   verdict: Verdict,
   file: string,
@@ -50,12 +50,15 @@ export function verdictLines(
   ]
 }
 
-/** No promise covers records that only a leader has acknowledged. Their loss is looked for only on request. */
+/**
+ * Records acknowledged with acks=1 have no durability guarantee, so their loss is only checked on
+ * request.
+ */
 const uncountedText = (leaderOnly: number, countLeaderAcks: boolean): string =>
   leaderOnly === 0 || countLeaderAcks
     ? ''
     : yellow(
-        ` (${count(leaderOnly, 'record')} acknowledged by a leader alone not looked at; --count-acks-1 counts those, too)`,
+        ` (${count(leaderOnly, 'record')} acknowledged with acks=1 not checked; use --count-acks-1 to include them)`,
       )
 
 export function headlineOf(
@@ -74,7 +77,9 @@ export function headlineOf(
 
 const summed: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])
 
-/** A history with transactions gets a line for each of these anomalies, even if it has none of them. */
+/**
+ * These anomalies are always listed for a history with transactions, even if their count is zero.
+ */
 const transactionLabels = new Map<string, string>([
   ['torn-transaction', 'torn'],
   ['aborted-read', 'aborted reads'],
@@ -96,7 +101,7 @@ function transactionLines(verdict: Verdict): string[] {
   ]
 }
 
-/** The groups of `chaos run` are named after its topic, and end in their type. */
+/** `chaos run` names its groups after the topic, with the group type as a suffix. */
 const groupLines = ({ groups }: Verdict): string[] =>
   groups.map(({ group, generations, delivered, confirmed }) => {
     const label = /^chaos-.*-(classic|consumer|share)$/.exec(group)?.[1] ?? printable(group)
@@ -118,14 +123,14 @@ function otherLines(verdict: Verdict): string[] {
   ]
 }
 
-/** A run whose compacted topics were never cleaned has shown nothing about compaction, and says so. */
+/** Warns if the cleaner never ran, because the run then proves nothing about compaction. */
 function compactionLines({ compaction }: Verdict): string[] {
   const { topics, keys, cleaned } = compaction
   if (topics === 0) return []
   const work =
     cleaned === 0
       ? yellow('no segment was cleaned, so compaction was not tested')
-      : `${count(cleaned, 'old record')} cleaned away`
+      : `${count(cleaned, 'old record')} removed`
   return [`  compacted     ${count(topics, 'topic')}, ${count(keys, 'key')} checked; ${work}`]
 }
 
@@ -152,7 +157,7 @@ function faultLines(costs: readonly FaultCost[]): string[] {
   return [...kinds].map(([what, each]) => {
     const silencesMs = each.map(({ silenceMs }) => silenceMs)
     const most = Math.max(...silencesMs)
-    return `    ${what.padEnd(width)} ${secondsText(median(silencesMs))} median, ${secondsText(most)} at most, in ${each.length}`
+    return `    ${what.padEnd(width)} ${secondsText(median(silencesMs))} median, ${secondsText(most)} at most, ${count(each.length, 'fault')}`
   })
 }
 

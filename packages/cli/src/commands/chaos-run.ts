@@ -44,16 +44,16 @@ export interface ChaosRunOptions extends StageOptions {
 }
 
 /**
- * A history is judged in memory. It mentions a record once as sent and once for each consumer that reads it. A mention
- * takes 250 bytes, so this many take 1.5 GB.
+ * The history is checked in memory. Each record appears once when sent and once per consumer that
+ * reads it. An entry takes 250 bytes, so this limit is about 1.5 GB.
  */
 const mentionsMax = 6_000_000
 
-/** Compacted topics are left out: their replicas take several times as long to get back in sync. */
+/** Omits compacted topics, whose replicas take several times longer to rejoin the ISR. */
 const defaultScenario: Scenario = { ...leaderKill, compacts: false }
-/** A run without options is a demonstration, and one that names its scenario a test. */
+/** A run without options is a short demo; a run with --scenario is a full test. */
 const defaultSeconds = { demonstration: 20, test: 60 }
-/** On a slow machine one round may fill a demonstration's time, and would not show much. */
+/** On a slow machine, a single round could otherwise use up the whole demo. */
 const demonstrationRoundsMin = 3
 
 const isDemonstration = ({ scenario, duration }: ChaosRunOptions): boolean =>
@@ -111,7 +111,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
   } finally {
     progress.close()
     screen.clear()
-    // The verdict comes last, and also if the cluster could not be cleaned up.
+    // Print the verdict last, even if cleanup failed.
     if (result !== null && stage !== null) {
       const cluster = { kind: stage.kind, bootstrapServers: stage.bootstrapServers }
       printVerdict(options, result, path, { scenario: scenario.name, seed, topic, cluster })
@@ -128,13 +128,13 @@ function requireJudgeable(
   const consumers = options.consumers + (groups === true ? groupTypes.length : 0)
   if (rate * seconds * (2 + consumers) > mentionsMax) {
     throw new UsageError(
-      `${rate} records/s for ${seconds} s, sent and read by ${count(consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + consumers))}.`,
+      `${rate} records/s for ${seconds} s with ${count(consumers + 1, 'consumer')} produce a history too large to check. --rate times --duration must not exceed ${Math.floor(mentionsMax / (2 + consumers))}.`,
     )
   }
   if (report !== undefined && resolve(report) === resolve(history ?? ''))
-    throw new UsageError('--report and --history name the same file; give each its own.')
+    throw new UsageError('--report and --history must be different files.')
   if (transactions === true && acks !== 'all')
-    throw new UsageError('Transactions are written with --acks all; leave out --acks 1.')
+    throw new UsageError('--transactions requires --acks all.')
 }
 
 function requireFaults(
@@ -148,10 +148,10 @@ function requireFaults(
   const isOfDisks = missing.every(need => isFault(need) && meansOf(need) === 'route')
   const advice =
     isOfDisks && diskAdvice !== undefined
-      ? `If its data do not matter, start it with: ${diskAdvice}`
-      : 'A temporary cluster (no --here, --dir or -b) can be given everything.'
+      ? `If its data is disposable, enable disk faults by starting it with: ${diskAdvice}`
+      : 'A temporary cluster (omit --here, --dir and -b) supports all faults.'
   throw new UsageError(
-    `${name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...target.can].join(', ') || 'nothing'}. ${advice}`,
+    `Scenario ${name} requires support for ${missing.join(' and ')}, but this cluster supports ${[...target.can].join(', ') || 'no faults'}. ${advice}`,
   )
 }
 
@@ -186,7 +186,7 @@ interface Result {
   readonly report: string | null
 }
 
-/** The groups of a run stay only as evidence, as its topics do. */
+/** Like the run's topics, its groups are deleted afterwards unless the run fails. */
 async function performWithGroups(
   options: ChaosRunOptions,
   say: (line: string) => void,
@@ -200,7 +200,7 @@ async function performWithGroups(
     withClient(cluster, client => prepareGroups(client, topic)),
   )
   for (const type of groupTypes.filter(each => !types.includes(each)))
-    say(`This cluster has no ${type} groups, so they are left out.`)
+    say(`This cluster does not support ${type} groups, so they are skipped.`)
   const result = await perform(options, types, performance)
   if (result.verdict.kept) {
     await withClient(cluster, client => removeGroups(client, topic, types)).catch((error: Error) =>
@@ -251,8 +251,9 @@ async function perform(
   } finally {
     file.close()
   }
-  // The file is read back and judged, so that `chaos check` comes to the same verdict. No timer runs meanwhile.
-  progress.event('the history is checked, record by record')
+  // Check the history as read back from the file, so that `chaos check` reaches the same verdict.
+  // The check blocks the event loop, so announce it first.
+  progress.event('checking the history')
   const countLeaderAcks = acks === '1'
   const judged = judge(await readHistory(path), { countLeaderAcks })
   const verdict = {
@@ -291,10 +292,10 @@ async function scenarioOf(name: string): Promise<Scenario> {
       isScenario,
     )
     if (own !== undefined) return own
-    throw new UsageError(`${name} exports no scenario.`)
+    throw new UsageError(`${name} does not export a scenario.`)
   }
   throw new UsageError(
-    `There is no scenario "${name}"; there are ${scenarios.map(scenario => scenario.name).join(', ')}, and files of your own.`,
+    `Unknown scenario "${name}". Specify a scenario file or one of: ${scenarios.map(scenario => scenario.name).join(', ')}.`,
   )
 }
 
@@ -305,10 +306,12 @@ const isScenario = (value: unknown): value is Scenario =>
   typeof (value as Partial<Scenario>).round === 'function' &&
   Array.isArray((value as Partial<Scenario>).needs)
 
-/** One Ctrl-C comes twice under `npx` or `npm run`: from the terminal, and passed on by npm. */
+/** Under `npx` or `npm run`, one Ctrl-C is delivered twice: by the terminal and again by npm. */
 const echoMs = 500
 
-/** The first signal ends the run early, with a verdict; the second one ends the process. */
+/**
+ * The first signal stops the run early and still prints a verdict. The second exits immediately.
+ */
 function onSignals(interrupt: AbortController, say: (line: string) => void): () => void {
   let first: { readonly name: string; readonly atMs: number } | null = null
   const stop = (name: string): void => {
@@ -316,7 +319,7 @@ function onSignals(interrupt: AbortController, say: (line: string) => void): () 
     if (first !== null) process.exit(130)
     first = { name, atMs: performance.now() }
     interrupt.abort()
-    say('Interrupted: nodes are brought back, and what happened until now is judged.')
+    say('Interrupted. Restoring the nodes and checking the history recorded so far.')
   }
   const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
   for (const name of names) process.on(name, stop)

@@ -9,7 +9,10 @@ export interface Output {
 
 const eraseLine = '\r\u001b[K'
 
-/** In a terminal the state of the moment is one line that is rewritten. A pipe or a file gets every line. */
+/**
+ * Shows progress on a single, updating status line in a terminal. Pipes and files receive every
+ * update as a separate line.
+ */
 export class ChaosScreen implements Screen {
   readonly #output: Output
   readonly #isLive: boolean
@@ -27,13 +30,14 @@ export class ChaosScreen implements Screen {
 
   show(line: string): void {
     if (!this.#isLive) return this.say(line)
-    // A line that the terminal has wrapped cannot be erased. Its end says what is waited for, so that is kept.
+    // A wrapped line cannot be erased, so truncate it. Keep the end, which says what the run is
+    // waiting for.
     const room = this.#output.columns || columnsMax
     this.#output.write(`${eraseLine}${dim(screened(line).slice(-room))}`)
     this.#isShowing = true
   }
 
-  /** Removes the state of the moment, so that other output begins on an empty line. */
+  /** Erases the status line so that other output starts on an empty line. */
   clear(): void {
     if (this.#isShowing) this.#output.write(eraseLine)
     this.#isShowing = false

@@ -1,4 +1,4 @@
-/** Decides which cluster a chaos run strikes, and prepares it. */
+/** Selects and prepares the cluster that a chaos run injects faults into. */
 import { withClient, type ClientSecurity } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import type { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
@@ -54,13 +54,13 @@ export interface Stage {
   readonly bootstrapServers: string
   readonly security?: ClientSecurity
   readonly target: Target
-  /** Says how the cluster can be given faults of its disks, if a setting is all that it lacks. */
+  /** The command that enables disk faults, if only a setting is missing. */
   readonly diskAdvice?: string
-  /** Starts or wakes the nodes that the user has left down or paused. */
+  /** Starts or resumes nodes that were down or paused before the run. */
   readonly prepare?: () => Promise<void>
-  /** Brings a node back without a wait, for a process that has to end at once. */
+  /** Restores a node synchronously, for use when the process must exit immediately. */
   readonly rescue?: Rescue
-  /** Deletes what the run wrote, unless it is evidence. Then the lines say where it is. */
+  /** Deletes the run's data, or keeps it after a failure and returns lines that say where it is. */
   readonly leave: (outcome: Outcome) => Promise<readonly string[]>
 }
 
@@ -70,7 +70,7 @@ export type Outcome = 'unstarted' | 'kept' | 'evidence'
 export interface StageContext {
   readonly scenario: Scenario
   readonly seed: number
-  /** The names of the topics that the run is going to create. */
+  /** The topics that the run will create. */
   readonly topics: readonly string[]
   readonly progress: Progress
   readonly say: (line: string) => void
@@ -79,8 +79,9 @@ export interface StageContext {
 const temporaryDefaults = { nodes: 3, port: 29_092 }
 
 /**
- * A run that names its scenario strikes a cluster of the user only if it names that, too: scripts rely on it to be
- * harmless. A run without options is what a person types who has just started a cluster.
+ * With --scenario, the run uses a temporary cluster unless another is specified explicitly, because
+ * scripts rely on it being harmless. Without options it uses the local cluster, which is what
+ * someone who has just started one expects.
  */
 export async function stageOf(options: StageOptions, context: StageContext): Promise<Stage> {
   requireOneCluster(options)
@@ -88,12 +89,12 @@ export async function stageOf(options: StageOptions, context: StageContext): Pro
   const { scenario, here = false, dir, bootstrapServer, nodes, port, override } = options
   const isShaped = (nodes ?? port) !== undefined || override.length > 0
   if (isShaped && (dir ?? bootstrapServer) !== undefined)
-    context.say('--nodes and --port shape a temporary cluster, and have no effect on this one.')
+    context.say('--nodes and --port apply only to a temporary cluster and are ignored.')
   if (bootstrapServer !== undefined) return hookStage(bootstrapServer, options, context)
   if (dir === undefined && !here && (scenario !== undefined || isShaped)) {
     const advice = isShaped
       ? null
-      : '--here would strike the cluster that runs in this directory instead.'
+      : 'Use --here to test the cluster running in this directory instead.'
     return temporaryStage(options, context, advice)
   }
   const { cluster, doubt } = await searchCluster(dir ?? process.env[clusterVariable])
@@ -106,38 +107,41 @@ export async function stageOf(options: StageOptions, context: StageContext): Pro
   }
   if (dir !== undefined)
     throw new UsageError(
-      `No node of the cluster in ${dir} runs. Start it with: trimaran cluster up --dir ${dir}`,
+      `The cluster in ${dir} is not running. Start it with: trimaran cluster up --dir ${dir}`,
     )
-  if (here) throw new UsageError(`No cluster runs in this directory. ${howToStart()}`)
+  if (here) throw new UsageError(`No cluster is running in this directory. ${howToStart()}`)
   return temporaryStage(options, context, 'No cluster was found running in this directory.')
 }
 
 function requireOneCluster(options: StageOptions): void {
   const { here, dir, bootstrapServer, hooks, killCommand, healCommand, override } = options
   if (bootstrapServer === undefined && (hooks ?? killCommand ?? healCommand) !== undefined) {
-    throw new UsageError(
-      '--hooks, --kill-command and --heal-command are for the cluster of a --bootstrap-server.',
-    )
+    throw new UsageError('--hooks, --kill-command and --heal-command require --bootstrap-server.')
   }
   if ([here, dir, bootstrapServer].filter(given => given !== undefined).length > 1)
-    throw new UsageError('--here, --dir and --bootstrap-server each name a cluster; give one.')
+    throw new UsageError('Specify only one of --here, --dir and --bootstrap-server.')
   if (override.length > 0 && (here ?? dir ?? bootstrapServer) !== undefined) {
     throw new UsageError(
-      '--override is for the nodes of a temporary cluster; those of --here, --dir and -b have their settings.',
+      '--override applies only to a temporary cluster and cannot be combined with --here, --dir or -b.',
     )
   }
   if (here === true && (options.nodes ?? options.port) !== undefined)
-    throw new UsageError('--nodes and --port shape a temporary cluster; leave them out, or --here.')
+    throw new UsageError(
+      '--nodes and --port apply only to a temporary cluster and cannot be combined with --here.',
+    )
 }
 
-/** Refuses before any cluster is asked. No setting lets a run destroy files that it has not made. */
+/**
+ * Runs before any cluster is contacted. A run may never destroy files that it did not create,
+ * whatever the options.
+ */
 function requireOwnFiles(
   { here, dir, bootstrapServer }: StageOptions,
   { name, needs }: Scenario,
 ): void {
   if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isHarm)) {
     throw new UsageError(
-      `${name} destroys files of nodes, those of other topics too, so it is played only on a temporary cluster. Leave out --here, --dir and -b; --nodes and --override make that one like yours.`,
+      `Scenario ${name} destroys data files, including those of other topics, so it runs only on a temporary cluster. Omit --here, --dir and -b, and use --nodes and --override to match your cluster.`,
     )
   }
 }
@@ -154,11 +158,11 @@ async function hookStage(
 ): Promise<Stage> {
   const { hooks, killCommand, healCommand } = options
   if ((killCommand === undefined) !== (healCommand === undefined)) {
-    throw new UsageError('--kill-command and --heal-command are given together.')
+    throw new UsageError('--kill-command and --heal-command must be used together.')
   }
   if (hooks === undefined && killCommand === undefined) {
     throw new UsageError(
-      'A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in "docker kill kafka-{}". That of docker-compose up or cluster up needs only --here, without -b.',
+      '--bootstrap-server requires --hooks, or --kill-command and --heal-command (for example "docker kill kafka-{}"). For a cluster started by docker-compose up or cluster up, use --here instead of -b.',
     )
   }
   const commands = {
@@ -168,7 +172,11 @@ async function hookStage(
       : { kill: killCommand, start: healCommand }),
   }
   const injector = hookInjector({ bootstrapServers, commands })
-  announce(context, `yours, struck by ${hooks ?? 'your commands'}`, bootstrapServers)
+  announce(
+    context,
+    `external, with faults injected by ${hooks ?? 'your commands'}`,
+    bootstrapServers,
+  )
   return {
     kind: 'hooks',
     ...(await remoteStage(injector, await securityFor(null, options), context)),
@@ -186,7 +194,7 @@ async function composeStage(
     kind: 'compose',
     ...(await remoteStage(composeInjector(cluster), security, context)),
     diskAdvice: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
-    // This also waits for containers that have only just started.
+    // This also waits for containers that are still starting.
     prepare: () => startAll(cluster, context, id => cluster.start(id)),
     rescue: (node, isStruckDown) =>
       isStruckDown ? cluster.restartSync(node) : cluster.wakeSync(node),
@@ -238,7 +246,7 @@ function localStage(nodes: LocalNodes, security: ClientSecurity, context: StageC
   }
 }
 
-/** All nodes start at once, since none serves without a majority. */
+/** Starts all nodes concurrently, because none becomes ready without a quorum. */
 async function startAll(
   cluster: FoundCluster,
   { progress, say }: StageContext,
@@ -247,13 +255,13 @@ async function startAll(
   await Promise.all(
     cluster.nodes.map(async ({ id }) => {
       const { state } = await cluster.stateOf(id)
-      if (state !== 'running') say(`Node ${id} is ${state}; it is brought back first.`)
+      if (state !== 'running') say(`Node ${id} is ${state}; restoring it before the run.`)
       await progress.waitFor(`node ${id} to start`, () => start(id))
     }),
   )
 }
 
-/** Starts a cluster for one run. Nothing of it outlives this process, unless its data are evidence. */
+/** Starts a cluster for one run. Its files are deleted afterwards unless the run fails. */
 async function temporaryStage(
   options: StageOptions,
   context: StageContext,
@@ -280,11 +288,7 @@ async function temporaryStage(
   const stop = (keepsFiles: boolean): Promise<void> =>
     progress.waitFor('the nodes to stop', () => cluster.close({ keepsFiles }))
   try {
-    announce(
-      context,
-      `a temporary one of ${count(nodes, 'node')} in ${directory}`,
-      bootstrapServers,
-    )
+    announce(context, `temporary, ${count(nodes, 'node')} in ${directory}`, bootstrapServers)
     if (note !== null) say(`          ${dim(note)}`)
     await progress.waitFor('the nodes to start', () => cluster.start(settings))
   } catch (error) {
@@ -309,8 +313,8 @@ async function leaveTopics(
   { topics, progress }: StageContext,
 ): Promise<readonly string[]> {
   if (outcome === 'evidence') {
-    const where = topics.length === 1 ? 'topic' : `${topics.length} topics whose names begin with`
-    return [dim(`What was written is in the ${where} ${topics[0]}.`)]
+    const where = topics.length === 1 ? 'topic' : `${topics.length} topics with the prefix`
+    return [dim(`The test records are kept in the ${where} ${topics[0]}.`)]
   }
   if (outcome === 'kept') {
     await progress.waitFor("the run's topics to be deleted", () =>

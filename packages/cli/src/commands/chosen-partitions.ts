@@ -1,7 +1,7 @@
 import type { TopicMetadata } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 
-/** Returns the partition that the user has named, if the topic has it. Without one it returns all, in order. */
+/** Returns the specified partition after checking that it exists, or all partitions in order. */
 export function chosenPartitions(topic: TopicMetadata, named: number | undefined): number[] {
   const { length } = topic.partitions
   if (named === undefined) return Array.from({ length }, (_, at) => at)

@@ -14,17 +14,21 @@ import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000
-/** How much of the end of a log is packed: hours of a quiet node, minutes of a troubled one. */
+/**
+ * The size of the log tail to include: hours of output for a healthy node, minutes for a failing
+ * one.
+ */
 const logBytesMax = 8 * 1024 * 1024
 
-/** Packs what somebody else needs to find out what happened: no records of any topic, and no secrets. */
+/** Collects diagnostics for a bug report. The bundle contains no topic records and no secrets. */
 export async function bundle(
   file = 'trimaran-bundle.tar.gz',
   options: ClusterVerbOptions,
 ): Promise<void> {
   const { directory: dir, state } = await requireLocalNodes(
     options.dir,
-    compose => `For a bug report, take: ${compose} logs, and trimaran cluster status --json`,
+    compose =>
+      `For a bug report, collect the output of ${compose} logs and trimaran cluster status --json.`,
   )
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-bundle-'))
   try {
@@ -50,7 +54,7 @@ export async function bundle(
   if (options.json === true) printJson({ file: resolve(file) })
   else
     printLine(
-      `${file} has logs, journal, status, metrics and settings of each node; no records, no secrets.`,
+      `Wrote ${file} with each node's logs, journal, status, metrics and settings. It contains no records or secrets.`,
     )
 }
 
@@ -70,16 +74,21 @@ async function collect(cluster: string, directory: string, node: LocalNode): Pro
     ['/metrics', 'metrics.txt'],
   ] as const) {
     const text = await fetchText(node, path, responseTimeoutMs)
-    writeFileSync(join(own, name), text ?? 'The node did not answer.\n')
+    writeFileSync(join(own, name), text ?? 'The node did not respond.\n')
   }
 }
 
-/** A running node may remove its oldest file meanwhile, and a bundle without that is still worth having. */
+/**
+ * A running node may delete its oldest journal file during the copy. The bundle is still useful
+ * without it.
+ */
 function copyJournal(from: string, to: string): void {
   try {
     if (existsSync(from)) cpSync(from, to, { recursive: true })
   } catch (error) {
-    printWarning(`The journal in ${from} is not packed whole: ${(error as Error).message}`)
+    printWarning(
+      `The journal in ${from} could not be copied completely: ${(error as Error).message}`,
+    )
   }
 }
 

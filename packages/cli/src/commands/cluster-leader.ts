@@ -1,4 +1,4 @@
-/** `cluster kill --leader-of` kills a node for what it leads, and says which node took that over. */
+/** `cluster kill --leader-of` kills a partition's leader and reports the failover. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   isLed,
@@ -14,14 +14,14 @@ import type { ClusterVerbOptions } from '../program/options.ts'
 
 interface Wanted {
   readonly topic: string
-  /** Null stands for the partition that holds most records. */
+  /** Null selects the partition with the most records. */
   readonly partition: number | null
 }
 
-/** A node that vanishes without a refused connection is fenced after its session of 9 s at the latest. */
+/** Even if its connections are not refused, a dead node is fenced after the 9 s session timeout. */
 const takeoverTimeoutMs = 20_000
 const lookEveryMs = 100
-/** A longer wait is announced. */
+/** Print a progress message if the failover takes longer than this. */
 const quietMs = 2_000
 
 export async function killLeader(text: string, options: ClusterVerbOptions): Promise<void> {
@@ -44,28 +44,30 @@ export async function killLeader(text: string, options: ClusterVerbOptions): Pro
   }
   printLine(
     typeof next === 'string'
-      ? `No node took over: ${next}.`
-      : `Node ${next.leader} leads it now, and has ${count(recordsOf(next, next.logEndOffset), 'record')}.`,
+      ? `No new leader was elected: ${next}.`
+      : `Node ${next.leader} is the new leader and has ${count(recordsOf(next, next.logEndOffset), 'record')}.`,
   )
-  printLine(dim(`Back again: trimaran cluster restart ${id}${dirOption(options.dir)}`))
+  printLine(dim(`To restart the node: trimaran cluster restart ${id}${dirOption(options.dir)}`))
 }
 
 function parseWanted(text: string): Wanted {
   const [, topic, partition] = /^([^:]+)(?::(\d+))?$/.exec(text) ?? []
   if (topic === undefined)
     throw new UsageError(
-      `--leader-of wants a topic or topic:partition, as in orders:0, not "${text}".`,
+      `--leader-of must be a topic or topic:partition, such as orders:0, not "${text}".`,
     )
   return { topic, partition: partition === undefined ? null : Number(partition) }
 }
 
-/** Counts offsets, so records that compaction has removed and the markers of transactions are among them. */
+/** Counts offsets, so the result includes compacted records and transaction markers. */
 const recordsOf = ({ logStartOffset, highWatermark }: PartitionView, end = highWatermark): number =>
   (end ?? 0) - (logStartOffset ?? 0)
 
 function choosePartition(view: ClusterView, { topic, partition }: Wanted): PartitionView {
   if (view.epoch < 0)
-    throw new CliError('No node answers, so no leader is known. See: trimaran cluster status')
+    throw new CliError(
+      'No node is responding, so the leader is unknown. See: trimaran cluster status',
+    )
   const all = view.topics.find(({ name }) => name === topic)?.partitions
   if (all === undefined)
     throw new CliError(`There is no topic "${topic}". See: trimaran topics list`)
@@ -80,10 +82,13 @@ function choosePartition(view: ClusterView, { topic, partition }: Wanted): Parti
   if (fullest !== undefined) return fullest
   const what =
     partition === null ? `No partition of ${topic} has a` : `${topic}-${partition} has no`
-  throw new CliError(`${what} leader that runs. See why: trimaran cluster status`)
+  throw new CliError(`${what} running leader. For details: trimaran cluster status`)
 }
 
-/** Returns the partition as its new leader has it, or the reason why there is none. */
+/**
+ * Waits for the failover. Returns the partition's new state, or the reason why no leader was
+ * elected.
+ */
 async function takeover(
   cluster: ManagedCluster,
   { topic, partition, leader, isr }: PartitionView,
@@ -101,10 +106,12 @@ async function takeover(
     if (alive.length * 2 <= quorum.voters.length)
       return `an election needs more than ${alive.length} of ${count(quorum.voters.length, 'voter')}`
     const waitedMs = performance.now() - startedMs
-    if (waitedMs > takeoverTimeoutMs) return `none was elected in ${takeoverTimeoutMs / 1000} s`
+    if (waitedMs > takeoverTimeoutMs) return `timed out after ${takeoverTimeoutMs / 1000} s`
     if (waitedMs > quietMs && !isAnnounced) {
       isAnnounced = true
-      process.stderr.write('Waiting for the other nodes to notice, and to elect a leader…\n')
+      process.stderr.write(
+        'Waiting for the other nodes to detect the failure and elect a leader…\n',
+      )
     }
     await sleep(lookEveryMs)
   }

@@ -17,17 +17,17 @@ interface LogsOptions extends ClusterVerbOptions {
 interface Line {
   readonly id: number
   readonly text: string
-  /** The event is null if the line is no JSON, like the last words of a node that could not start. */
+  /** Null if the line is not JSON, such as the error output of a node that failed to start. */
   readonly event: { readonly time: string; readonly level: number } | null
-  /** A line without a time of its own has that of the line before it. */
+  /** A line without a timestamp inherits that of the previous line. */
   readonly time: string
 }
 
-/** Each look at a container starts a process. */
+/** Containers are polled less often because each poll spawns a process. */
 const lookEveryMs = { files: 200, containers: 1000 }
 const levels = { warn: 40, error: 50 }
 
-/** Prints the logs of nodes as one, in the order of time. */
+/** Prints the nodes' logs, merged in timestamp order. */
 export async function logs(named: readonly number[], options: LogsOptions): Promise<void> {
   const cluster = await requireCluster(options.dir)
   const isLocal = cluster instanceof LocalNodes

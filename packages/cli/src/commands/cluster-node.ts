@@ -10,7 +10,7 @@ import { killLeader } from './cluster-leader.ts'
 
 interface RestartOptions extends ClusterVerbOptions {
   readonly rolling?: boolean
-  /** `--no-wait` makes this false: the command then does not wait for the node's replicas. */
+  /** False with `--no-wait`, which skips waiting for the node's replicas to catch up. */
   readonly wait?: boolean
 }
 
@@ -20,10 +20,10 @@ export function killNode(
 ): Promise<void> {
   const { leaderOf } = options
   if (id !== undefined && leaderOf !== undefined)
-    throw new UsageError(`Node ${id} and --leader-of each name a node; give one.`)
+    throw new UsageError('Specify either a node id or --leader-of, not both.')
   if (id !== undefined) return actOnNode('kill', id, options)
   if (leaderOf !== undefined) return killLeader(leaderOf, options)
-  throw new UsageError('Name the node to kill by its id, or with --leader-of and a topic.')
+  throw new UsageError('Specify the node to kill by id or with --leader-of TOPIC.')
 }
 
 export async function actOnNode(
@@ -41,7 +41,7 @@ export async function actOnNode(
 
 export async function restartNodes(id: number | undefined, options: RestartOptions): Promise<void> {
   if ((options.rolling === true) !== (id === undefined))
-    throw new UsageError('Name one node, or all of them with --rolling.')
+    throw new UsageError('Specify either a node id or --rolling to restart all nodes.')
   const cluster: ManagedCluster = await requireCluster(options.dir)
   if (id === undefined) return rollingRestart(cluster, options)
   requireNode(cluster, id)
@@ -60,13 +60,16 @@ async function printState(
   else printLine(`Node ${id} is ${state}.`)
 }
 
-/** Restarts one node after the other, each once the one before it is in sync again; the active controller last. */
+/**
+ * Restarts the nodes one at a time, waiting for each to rejoin the ISR. The active controller is
+ * restarted last.
+ */
 async function rollingRestart(cluster: ManagedCluster, options: ClusterVerbOptions): Promise<void> {
   const { nodes, controller } = await look(cluster)
   const ill = nodes.find(node => node.state !== 'running')
   if (ill !== undefined) {
     throw new CliError(
-      `Node ${ill.id} is ${ill.state}, and a restart takes another one away. First: trimaran cluster restart ${ill.id}`,
+      `Node ${ill.id} is ${ill.state}, so a rolling restart would take a second node offline. First run: trimaran cluster restart ${ill.id}`,
     )
   }
   const ids = nodes
@@ -76,7 +79,7 @@ async function rollingRestart(cluster: ManagedCluster, options: ClusterVerbOptio
     await cluster.restart(id)
     await caughtUp(cluster, id)
     if (options.json !== true)
-      printLine(`${at + 1}/${ids.length} · node ${id} runs, with every record`)
+      printLine(`${at + 1}/${ids.length} · node ${id} is running and in sync`)
   }
   if (options.json === true) printJson({ restarted: ids })
 }
@@ -95,7 +98,7 @@ async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
       throw new CliError(`Node ${id} has stopped again.`)
     if (performance.now() - toldMs > reportEveryMs) {
       toldMs = performance.now()
-      process.stderr.write(`Node ${id} runs; it waits for ${waits.join('; ')}\n`)
+      process.stderr.write(`Node ${id} is running and waiting for ${waits.join('; ')}\n`)
     }
     await sleep(lookEveryMs)
   }
@@ -103,11 +106,11 @@ async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
 
 function waitsOf(view: ClusterView, id: number): readonly string[] {
   const node = view.nodes.find(each => each.id === id)
-  if (node === undefined || node.state === 'unresponsive') return ['its HTTP port to answer']
+  if (node === undefined || node.state === 'unresponsive') return ['its HTTP port to respond']
   if (node.waitsFor.length > 0) return node.waitsFor
-  // A container may run 0.1.0, which does not tell its readiness.
+  // A container may run 0.1.0, which does not report readiness.
   const left = node.isReady === true ? 0 : behind(view, id)
-  return left === 0 ? [] : [`${count(left, 'replica')} to get in sync`]
+  return left === 0 ? [] : [`${count(left, 'replica')} to catch up`]
 }
 
 const behind = (view: ClusterView, id: number): number =>
@@ -116,9 +119,9 @@ const behind = (view: ClusterView, id: number): number =>
     .filter(partition => partition.replicas.includes(id) && !partition.isr.includes(id))
     .filter(partition => isLed(partition, view.nodes)).length
 
-/** Warns of what the cluster cannot do any more once this node is stopped. */
+/** Warns if stopping this node loses the quorum or takes partitions below min.insync.replicas. */
 async function printLoss(cluster: ManagedCluster, id: number): Promise<void> {
-  // A cluster of one node stops with it, which needs no warning.
+  // Stopping the only node obviously stops the cluster, so no warning is needed.
   if (cluster.nodes.length === 1) return
   const { quorum, topics } = await look(cluster)
   const left = quorum.answering.filter(voter => voter !== id)
@@ -133,11 +136,11 @@ async function printLoss(cluster: ManagedCluster, id: number): Promise<void> {
     .filter(({ isr, minInSyncReplicas }) => isr.includes(id) && isr.length <= minInSyncReplicas)
   if (refusing.length > 0) {
     losses.push(
-      `takes ${count(refusing.length, 'partition')} below min.insync.replicas: writes are refused`,
+      `takes ${count(refusing.length, 'partition')} below min.insync.replicas: writes are rejected`,
     )
   }
   if (losses.length === 0) return
   process.stderr.write(
-    `Stopping node ${id} ${losses.join(', and ')}.\nBack again: trimaran cluster restart ${id}\n`,
+    `Stopping node ${id} ${losses.join(', and ')}.\nTo restart the node: trimaran cluster restart ${id}\n`,
   )
 }

@@ -34,6 +34,8 @@ import { foldersTable } from './strays.ts'
 
 interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
   readonly above?: number
+  readonly reduceReplicationFactor?: boolean
+  /** Alias of `reduceReplicationFactor`. */
   readonly fewerCopies?: boolean
   readonly dryRun?: boolean
   readonly check?: boolean
@@ -46,33 +48,39 @@ interface Removal {
   readonly client: ClusterClient
   readonly ids: readonly number[]
   readonly options: RemoveOptions
-  /** The options by which a suggested command finds the cluster. */
+  /** The options that suggested commands need to connect to this cluster. */
   readonly reach: string
   readonly say: (text: string) => void
 }
 
 const pollEveryMs = 250
 
+const mayReduceReplicas = (options: RemoveOptions): boolean =>
+  options.reduceReplicationFactor === true || options.fewerCopies === true
+
 const nodes = (ids: readonly number[]): string => capitalize(formatNodes(ids, null))
 const are = (ids: readonly number[]): string => `${nodes(ids)} ${ids.length === 1 ? 'is' : 'are'}`
 
 /**
- * Takes nodes out for good: their partitions, their votes and their registrations, in this order. In a local cluster
- * their processes and data go too. A step that is done changes nothing, so an interrupted command can be given again.
+ * Decommissions nodes: reassigns their partitions, removes them from the voters, then unregisters
+ * them. In a local cluster it also stops them and deletes their data. Every step is idempotent, so
+ * an interrupted command can be rerun.
  */
 export async function removeNodes(named: readonly number[], options: RemoveOptions): Promise<void> {
   if (named.length === 0 && options.above === undefined)
-    throw new UsageError('Say which nodes go: their ids, or --above ID.')
+    throw new UsageError('Specify the nodes to remove by id or with --above ID.')
   const onlyLooks = options.dryRun === true || options.check === true
   if (options.cancel && onlyLooks)
-    throw new UsageError('--cancel goes with neither --dry-run nor --check.')
+    throw new UsageError('--cancel cannot be combined with --dry-run or --check.')
   const cluster = await requireAnyCluster(options)
   const local = cluster instanceof LocalNodes ? cluster : null
   if (local !== null) {
     for (const id of named) requireNode(local.state, id)
     requireOthers(local, named)
     if (options.wait !== undefined)
-      printWarning('--wait has no effect on a local cluster, whose nodes the command stops.')
+      printWarning(
+        '--wait has no effect on a local cluster, because this command stops the nodes itself.',
+      )
   }
   const brokers =
     'bootstrapServer' in cluster
@@ -98,7 +106,7 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
   })
 }
 
-/** Leaves out `--command-property`, which may hold a password. */
+/** Omits `--command-property`, which may contain a password. */
 function reachOptions(options: RemoveOptions, local: LocalNodes | null, servers: string): string {
   const { context, commandConfig } = options
   const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`
@@ -110,40 +118,43 @@ function reachOptions(options: RemoveOptions, local: LocalNodes | null, servers:
 function showQuarantined({ ids, say }: Removal, { directory }: LocalNodes): void {
   const folders = ids.flatMap(id => unrestoredFoldersOf(nodeDirectory(directory, id)))
   if (folders.length === 0) return
-  say(`These records are set aside and do not move. A removal keeps their files:`)
+  say(
+    'These quarantined records are not reassigned. Their files are kept when the node is removed:',
+  )
   say(foldersTable(folders))
 }
 
 function requireOthers({ directory, state }: LocalNodes, ids: readonly number[]): void {
   if (state.nodes.some(({ id }) => !ids.includes(id) && readPid(directory, id) !== null)) return
   throw new CliError(
-    `No other node runs that could take what node ${ids.join(', ')} has. The whole cluster goes with: trimaran cluster down --wipe`,
+    `No other node is running to take over the replicas of node ${ids.join(', ')}. To delete the whole cluster: trimaran cluster down --wipe`,
   )
 }
 
 async function cancel({ client, ids, options, say }: Removal, { brokers }: Layout): Promise<void> {
   const canCordon = (await setCordon(client, ids, false)) === null
-  // A node that runs without a cordon is not being removed, so its moves are those of a rebalance.
+  // A running node that is not cordoned is not being removed, so its reassignments belong to a
+  // rebalance.
   const leaving = brokers
     .filter(({ id, isUp, isCordoned }) => ids.includes(id) && (isCordoned || !isUp || !canCordon))
     .map(({ id }) => id)
   const cancelledPartitions = await callOff(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
   const open = ids.length === 0 ? '' : ` ${are(ids)} not cordoned.`
-  say(`Cancelled ${count(cancelledPartitions, 'move')}.${open}`)
+  say(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${open}`)
 }
 
-/** Shows what would happen. It throws, before anything has changed, if the nodes cannot go. */
+/** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */
 async function plan({ client, ids, options, reach, say }: Removal, layout: Layout) {
   const voters = (await votersOf(client)).map(({ id }) => id)
   if (voters.length > 0 && voters.every(id => ids.includes(id))) {
     throw new CliError(
-      `${are(voters)} all that the quorum has. First give a vote to a node that stays: trimaran quorum add --id ID`,
+      `Removing ${formatNodes(voters, null)} would leave the quorum without voters. First add another voter: trimaran quorum add --id ID`,
     )
   }
   if (layout.brokers.every(({ id, isUp }) => !isUp || ids.includes(id)))
-    throw new CliError('No broker would be left that runs.')
-  const moves = drainOf(layout, ids, options.fewerCopies === true, reach)
+    throw new CliError('The removal would leave no running broker.')
+  const moves = drainOf(layout, ids, mayReduceReplicas(options), reach)
   const report = reportOf(layout, moves)
   if (report.partitions.length > 0) say(planText(report, options))
   const shrinking = moves.filter(({ from, replicas }) => replicas.length < from.length).map(nameOf)
@@ -157,8 +168,8 @@ function judge(
   { partitions, leavingVoters }: Awaited<ReturnType<typeof plan>>,
 ): { readonly isDrained: boolean } {
   const isDrained = partitions.length + leavingVoters.length === 0
-  if (leavingVoters.length > 0) say(`${nodes(leavingVoters)} would leave the voters.`)
-  say(isDrained ? 'No replica and no vote is left to take away.' : 'Nothing was changed.')
+  if (leavingVoters.length > 0) say(`${nodes(leavingVoters)} would be removed from the voters.`)
+  say(isDrained ? 'The nodes have no replicas and are not voters.' : 'Nothing was changed.')
   if (options.check && !isDrained) process.exitCode = exitCodes.partly
   return { isDrained }
 }
@@ -171,7 +182,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : are(voters)} removed from the voters.`)
   if (local === null && ids.length > 0) {
     say(
-      'Records that were set aside do not move. Before you discard a disk: trimaran strays list DATA_DIRECTORY',
+      'Quarantined records are not reassigned. Before you discard a disk, run: trimaran strays list DATA_DIRECTORY',
     )
   }
   if (options.drainOnly || ids.length === 0) return { movedPartitions, gone: [] }
@@ -185,7 +196,10 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   }
 }
 
-/** Plans again until the nodes are empty, because a topic may name them even when they are cordoned. */
+/**
+ * Repeats until the nodes are empty, because an explicit replica assignment can use even a cordoned
+ * node.
+ */
 async function drain(
   { client, ids, options, reach }: Removal,
   { brokers }: Layout,
@@ -194,17 +208,17 @@ async function drain(
   const refusal = await setCordon(client, live, true)
   if (refusal !== null)
     printWarning(
-      `This cluster cannot cordon a node, so new topics may still come to it: ${refusal}`,
+      `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${refusal}`,
     )
   for (let moved = 0; ;) {
-    const moves = drainOf(await readLayout(client), ids, options.fewerCopies === true, reach)
+    const moves = drainOf(await readLayout(client), ids, mayReduceReplicas(options), reach)
     await moveShowingProgress(client, moves, options)
     if (moves.length === 0) return moved
     moved += moves.length
   }
 }
 
-/** Unregisters the nodes that are down. One that runs would register again, so it stays cordoned. */
+/** Unregisters the stopped nodes. A running node would register again, so it stays cordoned. */
 async function forgetStopped({ client, ids, options, say }: Removal): Promise<number[]> {
   const deadlineMs = performance.now() + 1000 * (options.wait ?? 0)
   const look = async (): Promise<number[]> =>
@@ -219,19 +233,19 @@ async function forgetStopped({ client, ids, options, say }: Removal): Promise<nu
   const gone = ids.filter(id => !running.includes(id))
   if (gone.length > 0) {
     await unregister(client, gone)
-    say(bold(`${are(gone)} out of the cluster.`))
+    say(bold(`${are(gone)} removed from the cluster.`))
   }
   if (running.length > 0) {
     const them = running.length === 1 ? 'it' : 'them'
     say(
-      `${are(running)} empty and still running. Stop ${them}; the same command then unregisters ${them}.`,
+      `${are(running)} drained but still running. Stop ${them}, then rerun this command to unregister ${them}.`,
     )
     if (options.wait !== undefined) process.exitCode = exitCodes.partly
   }
   return gone
 }
 
-/** Returns the directories that are kept, because they may have the last copy of records. */
+/** Returns the directories that were kept because they may hold the only copy of some records. */
 async function deleteLocal(
   { client, ids, say }: Removal,
   { brokers }: Layout,
@@ -248,12 +262,12 @@ async function deleteLocal(
   const kept = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
   const left = others.map(({ id }) => id).join(', ')
   const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
-  say(`${bold(`${are(ids)} gone`)}${data}; the cluster has ${left}.`)
+  say(`${bold(`${are(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
   for (const path of kept) {
     say(foldersTable(unrestoredFoldersOf(path)))
     printWarning(
-      `${path} is kept, because it may have the only copy of records that are set aside. ` +
-        `Delete it when you no longer need them. To take them back: trimaran strays restore --all${dirOption(directory)}`,
+      `${path} is kept because it may hold the only copy of quarantined records. ` +
+        `Delete it when you no longer need them. To restore them: trimaran strays restore --all${dirOption(directory)}`,
     )
   }
   return kept

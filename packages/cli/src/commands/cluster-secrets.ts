@@ -14,31 +14,33 @@ interface SecretsOptions {
   readonly json?: boolean
 }
 
-/** Makes certificates and users for nodes that something else starts. A second call keeps those of the first. */
+/** Generates certificates and users for externally started nodes. Existing secrets are kept. */
 export function secrets(directory: string, options: SecretsOptions): void {
   const users = options.user.length === 0 ? defaultUserNames : [...new Set(options.user)]
-  // Each name is that of a file, too.
+  // User names are also used as file names.
   const unfit = users.find(
     name => !/^\w[\w.@-]*$/.test(name) || `${name}.properties` === secretFiles.users,
   )
   if (unfit !== undefined)
-    throw new UsageError(`--user: "${unfit}" cannot name a user's files; choose another name.`)
+    throw new UsageError(
+      `--user: "${unfit}" cannot be used as a file name. Choose another user name.`,
+    )
   const isKept = hasSecrets(directory)
   if (isKept) warnOfOthers(directory, users, options.host)
   else make(directory, users, options.host)
   if (options.json === true) printJson({ directory, made: !isKept })
-  else if (isKept) printLine(`${directory} has its certificates and passwords already.`)
-  else printLine(`${directory} has new certificates, and logins for ${users.join(', ')}.`)
+  else if (isKept) printLine(`${directory} already contains certificates and passwords.`)
+  else printLine(`Created certificates in ${directory}, with credentials for ${users.join(', ')}.`)
 }
 
 function make(directory: string, users: readonly string[], hosts: readonly string[]): void {
   try {
     if (existsSync(directory) && readdirSync(directory).length > 0)
-      throw new Error('it has other files; name a new directory')
+      throw new Error('it is not empty; specify a new directory')
     makeSecrets(directory, users, hosts)
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(`--host: ${error.message}.`)
-    throw new CliError(`${directory} cannot be made: ${messageOf(error)}.`)
+    throw new CliError(`${directory} cannot be created: ${messageOf(error)}.`)
   }
 }
 
@@ -49,5 +51,5 @@ function warnOfOthers(directory: string, users: readonly string[], hosts: readon
     ...hosts.filter(host => (isIP(host) ? node.checkIP(host) : node.checkHost(host)) === undefined),
   ]
   if (lacking.length > 0)
-    printWarning(`${directory} was made without ${lacking.join(', ')}, and stays as it is.`)
+    printWarning(`${directory} was created without ${lacking.join(', ')} and is left unchanged.`)
 }

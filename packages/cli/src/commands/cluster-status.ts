@@ -44,7 +44,9 @@ interface StatusOptions extends AnyClusterOptions {
   readonly check?: boolean
 }
 
-/** With more partitions than this, the status has a row per topic instead of a row per partition. */
+/**
+ * With more partitions than this, the status has a row per topic instead of a row per partition.
+ */
 const partitionRowsMax = 40
 
 export async function status(options: StatusOptions): Promise<void> {
@@ -85,7 +87,7 @@ async function show(
       printLine(printableJson(JSON.stringify(view)))
       continue
     }
-    const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C ends`)
+    const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C to exit`)
     process.stdout.write(
       `\u001b[H\u001b[2J${screened(fitted(draw(view, cluster)).join('\n'))}\n${last}\n`,
     )
@@ -95,11 +97,13 @@ async function show(
 function watchSeconds(watch: boolean | string): number {
   const seconds = typeof watch === 'string' ? Number(watch) : 1
   if (seconds >= 0 && Number.isFinite(seconds)) return seconds
-  printWarning(`--watch takes seconds, not "${watch}"; the status is drawn every second.`)
+  printWarning(`--watch must be a number of seconds, not "${watch}". Refreshing every second.`)
   return 1
 }
 
-/** Cuts off the last lines. The first ones say what is wrong, so they must not scroll out of the window. */
+/**
+ * Truncates the output to the window height, so that the health summary at the top stays visible.
+ */
 function fitted(lines: readonly string[]): readonly string[] {
   const room = (process.stdout.rows ?? Infinity) - 3
   if (lines.length <= room) return lines
@@ -125,7 +129,7 @@ const stateText = (state: NodeView['state']): Cell =>
     state,
   )
 
-/** Longer last words of a node are cut off; its log has them in full. */
+/** A node's final error message is truncated to this length. The full text is in its log. */
 const lastWordsLengthMax = 60
 
 function lastWordsText({ lastWords }: NodeView): string {
@@ -140,7 +144,7 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
       'STATE',
       'ROLES',
       ...(isRemote(cluster) ? ['HOST', 'PORT'] : ['PORT', 'PID']),
-      'LEADS',
+      'LEADERS',
       'REPLICAS',
       '',
     ],
@@ -175,7 +179,7 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
     ...healthLines(view, restoreCommands(view, cluster)),
     ...unreachableLines(view.nodes).map(yellow),
     ...view.nodes.flatMap(({ id, waitsFor }) =>
-      waitsFor.map(what => yellow(`node ${id} is not ready: it waits for ${what}`)),
+      waitsFor.map(what => yellow(`node ${id} is not ready: waiting for ${what}`)),
     ),
     `cluster ${bold(view.clusterId)} · controller ${controller} (epoch ${view.epoch})`,
     ...(cluster instanceof ComposeCluster
@@ -209,7 +213,9 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
   )
 }
 
-/** Draws a row per topic, and below the table the partitions that are offline or under-replicated. */
+/**
+ * Draws a row per topic, and below the table the partitions that are offline or under-replicated.
+ */
 function drawTopics(view: ClusterView): string {
   const isIll = (partition: PartitionView): boolean =>
     !isLed(partition, view.nodes) || isUnderReplicated(partition)

@@ -10,13 +10,13 @@ import { removedNodeDirectories } from '../strays/folders.ts'
 import { unrestoredFoldersOf } from '../strays/removed-nodes.ts'
 import { countedNames } from './name-lists.ts'
 
-/** Deletes the data of a stopped local cluster, and returns what they held. */
+/** Deletes the data of a stopped local cluster and returns a summary of what was deleted. */
 export async function wipe(directory: string, state: LocalCluster) {
   const nodes = state.nodes.map(({ id }) => nodeDirectory(directory, id))
   const all = [...nodes, ...removedNodeDirectories(directory)]
   const deleted = await contentsOf(all).catch((error: Error) => {
-    // Corrupt data are a common reason to wipe.
-    printWarning(`The data cannot be listed, and are deleted all the same: ${error.message}`)
+    // Corrupt data is a common reason to wipe, so continue.
+    printWarning(`The data cannot be read, and is deleted without a summary: ${error.message}`)
     return null
   })
   for (const path of all) await rm(path, { recursive: true, force: true })
@@ -27,7 +27,7 @@ export async function wipe(directory: string, state: LocalCluster) {
   const { topics, users, aclCount, quarantinedPartitions: quarantined } = deleted
   const items = [
     topics === null ? 'all topics, users and ACLs' : countedNames(topics, 'topic'),
-    quarantined.length > 0 && `records set aside from ${countedNames(quarantined, 'partition')}`,
+    quarantined.length > 0 && `quarantined records of ${countedNames(quarantined, 'partition')}`,
     users.length > 0 && countedNames(users, 'user'),
     aclCount > 0 && count(aclCount, 'ACL'),
     state.isSecured === true && 'the certificates and passwords',

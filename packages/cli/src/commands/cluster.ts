@@ -56,7 +56,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   const known = readState(options.dir)
   if (known !== null && options.secure === true && known.isSecured !== true) {
     throw new UsageError(
-      `The cluster in ${options.dir} exists, and was made without --secure. Another --dir makes a new one; so does this one after: trimaran cluster down --wipe${dirOption(options.dir)}`,
+      `The cluster in ${options.dir} was created without --secure. Use another --dir for a new cluster, or delete this one first: trimaran cluster down --wipe${dirOption(options.dir)}`,
     )
   }
   if (known !== null) printOtherShape(known, options, command)
@@ -71,13 +71,13 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
   if (toStart.length === 0) {
     throw new CliError(
-      `The cluster in ${options.dir} is running already; see: trimaran cluster status --dir ${options.dir}`,
+      `The cluster in ${options.dir} is already running. See: trimaran cluster status --dir ${options.dir}`,
     )
   }
   await printIgnored()
   for (const warning of warnings) printWarning(warning)
   if (edits.length > 0) {
-    printNotice(`Kept from the nodes' server.properties: ${edits.join('; ')}`)
+    printNotice(`Keeping manual edits to the nodes' server.properties: ${edits.join('; ')}`)
   }
   const startedMs = performance.now()
   await startNodes(options.dir, before, toStart, ({ id }) =>
@@ -86,7 +86,8 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     throw (await portsOfContainers(toStart)) ?? error
   })
   const tookMs = performance.now() - startedMs
-  // Save the settings once nodes have started with them: with bad ones the cluster would never start again.
+  // Save the settings only after a successful start, so that invalid ones cannot block later
+  // starts.
   writeState(options.dir, state)
   if (options.detach === true) leaveAlone(options.dir)
   else takeOver(options.dir)
@@ -106,25 +107,28 @@ async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<Lo
   return { ...newCluster(nodes, port), isSecured: true }
 }
 
-/** Returns the option by which a suggested command reaches the cluster. With `-b` it would not log in. */
+/**
+ * Returns the connection option for a suggested command. A secured cluster needs `--dir`, because
+ * `-b` supplies no credentials.
+ */
 const reachOption = (state: LocalCluster, directory: string, port: number | undefined): string =>
   state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`
 
-/** `--nodes` and `--port` shape a new cluster. One that exists keeps its shape. */
+/** Warns that `--nodes` and `--port` apply only to a new cluster. */
 function printOtherShape({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
   const port = nodes[0]?.port
-  // The command that has made the cluster still fits it after `cluster add`.
+  // Rerunning the original command after `cluster add` should not warn.
   const founders = nodes.filter(({ joined }) => joined !== true)
   const fitting = { nodes: [nodes.length, founders.length], port: [port] }
   for (const key of ['nodes', 'port'] as const) {
     if (command.getOptionValueSource(key) !== 'cli' || fitting[key].includes(options[key])) continue
     printWarning(
-      `--${key} has no effect: the cluster in ${options.dir} exists, with ${count(nodes.length, 'node')} from port ${port} on. Another --dir makes a new one.`,
+      `--${key} has no effect: the cluster in ${options.dir} already exists, with ${count(nodes.length, 'node')} starting at port ${port}. Use another --dir to create a new cluster.`,
     )
   }
 }
 
-/** Returns an error that names the cause if this directory's containers hold the ports of the nodes. */
+/** Returns a specific error if this directory's containers are using the nodes' ports. */
 async function portsOfContainers(nodes: readonly LocalNode[]): Promise<CliError | null> {
   const { cluster } = await searchContainers()
   const holder = cluster?.nodes.find(
@@ -132,11 +136,11 @@ async function portsOfContainers(nodes: readonly LocalNode[]): Promise<CliError 
   )
   if (cluster === null || holder === undefined) return null
   return new CliError(
-    `Port ${holder.port} belongs to the container ${holder.name}: a cluster runs here already. Use it, stop it with "${composeCommand(cluster)} down", or choose other ports with --port.`,
+    `Port ${holder.port} is in use by the container ${holder.name}, so a cluster is already running here. Use it, stop it with "${composeCommand(cluster)} down", or choose other ports with --port.`,
   )
 }
 
-/** Returns the number of topics that are not internal; null if the node does not answer. */
+/** Returns the number of non-internal topics, or null if the node does not respond. */
 async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
   const status = await fetchStatus(nodes[0] as LocalNode)
   if (status === null) return null
@@ -144,18 +148,18 @@ async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
   return new Set(names).size
 }
 
-/** Adds a node, which is a broker at once and an observer of the quorum. */
+/** Adds a node, which joins as a broker and as a quorum observer. */
 export async function add(
   options: ClusterVerbOptions & { readonly override: readonly string[] },
 ): Promise<void> {
   const { directory: dir, state } = await requireLocalNodes(
     options.dir,
     () =>
-      'A node is added as a service of the compose file; a cluster of `trimaran cluster up` grows with this command.',
+      'To add a node, add a service to the compose file. This command only works with `trimaran cluster up`.',
   )
   if (state.nodes.every(node => readPid(dir, node.id) === null)) {
     throw new CliError(
-      `No node of the cluster in ${dir} runs; start it with: trimaran cluster up --dir ${dir}`,
+      `The cluster in ${dir} is not running. Start it with: trimaran cluster up --dir ${dir}`,
     )
   }
   await printIgnored()
@@ -164,9 +168,9 @@ export async function add(
   const reach = reachOption(state, dir, port)
   if (options.json === true) printJson({ id, bootstrapServer: `127.0.0.1:${port}` })
   else {
-    printLine(`${bold(`Node ${id} is running`)} on 127.0.0.1:${port}, a broker like the others.`)
-    printLine(dim(`It votes once it is added: trimaran quorum add --id ${id}${reach}`))
-    printLine(dim(`It takes its share of the partitions with: trimaran rebalance${reach}`))
+    printLine(`${bold(`Node ${id} is running`)} as a broker on 127.0.0.1:${port}.`)
+    printLine(dim(`To make it a quorum voter: trimaran quorum add --id ${id}${reach}`))
+    printLine(dim(`To move partitions to it: trimaran rebalance${reach}`))
     if (state.nodes.length === 2) {
       printLine('Adding nodes does not raise min.insync.replicas. Once topics have three replicas:')
       printLine(`  trimaran configs alter broker default --set min.insync.replicas=2${reach}`)
@@ -186,7 +190,7 @@ function announce(
     readonly page: ConsoleLink | null
     readonly tookMs: number
     readonly settings: Settings
-    /** The count is null if the cluster is new. */
+    /** Null if the cluster is new. */
     readonly topicCount: number | null
   },
 ): void {
@@ -212,14 +216,14 @@ function announce(
   )
   printLine(
     topicCount === null
-      ? 'A new cluster, without topics yet.'
-      : `Started again with ${count(topicCount, 'topic')}.`,
+      ? 'Created a new cluster with no topics.'
+      : `Restarted with ${count(topicCount, 'topic')}.`,
   )
   printLine()
   printLine(`  bootstrap.servers  ${bold(bootstrapServers)}`)
   if (page !== null) printLine(`  console            ${page.link}`)
   for (const [key, value] of Object.entries(settings)) {
-    printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(up -o ${key} takes it back)`)}`)
+    printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(reset with: up -o ${key})`)}`)
   }
   if (state.isSecured === true) printLogins(options.dir, `127.0.0.1:${port}`)
   printLine()
@@ -231,17 +235,17 @@ function announce(
   printLine(
     options.detach === true
       ? dim(`trimaran cluster down${dir} stops it.`)
-      : dim('Ctrl-C stops it; the data stays.'),
+      : dim('Press Ctrl-C to stop it. The data is kept.'),
   )
 }
 
 function printLogins(directory: string, server: string): void {
   const secrets = secretsIn(directory)
   printLine(`  security.protocol  ${bold('SASL_SSL')}, with SCRAM-SHA-512`)
-  printLine(`  users              admin, alice ${dim('(all topics)')}, bob ${dim('(only reads)')}`)
+  printLine(`  users              admin, alice ${dim('(all topics)')}, bob ${dim('(read-only)')}`)
   printLine(`  their passwords    ${secrets}/USER.properties`)
   printLine()
-  printLine('trimaran logs in as admin by itself. Other tools and users:')
+  printLine('trimaran authenticates as admin automatically. For other tools and users:')
   printLine()
   printLine(
     `  kafka-topics.sh --list --bootstrap-server ${server} --command-config ${clientPropertiesFile(directory)}`,
@@ -255,8 +259,9 @@ function printLogins(directory: string, server: string): void {
 const lookEveryMs = 1_000
 
 /**
- * Waits for Ctrl-C, and then stops all running nodes cleanly, restarted and added ones included. If the cluster is
- * stopped or started from another terminal, this one ends and leaves the nodes alone: they belong to the other.
+ * Waits for Ctrl-C, then shuts down all running nodes, including restarted and added ones. If
+ * another terminal stops or restarts the cluster, that terminal owns the nodes and this one exits
+ * without touching them.
  */
 function stopOnSignal(directory: string): Promise<void> {
   return new Promise((settle, reject) => {
@@ -264,11 +269,11 @@ function stopOnSignal(directory: string): Promise<void> {
     const leave = (): void => {
       clearInterval(hold)
       printLine(
-        '\nThe cluster was stopped or started again from elsewhere; this terminal leaves it alone.',
+        '\nThe cluster was stopped or restarted from another terminal. Exiting without stopping any nodes.',
       )
       settle()
     }
-    // The timer keeps this process alive. The nodes do not: they are detached.
+    // The nodes are detached, so only this timer keeps the process alive.
     const hold = setInterval(() => {
       if (!stopping && !isInCharge(directory)) leave()
     }, lookEveryMs)
@@ -303,11 +308,11 @@ export async function down(
 ): Promise<void> {
   const instead = (compose: string): string =>
     `Stop them with: ${compose} down${options.wipe === true ? ' -v' : ''}`
-  // A stopped cluster of processes can be wiped while containers run.
+  // A stopped `cluster up` cluster can be wiped even while containers are running.
   const named = options.dir ?? (readState(defaultDirectory) === null ? undefined : defaultDirectory)
   const { directory: dir, state } = await requireLocalNodes(named, instead)
   const running = state.nodes.filter(node => readPid(dir, node.id) !== null).map(node => node.id)
-  // Release the terminal that started the nodes first, so that it does not claim to have stopped them.
+  // Release the terminal that started the nodes first, so that it does not report stopping them.
   leaveAlone(dir)
   const killed = await stopNodes(dir, running)
   const wiped = options.wipe ? await (await import('./cluster-wipe.ts')).wipe(dir, state) : null
@@ -322,5 +327,5 @@ export async function down(
   if (options.dir !== undefined || running.length > 0) return
   const { cluster } = await searchContainers()
   if (cluster !== null && isRunning(cluster))
-    process.stderr.write(`The containers run on. ${instead(composeCommand(cluster))}\n`)
+    process.stderr.write(`The containers are still running. ${instead(composeCommand(cluster))}\n`)
 }

@@ -28,7 +28,7 @@ const sources: Readonly<Record<number, string>> = {
   5: 'default',
   8: 'group',
 }
-/** The sources of values that somebody has set: neither defaults nor the node's own file. */
+/** The sources of dynamic configs, as opposed to defaults and server.properties. */
 const dynamicSources = new Set([1, 2, 3, 8])
 
 function resourceOf(kind: string, name: string): Resource {
@@ -36,14 +36,14 @@ function resourceOf(kind: string, name: string): Resource {
   if (kind === 'topic' || kind === 'topics') return topicResource(name)
   if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
   if (kind === 'group' || kind === 'groups') return groupResource(name)
-  throw new UsageError(`"${kind}" has no settings; topics, brokers and groups have.`)
+  throw new UsageError(`Unknown entity type "${kind}". Use topic, broker or group.`)
 }
 
-/** Only the broker itself knows its own settings. */
+/** A broker's own configs must be requested from that broker. */
 async function ask(client: ClusterClient, resource: Resource): Promise<KafkaConnection> {
   if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== '') {
     if (!/^\d+$/.test(resource.resourceName))
-      throw new UsageError(`A broker is named by its id, not "${resource.resourceName}".`)
+      throw new UsageError(`The broker id must be a number, not "${resource.resourceName}".`)
     return client.broker(Number(resource.resourceName))
   }
   return client.anyBroker()
@@ -51,7 +51,7 @@ async function ask(client: ClusterClient, resource: Resource): Promise<KafkaConn
 
 type Config = IncomingResponseOf<typeof apis.describeConfigs>['results'][number]['configs'][number]
 
-/** Null `keys` ask for all of them. */
+/** Returns all configs if `keys` is null. */
 async function configsOf(
   connection: KafkaConnection,
   resource: Resource,
@@ -86,7 +86,8 @@ export async function describe(
     const dynamic = configs.filter(config => dynamicSources.has(config.configSource))
     warnOfIgnored(dynamic.map(config => config.name))
     if (options.json === true) printJson(shown)
-    else if (shown.length === 0) printLine('Everything is at its default; --all shows it.')
+    else if (shown.length === 0)
+      printLine('No dynamic configs are set. Use --all to show defaults.')
     else
       printLine(
         table(
@@ -109,11 +110,11 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     ...options.delete.map(toDefault),
   ]
   if (configs.length === 0)
-    throw new UsageError('Nothing to change: give --set key=value or --delete key.')
+    throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
   await withClient(options, async client => {
     const connection = await ask(client, resource)
     const keys = configs.map(([key]) => key)
-    // Errors are ignored here: the change itself refuses an unknown topic or key, with a better message.
+    // Ignore errors here: the alter request rejects an unknown topic or key with a better message.
     const before =
       options.json === true ? [] : await configsOf(connection, resource, keys).catch(() => [])
     const outcomes = await alterConfigs(connection, [resource], configs)
@@ -130,7 +131,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
   })
 }
 
-/** Prints to stderr what each value was and is, and which command restores the old ones. */
+/** Prints the old and new values to stderr, with a command that reverts the change. */
 function printChanges(
   {
     kind,
@@ -154,5 +155,7 @@ function printChanges(
     else if (!old.isSensitive) back.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
   }
   if (back.length > 0)
-    printNotice(`Back: trimaran configs alter ${kind} ${printableWord(name)} ${back.join(' ')}`)
+    printNotice(
+      `To revert: trimaran configs alter ${kind} ${printableWord(name)} ${back.join(' ')}`,
+    )
 }

@@ -1,4 +1,6 @@
-/** Makes a link to the console that a node serves. Being able to read the node's key is the proof of the right to one. */
+/**
+ * Creates login links for a node's console. Read access to the node's key file is the credential.
+ */
 import { join } from 'node:path'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import { docker } from '@trimaran/local-cluster/containers/docker'
@@ -18,7 +20,7 @@ import { readConsolePlace } from '@trimaran/container/image/health'
 
 export interface ConsoleLink {
   readonly url: string
-  /** It has a code for one login, unless visitors log in as Kafka users. */
+  /** Contains a one-time login code, unless users log in with Kafka credentials. */
   readonly link: string
 }
 
@@ -28,13 +30,13 @@ const urlOf = ({ host, port }: HostPort, scheme = 'http'): string =>
 async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> {
   const key = await readKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {
     throw new CliError(
-      `${keyFileOf(dataDirectory)} cannot be read (${code}). Run this as the user of the node.`,
+      `${keyFileOf(dataDirectory)} cannot be read (${code}). Run this command as the user that runs the node.`,
     )
   })
   return { url, link: linkOf(url, key) }
 }
 
-/** Returns null if no node with a console runs. */
+/** Returns null if no running node has the console enabled. */
 export async function localLink(
   directory: string,
   state: LocalCluster,
@@ -61,13 +63,13 @@ export async function linkByConfig(file: string, url: string | undefined): Promi
   const own = consoleConfigOf(config)
   if (own === null || config.httpListener === null)
     throw new UsageError(
-      `The node of ${file} serves no console: that needs http.listener, and console.enable.`,
+      `The node configured by ${file} does not serve a console. Set http.listener and console.enable.`,
     )
   const scheme = hasHttpTls(config.properties) ? 'https' : 'http'
   const found = await linkTo(url ?? urlOf(config.httpListener, scheme), config.dataDirectory)
   if (!own.hasKey || found.link.includes('#')) return found
   throw new CliError(
-    `There is no ${keyFileOf(config.dataDirectory)}. Start the node first, and run this in its working directory.`,
+    `${keyFileOf(config.dataDirectory)} does not exist. Start the node first, and run this command in its working directory.`,
   )
 }
 
@@ -81,7 +83,10 @@ async function composeLink(
   return JSON.parse(await docker(['exec', node.containerId, ...words])) as ConsoleLink
 }
 
-/** Looks at the node of this container, then at `cluster up` and `docker-compose up`. Returns null if none runs. */
+/**
+ * Tries the node in this container, then `cluster up`, then `docker-compose up`. Returns null if
+ * none is running.
+ */
 export async function findLink(
   directory: string | undefined,
   url: string | undefined,

@@ -30,16 +30,16 @@ interface Options extends ClientVerbOptions {
   readonly schemaDir?: string
 }
 
-/** CMAK has this port too. */
+/** The same default as CMAK. */
 const defaultPort = 9000
-/** Every other option says that a console is to be served. */
+/** Any other option starts a standalone console instead of printing a link. */
 const optionsOfLinks = new Set(['config', 'dir', 'url', 'json'])
 
 export async function openConsole(options: Options, command: Command): Promise<void> {
   const url =
     options.url === undefined ? undefined : checkedUrl('--url', options.url).replace(/\/+$/, '')
   const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
-  // The brokers of --dir count as typed too.
+  // --dir also sets bootstrapServer with the source `cli`, which must not count here.
   const ofServing = command.options
     .map(option => option.attributeName())
     .filter(name => isTyped(name) && !optionsOfLinks.has(name))
@@ -47,7 +47,7 @@ export async function openConsole(options: Options, command: Command): Promise<v
   if (options.config !== undefined) {
     if (ofServing.length > 0 || options.dir !== undefined)
       throw new UsageError(
-        '--config only prints the link of a node; it goes with --url and --json alone.',
+        '--config only prints a login link and can only be combined with --url and --json.',
       )
     return printLink(await linkByConfig(options.config, url), options)
   }
@@ -58,7 +58,10 @@ export async function openConsole(options: Options, command: Command): Promise<v
     : printLink(found, options)
 }
 
-/** Returns true if the other commands would not ask the nodes that run here. In a node's container the variable names them. */
+/**
+ * Returns true if client commands would connect to a cluster other than the local one. Inside a
+ * node's container, the bootstrap variable points at the local cluster.
+ */
 function isElsewhere(): boolean {
   const { env } = process
   if (isImageConsole() || env['KAFKA_BROKERS']) return true
@@ -76,8 +79,8 @@ function checkedUrl(option: string, text: string): string {
 
 const linkAdvice = ({ link }: ConsoleLink): string =>
   link.includes('#')
-    ? 'The link logs one browser in, within 12 hours.'
-    : 'It asks for a name and a password.'
+    ? 'The link can be used once and expires in 12 hours.'
+    : 'Log in with a username and password.'
 
 function printLink(found: ConsoleLink, { json }: Options): void {
   if (json === true) return printJson(found)
@@ -85,7 +88,7 @@ function printLink(found: ConsoleLink, { json }: Options): void {
   process.stderr.write(`${dim(linkAdvice(found))}\n`)
 }
 
-/** Reads the variables of CMAK's images. */
+/** Reads the authentication variables used by CMAK images. */
 function accountOf({ login }: Options): Account | undefined {
   const { env } = process
   const [user = '', password = ''] = [env['KAFKA_MANAGER_USERNAME'], env['KAFKA_MANAGER_PASSWORD']]
@@ -107,14 +110,14 @@ function accountOf({ login }: Options): Account | undefined {
 
 function brokersOf({ bootstrapServer, security }: Options, areTyped: boolean) {
   const named = process.env['KAFKA_BROKERS']?.trim() ?? ''
-  // The login of a context or a local cluster never goes to brokers that were named in another way.
+  // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const brokers =
     areTyped || named === ''
       ? { bootstrapServers: bootstrapServer, security }
       : { bootstrapServers: named }
   if (isImageConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
     printWarning(
-      `${brokers.bootstrapServers} is this container itself, unless it has the host's network. Name the brokers in KAFKA_BROKERS; ZK_HOSTS is not read.`,
+      `${brokers.bootstrapServers} refers to this container unless it uses host networking. Set the brokers in KAFKA_BROKERS; ZK_HOSTS is ignored.`,
     )
   }
   return brokers
@@ -131,9 +134,9 @@ async function serve(
     schemaRegistryUrl,
     schemaDir,
   } = options
-  if (port > 65_535) throw new UsageError(`--port must be 65535 at most, not ${port}.`)
+  if (port > 65_535) throw new UsageError(`--port must be at most 65535, not ${port}.`)
   if (schemaDir !== undefined && !existsSync(schemaDir))
-    throw new UsageError(`--schema-dir: there is no ${schemaDir}.`)
+    throw new UsageError(`--schema-dir: ${schemaDir} does not exist.`)
   const account = accountOf(options)
   const brokers = brokersOf(options, areBrokersTyped)
   const [{ serveConsole }, { assets }] = await Promise.all([
@@ -179,7 +182,8 @@ function announce(
   account: Account | undefined,
 ): () => void {
   const url = given ?? served.url
-  // A reader of a container's log must not get past the password.
+  // If a password is set, omit the login code, so that access to the container's log does not
+  // bypass it.
   const linkOf = (): ConsoleLink => ({
     url,
     link: account === undefined ? served.link().replace(served.url, () => url) : `${url}/`,
@@ -190,10 +194,10 @@ function announce(
     return () => {}
   }
   const isAsking = process.stdin.isTTY && first.link.includes('#')
-  printLine(`The console of ${options.bootstrapServer} is at\n\n  ${bold(first.link)}\n`)
+  printLine(`The console for ${options.bootstrapServer} is at\n\n  ${bold(first.link)}\n`)
   printLine(
     dim(
-      `${linkAdvice(first)}${isAsking ? ' Enter prints another.' : ''} Ctrl-C stops the console.`,
+      `${linkAdvice(first)}${isAsking ? ' Press Enter for a new link.' : ''} Ctrl-C stops the console.`,
     ),
   )
   if (!isAsking) return () => {}

@@ -35,7 +35,10 @@ interface ConsumeOptions extends ClientVerbOptions, StartOptions, EncodingOption
 }
 
 const commitIntervalMs = 1000
-/** With --max-messages below this, a member of a share group locks no more records than that at a time. */
+/**
+ * If --max-messages is below this, a share consumer acquires at most --max-messages records per
+ * fetch.
+ */
 const fewRecordsMax = 500
 
 export async function consume(
@@ -87,16 +90,18 @@ export async function consume(
 function checkOptions(topics: readonly string[], options: ConsumeOptions, command: Command): void {
   const { group, partition, offset, since, tail, json, format } = options
   if (json === true && format !== 'json' && command.getOptionValueSource('format') === 'cli')
-    throw new UsageError('--json and --format each say how records are printed; give one.')
+    throw new UsageError('Specify only one of --json and --format.')
   if (options.follow === true && options.exitAtEnd === true)
-    throw new UsageError('--follow goes on at the end, and --exit-at-end stops there; give one.')
+    throw new UsageError('Specify only one of --follow and --exit-at-end.')
   if (partition !== undefined && topics.length > 1)
-    throw new UsageError('--partition goes with one topic.')
+    throw new UsageError('--partition requires exactly one topic.')
   if (group !== undefined && partition !== undefined)
-    throw new UsageError('--group shares the partitions out itself; omit --partition.')
+    throw new UsageError(
+      '--partition cannot be combined with --group, which assigns partitions automatically.',
+    )
   if (group !== undefined && (offset ?? since ?? tail) !== undefined) {
     throw new UsageError(
-      'A group goes on at its committed offsets. Leave out --group, or move them with: trimaran groups reset',
+      'A group resumes from its committed offsets. Omit --group, or change the offsets with: trimaran groups reset',
     )
   }
   if (group !== undefined && options.groupProtocol === 'share')
@@ -106,14 +111,14 @@ function checkOptions(topics: readonly string[], options: ConsumeOptions, comman
 function checkQueueOptions(options: ConsumeOptions, group: string, command: Command): void {
   const ofGroup = (option: string, setting: string): UsageError =>
     new UsageError(
-      `A share group has a setting in the place of ${option}: trimaran configs alter group ${group} --set ${setting}`,
+      `${option} does not apply to share groups. Set the group config instead: trimaran configs alter group ${group} --set ${setting}`,
     )
   if (options.fromBeginning === true)
     throw ofGroup('--from-beginning', 'share.auto.offset.reset=earliest')
   if (command.getOptionValueSource('isolation') === 'cli')
     throw ofGroup('--isolation', `share.isolation.level=${options.isolation}`)
   if (options.exitAtEnd === true)
-    throw new UsageError('A member of a share group is not told of the end; use --timeout-ms.')
+    throw new UsageError('--exit-at-end is not supported for share groups. Use --timeout-ms.')
 }
 
 interface Source {
@@ -134,7 +139,7 @@ async function assignedSource(
   for (const topic of topics) {
     const partitions = chosenPartitions(await client.topic(topic), options.partition)
     if (start.kind === 'offset' && (partitions.length > 1 || topics.length > 1))
-      throw new UsageError('--offset needs --partition: each partition has offsets of its own.')
+      throw new UsageError('--offset requires --partition, because offsets are per partition.')
     const starts = await startOffsets(client, { topic, partitions, readCommitted }, start)
     for (const partition of partitions) {
       const nextOffset = starts.get(partition) ?? 0
@@ -144,7 +149,8 @@ async function assignedSource(
   const { tail: count } = options
   const unread =
     count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
-  // An offset that is not in the log is an error. Any other reader goes on where the log still has records.
+  // An explicit offset that is out of range is an error. Otherwise reset to the nearest available
+  // offset.
   const whenGone = { to: start.kind === 'latest' ? latest : earliest, tell: printGone } as const
   const reader = new PartitionReader(client, {
     readCommitted,
@@ -163,11 +169,13 @@ function printGone({ topic, partition, nextOffset }: Position, to: number): void
   const what =
     to > nextOffset
       ? `offsets ${nextOffset} to ${to - 1} were deleted before they were read`
-      : `offset ${nextOffset} is beyond the end of its log, which may be that of a new topic`
-  printNotice(`${topic}-${partition}: ${what}. Going on at ${to}.`)
+      : `offset ${nextOffset} is beyond the log end offset; the topic may have been recreated`
+  printNotice(`${topic}-${partition}: ${what}. Resuming at ${to}.`)
 }
 
-/** Reads as a member of a group. What was printed is committed every second, at a rebalance and at the end. */
+/**
+ * Consumes as a group member. Printed records are committed every second, on rebalance and on exit.
+ */
 function groupSource(
   client: ClusterClient,
   topics: readonly string[],
@@ -191,7 +199,10 @@ function groupSource(
   }
 }
 
-/** Reads as a member of a share group. What was printed is accepted, and the rest is released at the end. */
+/**
+ * Consumes as a share group member. Printed records are accepted, and the rest are released on
+ * exit.
+ */
 async function queueSource(
   client: ClusterClient,
   topics: readonly string[],
@@ -203,7 +214,9 @@ async function queueSource(
   const consumer = new ShareConsumer({ bootstrapServers, security, groupId, topics, maxRecords })
   const warnOf = (failures: Awaited<ReturnType<ShareConsumer['commit']>>): void => {
     for (const { topic, partition, reason } of failures)
-      printNotice(`${partitionName(topic, partition)}: printed records may come again. ${reason}`)
+      printNotice(
+        `${partitionName(topic, partition)}: printed records may be redelivered. ${reason}`,
+      )
   }
   return {
     poll: async () => {

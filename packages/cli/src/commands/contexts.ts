@@ -25,23 +25,28 @@ export async function create(
 ): Promise<void> {
   if (!/^[\p{L}\p{N}][\p{L}\p{N}._-]*$/u.test(name)) {
     throw new UsageError(
-      `The name of a context has letters, digits, ".", "_" and "-", and begins with a letter or digit; "${printable(name)}" does not.`,
+      `Invalid context name "${printable(name)}". Use letters, digits, ".", "_" and "-", starting with a letter or digit.`,
     )
   }
   const file = readContexts()
   if (Object.hasOwn(file.contexts, name))
-    throw new CliError(`The context ${name} exists. To change it: trimaran contexts alter ${name}`)
+    throw new CliError(
+      `Context ${name} already exists. To change it: trimaran contexts alter ${name}`,
+    )
   write({ ...file, contexts: { ...file.contexts, [name]: await contextOf(options) } })
   printLine(`Created context ${name} in ${contextFilePath()}.`)
   if (options.use === true) use(name, {})
-  else printLine(`Give --context ${name} to a command, or to all: trimaran contexts use ${name}`)
+  else
+    printLine(
+      `Pass --context ${name} to a command, or make it the default: trimaran contexts use ${name}`,
+    )
 }
 
 export async function alter(name: string, options: ContextOptions): Promise<void> {
   const { bootstrapServer, commandConfig, commandProperty = [] } = options
   const hasProperties = commandConfig !== undefined || commandProperty.length > 0
   if (bootstrapServer === undefined && !hasProperties)
-    throw new UsageError('Say what changes: --bootstrap-server, --command-config or -X.')
+    throw new UsageError('Nothing to change. Specify --bootstrap-server, --command-config or -X.')
   const file = readContexts()
   const before = requireContext(file, name)
   const { clientProperties: _, ...others } = before
@@ -52,7 +57,10 @@ export async function alter(name: string, options: ContextOptions): Promise<void
   printLine(printable(`Altered context ${name}: ${textOf(before)} → ${textOf(after)}`))
 }
 
-/** The properties are copied, so their file may go. The key stores that they name must stay. */
+/**
+ * Copies the properties, so their file can be deleted afterwards. Keystores are only referenced by
+ * path.
+ */
 async function contextOf(options: ContextOptions, before?: Context): Promise<Context> {
   const typed = typedProperties(options)
   const kept = options.commandConfig === undefined ? (before?.clientProperties ?? {}) : {}
@@ -80,14 +88,14 @@ function securityText({ clientProperties = {} }: Context): string {
 
 export function use(name: string | undefined, { none }: { readonly none?: boolean }): void {
   if ((name === undefined) !== (none === true))
-    throw new UsageError('Name a context, or say --none.')
+    throw new UsageError('Specify either a context or --none.')
   const file = readContexts()
   const asked =
     name === undefined
-      ? 'the cluster that runs in their directory'
+      ? 'the cluster in the working directory'
       : `${name} (${requireContext(file, name).bootstrapServer})`
   write({ ...file, current: name ?? null })
-  printLine(printable(`Commands now ask ${asked}.`))
+  printLine(printable(`Commands now connect to ${asked}.`))
   printOverruling()
 }
 
@@ -96,7 +104,7 @@ function printOverruling(): void {
     each => process.env[each],
   )
   if (variable !== undefined)
-    printWarning(`${variable} is set in this shell, and counts before the current context.`)
+    printWarning(`${variable} is set in this shell and takes precedence over the current context.`)
 }
 
 export function list({ json }: { readonly json?: boolean }): void {
@@ -111,7 +119,9 @@ export function list({ json }: { readonly json?: boolean }): void {
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   if (json === true) return printJson(all)
   if (all.length === 0)
-    return printLine('There is no context. Make one: trimaran contexts create NAME -b HOST:PORT')
+    return printLine(
+      'No contexts are defined. Create one with: trimaran contexts create NAME -b HOST:PORT',
+    )
   const head = ['', 'CONTEXT', 'BROKERS', ...(all.some(each => each.security) ? ['SECURITY'] : [])]
   const rows = all.map(({ isCurrent, name, bootstrapServer, security = 'PLAINTEXT' }) =>
     [isCurrent ? '*' : ' ', name, bootstrapServer, security].slice(0, head.length),
@@ -127,10 +137,13 @@ export function remove(name: string): void {
   const wasCurrent = file.current === name
   write({ ...file, contexts, ...(wasCurrent && { current: null }) })
   printLine(printable(`Deleted context ${name} (${bootstrapServer}).`))
-  if (wasCurrent) printLine('Commands now ask the cluster that runs in their directory.')
+  if (wasCurrent) printLine('Commands now connect to the cluster in the working directory.')
 }
 
-/** Replaces the file as a whole, or the one that it links to. Only its owner may read how to reach the clusters. */
+/**
+ * Replaces the file atomically, following a symlink. Only the owner can read it, since it may
+ * contain credentials.
+ */
 function write(file: ContextFile): void {
   const named = contextFilePath()
   try {

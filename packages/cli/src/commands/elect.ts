@@ -23,7 +23,7 @@ const explainedMax = 20
 
 export async function elect(options: ElectOptions): Promise<void> {
   if (options.partition !== undefined && options.topic === undefined)
-    throw new UsageError('--partition needs --topic.')
+    throw new UsageError('--partition requires --topic.')
   await withClient(options, async client => {
     const { topic, partition } = options
     const partitionsOf = async (name: string) =>
@@ -32,7 +32,7 @@ export async function elect(options: ElectOptions): Promise<void> {
         : [{ topic: name, partition }]
     const partitions = topic === undefined ? null : await partitionsOf(topic)
     if (options.type === 'unclean' && !(await mayLose(client, options))) {
-      throw new CliError('Nothing was elected.')
+      throw new CliError('No leader was elected.')
     }
     const response = await electLeaders(client, options.type === 'unclean', partitions)
     requireSuccess(response)
@@ -47,7 +47,10 @@ export async function elect(options: ElectOptions): Promise<void> {
   })
 }
 
-/** Says what each partition keeps and loses. It then asks a user at a terminal, unless `--yes` has answered. */
+/**
+ * Prints what each partition would keep and lose, and asks for confirmation in a terminal unless
+ * `--yes` is set.
+ */
 async function mayLose(client: ClusterClient, options: ElectOptions): Promise<boolean> {
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
   const found = await Promise.all([
@@ -61,11 +64,13 @@ async function mayLose(client: ClusterClient, options: ElectOptions): Promise<bo
   const lines = reports
     .slice(0, explainedMax)
     .flatMap(({ why, choice }) =>
-      choice === null ? [why] : [why, `  ${choice.means.replace(/^To go on/, 'It goes on')}.`],
+      choice === null ? [why] : [why, `  ${choice.means.replace(/^To /, 'This command will ')}.`],
     )
   if (reports.length > explainedMax)
-    lines.push(`The same goes for ${reports.length - explainedMax} more.`)
+    lines.push(`The same applies to ${reports.length - explainedMax} more.`)
   process.stderr.write(`${lines.join('\n')}\n`)
   if (options.yes === true || process.stdin.isTTY !== true) return true
-  return confirmed('This elects a leader for each of them, and what only the others have is lost.')
+  return confirmed(
+    'This elects a leader for each partition. Records stored only on the other replicas will be lost.',
+  )
 }

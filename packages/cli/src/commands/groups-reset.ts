@@ -27,9 +27,9 @@ export interface ResetOptions extends ClientVerbOptions {
 
 export async function reset(groupId: string, options: ResetOptions): Promise<void> {
   if ((options.topic === undefined) === (options.allTopics !== true))
-    throw new UsageError('Name a --topic, or say --all-topics.')
+    throw new UsageError('Specify either --topic or --all-topics.')
   if (options.partition !== undefined && options.topic === undefined)
-    throw new UsageError('--partition needs --topic.')
+    throw new UsageError('--partition requires --topic.')
   const target = targetOf(options)
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
@@ -51,7 +51,7 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
     const problem =
       memberCount === 0
         ? null
-        : `"${printable(groupId)}" has ${count(memberCount, 'member')}; offsets are set only while it has none. Stop its consumers first.`
+        : `Group "${printable(groupId)}" has ${count(memberCount, 'member')}. Offsets can only be reset while the group is empty. Stop its consumers first.`
     if (options.execute === true) {
       if (problem !== null) throw new CliError(problem)
       await executeReset(client, groupId, offsets, type)
@@ -64,9 +64,9 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
 
 function warnOfOthers(wanted: number, offsets: readonly NewOffset[]): void {
   for (const { topic, partition, offset } of offsets.filter(each => each.offset !== wanted)) {
-    const where = offset < wanted ? 'ends' : 'begins'
+    const where = offset < wanted ? 'ends' : 'starts'
     process.stderr.write(
-      `${topic}-${partition} ${where} at ${offset}, so it gets that offset and not ${wanted}.\n`,
+      `${topic}-${partition} ${where} at ${offset}, so that offset is used instead of ${wanted}.\n`,
     )
   }
 }
@@ -94,13 +94,13 @@ function printResult(groupId: string, offsets: readonly NewOffset[], options: Re
       ]),
     ),
   )
-  if (!executed) printLine('Nothing was changed; add --execute to do it.')
+  if (!executed) printLine('Nothing was changed. Add --execute to apply these offsets.')
 }
 
 function targetOf({ to, by }: ResetOptions): ResetTarget {
   const target = by === undefined ? resetTargetOf(to) : ({ kind: 'shift', by } as const)
   if (target !== null) return target
   throw new UsageError(
-    `--to is earliest, latest, an offset, or a time as in 2026-12-01T10:00, not "${to}".`,
+    `--to must be earliest, latest, an offset, or a time such as 2026-12-01T10:00, not "${to}".`,
   )
 }

@@ -13,11 +13,14 @@ import { totalLag, type Lag } from '@trimaran/common'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { reportOutcomes } from './outcomes.ts'
 
-/** Returns `120`, `≤50` where the group has committed nothing, and `?` where a partition has no leader. */
+/**
+ * Formats lag as `120`, as `≤50` if the group has no committed offset, or as `?` if a partition has
+ * no leader.
+ */
 const lagText = ({ lag = null, lagMax = null }: Partial<Lag>): string | number =>
   lag ?? (lagMax === null ? '?' : `≤${lagMax}`)
 
-/** `lag` also shows how far each group is behind, at the cost of a few requests per group. */
+/** `--lag` is optional because it costs a few requests per group. */
 export async function list(options: ClientVerbOptions & { readonly lag?: boolean }): Promise<void> {
   await withClient(options, async client => {
     const groups = []
@@ -80,7 +83,10 @@ interface Rebalance {
   readonly sentence: string
 }
 
-/** Returns null if the journal of the group's coordinator has none, as on another Kafka. */
+/**
+ * Returns null if the coordinator's journal has no rebalance event, or if the broker is not
+ * Trimaran.
+ */
 async function lastRebalanceOf(
   client: ClusterClient,
   { groupId, coordinator }: DescribedGroup,
@@ -144,7 +150,7 @@ function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): 
   if (rows.some(({ offset }) => offset === null))
     printLine(
       dim(
-        `≤: nothing was ${isShare ? 'acknowledged' : 'committed'} there yet; every record that is there may wait.`,
+        `≤: nothing has been ${isShare ? 'acknowledged' : 'committed'} for this partition yet, so every record may be unread.`,
       ),
     )
   const { lagMax, unread } = totalLag(rows.filter(({ end }) => end !== null))
@@ -159,13 +165,13 @@ function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): 
       ),
     )
   if (rows.some(({ end }) => end === null))
-    printLine(dim('?: the partition has no leader; trimaran topics describe says why.'))
+    printLine(dim('?: the partition has no leader. For the reason, run trimaran topics describe.'))
 }
 
 function memberTable({ type, members }: DescribedGroup): string {
   const hasSteps = type === 'consumer'
   return table(
-    ['MEMBER', 'CLIENT', 'EPOCH', ...(hasSteps ? ['OWNS', 'GIVES UP', 'WAITS FOR'] : ['READS'])],
+    ['MEMBER', 'CLIENT', 'EPOCH', ...(hasSteps ? ['OWNS', 'REVOKING', 'PENDING'] : ['READS'])],
     members.map(member => {
       const { givesUp, waitsFor } = stepsOf(member)
       const lists = hasSteps ? [member.assignment, givesUp, waitsFor] : [member.assignment]
@@ -179,7 +185,7 @@ function memberTable({ type, members }: DescribedGroup): string {
   )
 }
 
-/** This much of an id tells members apart; a whole one takes half a line. */
+/** Long enough to distinguish members. A full id would take half a line. */
 const memberIdLengthMax = 20
 
 function memberText(member: DescribedMember | null): string {

@@ -1,4 +1,7 @@
-/** Formats the verdict for the first lines of `cluster status`. It decides nothing. */
+/**
+ * Formats the health summary at the top of `cluster status`. The health rules are evaluated
+ * elsewhere.
+ */
 import type { ViewWithHealth } from '@trimaran/local-cluster/processes/cluster-view'
 import { quorumFault } from '@trimaran/local-cluster/processes/quorum-view'
 import type { TopicPartitions } from '@trimaran/common'
@@ -54,7 +57,7 @@ function headingsOf(
     quarantined: (_, sentence) => [
       // The Kafka protocol does not describe the folders.
       ...(losses.length > 0 ? losses : [sentence]),
-      ...restoreCommands.map(each => `  To take them back: ${each}`),
+      ...restoreCommands.map(each => `  To restore them: ${each}`),
     ],
     fragile: topics =>
       topics.length === 0 ? [] : [`${count(partitionCount(topics), 'partition')} under-replicated`],

@@ -18,10 +18,10 @@ interface LabOptions {
 export async function runLab({ port, consolePort, rate }: LabOptions): Promise<void> {
   if (rate > recordsPerSecondMax)
     throw new UsageError(
-      `--rate may be ${recordsPerSecondMax} at most. For more load use: trimaran perf`,
+      `--rate must be at most ${recordsPerSecondMax}. For higher load, use trimaran perf.`,
     )
   const stop = stopSignal()
-  // A closed terminal must not leave three nodes behind: the exit kills them.
+  // Exit explicitly when the terminal closes, so that the exit handler kills the nodes.
   process.once('SIGHUP', () => process.exit(129))
   const cluster = await TemporaryCluster.prepare({
     purpose: 'lab',
@@ -53,13 +53,15 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
     await lab.open()
     printLine(`${bold('Lab')}      ${page.link()}`)
     printLine(`${bold('Clients')}  ${cluster.bootstrapServers}`)
-    printLine(dim('The link logs one browser in. Enter prints another, and Ctrl-C ends the lab.'))
+    printLine(
+      dim('The link can be used once. Press Enter for a new link, or Ctrl-C to stop the lab.'),
+    )
     const lines = createInterface({ input: process.stdin }).on('line', () => printLine(page.link()))
     closers.push(() => lines.close())
     await stop.orDone(new Promise(() => {}))
     const { acknowledged, lost, duplicated } = lab.state.tally
     printLine(
-      `${count(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} stored twice.`,
+      `${count(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} duplicated.`,
     )
   } finally {
     for (const close of closers.reverse()) await close()

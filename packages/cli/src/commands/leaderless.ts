@@ -19,10 +19,13 @@ import { describePartitions } from '@trimaran/admin/partitions'
 
 type ElectionBlocker = NonNullable<KnownCopy['electionBlocker']>
 
-/** The explanation is an extra: it must not hold up the table for long. */
+/** The explanation is optional, so it must not delay the table for long. */
 const timeoutMs = 3000
 
-/** Explains why partitions have no leader. The sentences are shorter if a cluster answers only Metadata requests. */
+/**
+ * Explains why partitions have no leader, in less detail if the cluster supports only Metadata
+ * requests.
+ */
 export async function leaderlessOf(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
@@ -30,7 +33,7 @@ export async function leaderlessOf(
 ): Promise<LeaderlessReport[]> {
   const leaderless = topics.flatMap(({ name, partitions }) =>
     partitions
-      // This error means that there is a leader, which lacks the listener that this client uses.
+      // LISTENER_NOT_FOUND means that a leader exists but does not have this client's listener.
       .filter(each => each.leaderId < 0 && each.errorCode !== errorCodes.LISTENER_NOT_FOUND)
       .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
       .map(each => ({
@@ -62,7 +65,10 @@ export async function leaderlessOf(
   })
 }
 
-/** Finds the partitions whose leader is alone in sync and has a damaged log. It tells that as a lag of its own. */
+/**
+ * Finds partitions whose leader is the only in-sync replica and has a corrupt log. Such a leader
+ * reports the missing records as its own offset lag in DescribeLogDirs.
+ */
 export async function damagedLeadersOf(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
@@ -86,7 +92,7 @@ export async function damagedLeadersOf(
   return reports.flat()
 }
 
-/** Returns null if the broker cannot be reached, or does not serve the request. */
+/** Returns null if the broker is unreachable or does not support the request. */
 async function orNothing<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask()

@@ -1,4 +1,4 @@
-/** What `rebalance` and `cluster remove` show of a plan and of its progress. */
+/** Formats the reassignment plan and progress for `rebalance` and `cluster remove`. */
 import type { ClusterClient } from '@trimaran/client'
 import type { Layout } from '@trimaran/admin/balance/layout'
 import { carryOut, type MoveProgress } from '@trimaran/admin/balance/mover'
@@ -23,7 +23,7 @@ const logEveryMs = 10_000
 const stalledMs = 60_000
 const signals = { SIGINT: 130, SIGTERM: 143 } as const
 
-/** Describes a plan. As JSON it is a file for `reassign --file`, too. */
+/** Summarizes a plan. The JSON form is also valid input for `reassign --file`. */
 export function reportOf({ brokers, partitions }: Layout, moves: readonly PlannedMove[]) {
   const none = (): Share => ({ replicas: 0, leaders: 0, bytes: 0 })
   const shares = new Map(brokers.map(({ id }) => [id, { before: none(), after: none() }]))
@@ -58,19 +58,22 @@ export function planText(report: ReturnType<typeof reportOf>, options: ThrottleO
     const note = isCordoned ? 'cordoned' : isUp ? '' : 'down'
     return [id, rack ?? '-', change('replicas'), change('leaders'), change('bytes', sizeText), note]
   })
-  const shares = table(['NODE', 'RACK', 'REPLICAS', 'LEADS', 'SIZE', ''], rows)
+  const shares = table(['NODE', 'RACK', 'REPLICAS', 'LEADERS', 'SIZE', ''], rows)
   const moves = report.partitions
   if (moves.length === 0) return shares
   const copies = moves.reduce((sum, move) => sum + addedBy(move).length, 0)
-  const rate = options.unthrottled ? '' : `, at up to ${sizeText(options.throttle)}/s a node`
+  const rate = options.unthrottled ? '' : `, at up to ${sizeText(options.throttle)}/s per node`
   const copying =
     copies === 0
       ? 'nothing to copy'
       : `${count(copies, 'replica')} with ${sizeText(report.bytesToCopy)} to copy${rate}`
-  return `${shares}\n\n${count(moves.length, 'partition')} to change: ${copying}.`
+  return `${shares}\n\n${count(moves.length, 'partition')} to reassign: ${copying}.`
 }
 
-/** Moves the partitions, with one line that changes in a terminal, and a line every ten seconds in a log. */
+/**
+ * Runs the reassignments. Progress is one updating line in a terminal, and otherwise a line every
+ * ten seconds.
+ */
 export async function moveShowingProgress(
   client: ClusterClient,
   moves: readonly PlannedMove[],
@@ -101,12 +104,12 @@ export async function moveShowingProgress(
 
 function leave(signal: keyof typeof signals): void {
   printNotice(
-    '\nThe moves that have begun go on, with their throttle. Give the same command again to finish, or with --cancel to call it off.',
+    '\nReassignments in progress continue, with their throttle. Rerun the command to finish, or add --cancel to cancel them.',
   )
   process.exit(signals[signal])
 }
 
-/** Returns a function that puts each progress into words. It remembers the earlier ones, for the time that is left. */
+/** Returns a progress formatter that tracks earlier updates to estimate the remaining time. */
 export function progressTexts(startMs: number): (progress: MoveProgress, nowMs: number) => string {
   let firstLeft: number | undefined
   let best = { left: Infinity, doneCount: 0, atMs: startMs }

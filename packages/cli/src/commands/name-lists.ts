@@ -1,7 +1,7 @@
 import { printable } from '@trimaran/common/printable'
 import { count } from '@trimaran/common/tool'
 
-/** Lists of names are cut after so many. `--json` has all. */
+/** Longer lists are truncated. `--json` prints all names. */
 const namesMax = 10
 
 export const named = (names: readonly (string | number)[]): string =>

@@ -10,20 +10,26 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionOutcome } from '@trimaran/admin/partitions'
 import { damagedLeadersOf } from './leaderless.ts'
 
-/** A leader with a damaged log first reads all of it, at some hundred megabytes a second. */
+/** A leader with a corrupt log first scans all of it, at a few hundred megabytes per second. */
 const waitMsMax = 60_000
 const pauseMs = 100
-/** A new leader withholds its latest offset while too few replicas are in sync. */
+/**
+ * Probe the earliest offset, because a new leader withholds the latest while too few replicas are
+ * in sync.
+ */
 const earliest = -2
 
-/** Waits until the elected leaders serve. An election whose partition stays dead becomes a failure. */
+/**
+ * Waits until the elected leaders serve requests. An election is reported as failed if its
+ * partition stays unavailable.
+ */
 export async function onceServing<T extends PartitionOutcome>(
   client: ClusterClient,
   outcomes: readonly T[],
   waitMs = waitMsMax,
 ): Promise<T[]> {
   let waiting = outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE)
-  // Controllers tell nothing of topics.
+  // Controllers do not serve topic metadata.
   if ((await client.anyBroker()).versionOf(apis.metadata) === null) return [...outcomes]
   for (const deadlineMs = Date.now() + waitMs; waiting.length > 0; await sleep(pauseMs)) {
     const serving = await servingOf(client, waiting)
@@ -33,13 +39,13 @@ export async function onceServing<T extends PartitionOutcome>(
     if (waiting.length === 0 || Date.now() >= deadlineMs) break
   }
   const dead = new Set(waiting)
-  const errorMessage = `A leader was elected, but serves no records after ${waitMs / 1000} s. It may still be reading a damaged log: its own log says more, and \`trimaran topics describe\` when it is done.`
+  const errorMessage = `A leader was elected but is not serving records after ${waitMs / 1000} s. It may still be scanning a corrupt log. Check the node's log, then run \`trimaran topics describe\`.`
   return outcomes.map(each =>
     dead.has(each) ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage } : each,
   )
 }
 
-/** Returns the names of the partitions whose leader answers, and knows of no damage. */
+/** Returns the partitions whose leader responds and reports no corruption. */
 async function servingOf(
   client: ClusterClient,
   partitions: readonly PartitionOutcome[],

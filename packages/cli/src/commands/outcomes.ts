@@ -6,8 +6,8 @@ import { printJson, printLine, printNotice, red } from '@trimaran/terminal/outpu
 import type { ResponseStatus } from '@trimaran/admin/client'
 
 /**
- * Reports the outcome of each item; the error `tolerated` counts as success. The exit code tells whether some or all
- * items have failed.
+ * Prints the result of each item, treating the error `tolerated` as success. The exit code
+ * distinguishes partial from complete failure.
  */
 export function reportOutcomes(
   json: boolean | undefined,
@@ -24,7 +24,7 @@ export function reportOutcomes(
     for (const [at, { name, ok, error }] of outcomes.entries()) {
       if (items[at]?.errorCode === tolerated)
         printLine(
-          `${printable(name)} ${tolerated === errorCodes.TOPIC_ALREADY_EXISTS ? 'exists already' : 'does not exist'}; nothing was changed.`,
+          `${printable(name)} ${tolerated === errorCodes.TOPIC_ALREADY_EXISTS ? 'already exists' : 'does not exist'}; nothing was changed.`,
         )
       else if (ok) printLine(`${done} ${printable(name)}.`)
       else printNotice(`${red('error:')} ${printable(`${name}: ${error}`)}`)

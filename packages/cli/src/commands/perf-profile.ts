@@ -6,23 +6,28 @@ import { parseBootstrap } from '@trimaran/client'
 import { readState, type LocalNode } from '@trimaran/local-cluster/processes/state'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
-/** `fetch` and an `import` of node:http load modules that take more time than the rest of a command. */
+/**
+ * `fetch` and an `import` of node:http load extra modules, which would dominate the command's
+ * startup time.
+ */
 const { get } = process.getBuiltinModule('node:http')
-/** Nodes refuse to profile themselves for longer. */
+/** Nodes reject longer profiles. */
 const profileSecondsMax = 120
-/** The length of a profile if the load ends after a number of records: how long that takes is not known beforehand. */
+/**
+ * The profile duration for a load limited by record count, whose duration is not known in advance.
+ */
 const profileSecondsOpen = 10
 
 export interface ProfileOptions {
   readonly bootstrapServer: string
-  /** The directory for the profiles; without it none are taken. */
+  /** The output directory for CPU profiles. Profiling is disabled if unset. */
   readonly profile?: string
   readonly dir: string
   readonly duration?: number
   readonly warmUp?: number
 }
 
-/** Runs a load while every node of the local cluster profiles itself; both must succeed. */
+/** Runs a load while profiling every node of the local cluster. Fails if either fails. */
 export async function withProfiles<T>(options: ProfileOptions, load: () => Promise<T>): Promise<T> {
   const { profile } = options
   if (profile === undefined) return load()
@@ -35,7 +40,8 @@ export async function withProfiles<T>(options: ProfileOptions, load: () => Promi
       profileNode(node, seconds, (options.warmUp ?? 0) * 1000, profile, ended.signal),
     ),
   )
-  // If the load fails, its own error is reported. This prevents an unhandled rejection of the profiles.
+  // If the load fails, its own error is reported. This prevents an unhandled rejection of the
+  // profiles.
   profiles.catch(() => {})
   try {
     const report = await load()
@@ -58,9 +64,12 @@ function profiledNodes({ bootstrapServer, dir }: ProfileOptions): readonly Local
       state?.nodes.some(node => node.port === port) === true,
   )
   if (state === null || !isLocal) {
-    const what = state === null ? 'there is none' : `the one there is not at ${bootstrapServer}`
+    const what =
+      state === null
+        ? 'does not contain one'
+        : `contains a cluster that is not at ${bootstrapServer}`
     throw new UsageError(
-      `Profiles are taken of a cluster started by \`trimaran cluster up\`, and in ${resolve(dir)} ${what}. Name its directory with --dir and its nodes with --bootstrap-server.`,
+      `Profiling requires a cluster started by \`trimaran cluster up\`, but ${resolve(dir)} ${what}. Specify its directory with --dir and its nodes with --bootstrap-server.`,
     )
   }
   return state.nodes

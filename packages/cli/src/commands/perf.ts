@@ -30,7 +30,7 @@ interface PerfProduceOptions extends CommonOptions {
 const defaultRecordSizeBytes = 1024
 const endToEndSeconds = 10
 
-/** Runs a load that Ctrl-C ends early, with what it has measured so far. */
+/** Runs a load that Ctrl-C stops early, returning the partial results. */
 async function untilInterrupted<T>(run: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController()
   const abort = (): void => controller.abort()
@@ -50,7 +50,7 @@ const rates = (moved: {
 }): string =>
   `${moved.recordsPerSecond.toFixed(1)} records/sec (${moved.megabytesPerSecond.toFixed(2)} MB/sec)`
 
-/** The format is that of kafka-producer-perf-test, so that programs that read its output can read this. */
+/** Uses the format of kafka-producer-perf-test, so that existing parsers work. */
 const liveLine =
   (verb: string) =>
   ({ records, averageMs, maxMs, ...progress }: Progress): void =>
@@ -70,9 +70,9 @@ const percentiles = (latency: LatencySummary): string =>
 
 function printTroubles({ errors, aborted, throttledMs }: LoadReport): void {
   const named = Object.entries(errors).map(([name, times]) => `${name} × ${times}`)
-  if (named.length > 0) printLine(`Tried again after: ${named.join(', ')}.`)
-  if (throttledMs > 0) printLine(`Quotas asked for pauses of ${throttledMs} ms in all.`)
-  if (aborted) printLine('Interrupted: this is what was measured until then.')
+  if (named.length > 0) printLine(`Retried errors: ${named.join(', ')}.`)
+  if (throttledMs > 0) printLine(`Throttled by quotas for ${throttledMs} ms in total.`)
+  if (aborted) printLine('Interrupted: these results are partial.')
 }
 
 const milliseconds = (seconds: number | undefined): { durationMs?: number } =>
@@ -81,9 +81,9 @@ const milliseconds = (seconds: number | undefined): { durationMs?: number } =>
 export async function perfProduce(topic: string, options: PerfProduceOptions): Promise<void> {
   const { numRecords, payloadFile, duration } = options
   if (payloadFile !== undefined && options.recordSize !== undefined)
-    throw new UsageError('--record-size and --payload-file exclude each other.')
+    throw new UsageError('Specify only one of --record-size and --payload-file.')
   if (numRecords === undefined && duration === undefined)
-    throw new UsageError('Say when it ends: --num-records or --duration.')
+    throw new UsageError('Specify --num-records or --duration.')
   const load = {
     bootstrapServers: options.bootstrapServer,
     security: options.security,
@@ -128,7 +128,7 @@ export async function perfConsume(
   const hasEnd = messages !== undefined || duration !== undefined
   if (!hasEnd && !fromBeginning) {
     throw new UsageError(
-      'Say when it ends: --messages, --duration, or --from-beginning to read what is there.',
+      'Specify --messages, --duration, or --from-beginning to read all existing records.',
     )
   }
   const report = await untilInterrupted(signal =>

@@ -14,16 +14,19 @@ import { inputReader, type InputOptions, type InputRecord } from '../records/inp
 import { chosenPartitions } from './chosen-partitions.ts'
 
 interface ProduceOptions extends ClientVerbOptions, InputOptions {
-  /** `--no-create` makes it false. */
+  /** False with `--no-create`. */
   readonly create?: boolean
   readonly acks: '0' | '1' | 'all'
   readonly compression: Compression
 }
 
-/** A line waits at most this long for others in its batch. */
+/** How long a record waits for its batch to fill. */
 const lingerMs = 5
 
-/** Produces one record per line of standard input. The exit code is 4 if some lines were not acknowledged. */
+/**
+ * Produces one record per line of standard input. The exit code is 4 if some lines were not
+ * acknowledged.
+ */
 export async function produce(topic: string, options: ProduceOptions): Promise<void> {
   const read = inputReader(options)
   await withClient(options, async client => {
@@ -71,7 +74,10 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
   })
 }
 
-/** Brokers create a topic that a producer asks for, and a misspelt name would go unnoticed. */
+/**
+ * Warns if the broker auto-creates the topic, because a misspelled name would otherwise go
+ * unnoticed.
+ */
 async function topicToWrite(
   client: ClusterClient,
   name: string,
@@ -83,7 +89,7 @@ async function topicToWrite(
   const topic = await client.topic(name, true)
   if (known?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     printWarning(
-      `There was no topic "${name}", so the cluster has created it, with ${count(topic.partitions.length, 'partition')}. --no-create prevents that.`,
+      `Topic "${name}" did not exist and was auto-created with ${count(topic.partitions.length, 'partition')}. Use --no-create to prevent this.`,
     )
   }
   return topic
@@ -94,8 +100,8 @@ function delayText(topic: string, { partition, error, leader, ...copies }: Delay
   const why =
     leader < 0
       ? 'it has no leader'
-      : `${error}; in sync: ${copies.inSync.join(', ')}${missing.length === 0 ? '' : `, not ${missing.join(', ')}`}`
-  return `${topic}-${partition} takes no records yet (${why}). Retrying…`
+      : `${error}; in sync: ${copies.inSync.join(', ')}${missing.length === 0 ? '' : `; out of sync: ${missing.join(', ')}`}`
+  return `${topic}-${partition} is not accepting records (${why}). Retrying…`
 }
 
 async function send(

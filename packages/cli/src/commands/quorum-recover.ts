@@ -39,10 +39,12 @@ interface RecoverOptions extends ClusterVerbOptions, PropertyOptions {
   readonly yes?: boolean
 }
 
-/** A voter with a leader answers within milliseconds. One without lets the request wait. */
+/**
+ * A voter that has a leader responds within milliseconds. One without a leader holds the request.
+ */
 const probeTimeoutMs = 2000
 
-/** Founds the quorum anew from what one node has. */
+/** Recovers from quorum loss by bootstrapping a new quorum from one node's metadata. */
 export async function recover(
   directory: string | undefined,
   options: RecoverOptions,
@@ -50,7 +52,9 @@ export async function recover(
   const isOneNode =
     directory !== undefined || options.config !== undefined || options.override.length > 0
   if (isOneNode && options.id !== undefined) {
-    throw new UsageError('--id chooses a node of a local cluster. A data directory has its own id.')
+    throw new UsageError(
+      '--id selects a node of a local cluster and cannot be combined with a directory, --config or --override.',
+    )
   }
   const local = isOneNode ? null : await localCluster(options)
   const planAnew = (): Promise<RecoveryPlan> =>
@@ -64,12 +68,12 @@ export async function recover(
     if (options.json === true) printJson({ ...jsonOf(plan), isDone: false })
     return
   }
-  const question = `This founds the quorum anew on node ${nodeId}.`
+  const question = `This creates a new quorum with node ${nodeId} as its only voter.`
   if (options.yes !== true && !(await confirmed(question)))
     throw new CliError('Nothing was changed.')
   if (local !== null) {
     await stopNodes(local.directory, [nodeId])
-    // The node may have fetched more since it was read.
+    // The node may have fetched more metadata since the plan was made.
     plan = await bestOf(local, { ...options, id: nodeId })
   }
   let runs = local !== null
@@ -78,14 +82,18 @@ export async function recover(
     runs = true
     return recoverRunning(plan, options.from)
   })
-  if (former !== null) say(`Its former metadata log is in ${former}.`)
+  if (former !== null) say(`Its previous metadata log is kept in ${former}.`)
   await local?.restart(nodeId)
-  const next = runs ? `Node ${nodeId} leads it.` : `Start node ${nodeId} with the role controller.`
-  say(`${bold('The quorum is founded anew.')} ${next} The other nodes follow it by themselves.`)
+  const next = runs
+    ? `Node ${nodeId} is the leader.`
+    : `Start node ${nodeId} with the controller role.`
+  say(`${bold('The quorum is recovered.')} ${next} The other nodes rejoin automatically.`)
   if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: former })
 }
 
-/** Has the node do the work itself, and returns where its former log is. */
+/**
+ * Asks the running node to perform the recovery, and returns the path of its previous metadata log.
+ */
 async function recoverRunning(
   { place, identity: { nodeId } }: RecoveryPlan,
   from: string | undefined,
@@ -93,11 +101,11 @@ async function recoverRunning(
   const outcome = await askForRecovery(place.metadataDirectory, from && resolve(from))
   if (outcome === null) {
     throw new CliError(
-      `Node ${nodeId} runs. Stop it first; nothing was changed. A node recovers while it runs only if it knows no leader of the quorum.`,
+      `Node ${nodeId} is running. Stop it first; nothing was changed. A running node can only be recovered while it has no quorum leader.`,
     )
   }
   if ('failure' in outcome)
-    throw new CliError(`Node ${nodeId} has not recovered: ${outcome.failure}`)
+    throw new CliError(`Recovery failed on node ${nodeId}: ${outcome.failure}`)
   return outcome.formerLog
 }
 
@@ -105,14 +113,15 @@ const localCluster = ({ dir }: RecoverOptions): Promise<LocalNodes> =>
   requireLocalNodes(
     dir,
     compose =>
-      `Stop the survivor, such as trimaran-1, and run: ${compose} run --rm trimaran-1 trimaran quorum recover /var/lib/trimaran`,
+      `Stop the surviving node, such as trimaran-1, and run: ${compose} run --rm trimaran-1 trimaran quorum recover /var/lib/trimaran`,
   )
 
 function planOfNode(directory: string | undefined, options: RecoverOptions): Promise<RecoveryPlan> {
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const config = loadConfig({
     ...(options.config !== undefined && { file: readConfigFile(options.config) }),
-    // A directory is enough by itself, and the variables of a container may need its entry point.
+    // Ignore the environment if a directory is given: a container's variables may only be valid
+    // after its entry point has processed them.
     ...(directory === undefined && { environment: process.env }),
     overrides: { ...overrides, ...(directory !== undefined && { 'log.dirs': directory }) },
   })
@@ -127,7 +136,7 @@ async function bestOf(local: LocalNodes, options: RecoverOptions): Promise<Recov
     try {
       plans.push(await planRecovery(loadConfig({ file }), options.from))
     } catch (error) {
-      // A node whose disk is lost has no directory.
+      // A node that lost its disk has no data directory.
       const isLost = error instanceof ClusterError && error.code === 'WRONG_DIRECTORY'
       if (!isLost || options.id !== undefined || options.from !== undefined) throw error
     }
@@ -138,16 +147,19 @@ async function bestOf(local: LocalNodes, options: RecoverOptions): Promise<Recov
   throw new CliError(`${which} of the cluster in ${local.directory} has data to recover from.`)
 }
 
-/** Nodes follow a recovery, or stand aside for it. So it would end a quorum that works. */
+/**
+ * Other nodes abandon their quorum in favor of a recovered one, so recovery would destroy a working
+ * quorum.
+ */
 async function requireNoLeader(voters: readonly Voter[], options: PropertyOptions): Promise<void> {
   const security = await securityFor(null, options)
   const leaders = await Promise.all(voters.map(voter => leaderKnownTo(voter, security)))
   const at = leaders.findIndex(leaderId => leaderId !== null)
   if (at < 0) return
   throw new CliError(
-    `Nothing was changed, because node ${voters[at]?.nodeId} is in a quorum that has a leader, node ${leaders[at]}. ` +
-      'A node that has lost its data gets them from there when it starts empty. ' +
-      'To give up that quorum, and what only it knows, add --force.',
+    `Nothing was changed, because node ${voters[at]?.nodeId} is in a working quorum led by node ${leaders[at]}. ` +
+      'A node that lost its data replicates it from that quorum when started with an empty directory. ' +
+      'To abandon that quorum and lose the metadata that only it has, add --force.',
   )
 }
 
@@ -165,7 +177,7 @@ async function leaderKnownTo(
   })
   const unknown = (why: string): CliError =>
     new CliError(
-      `Nothing was changed, because node ${nodeId} runs and may be in a quorum that works. ${why} Give its client properties with --command-config, or add --force.`,
+      `Nothing was changed, because node ${nodeId} is running and may be in a working quorum. ${why} Pass client properties with --command-config, or add --force.`,
     )
   const response = await client
     .request(apis.describeQuorum, {
@@ -182,7 +194,10 @@ async function leaderKnownTo(
   return quorum?.errorCode === 0 && quorum.leaderId >= 0 ? quorum.leaderId : null
 }
 
-/** Partitions of which the metadata do not count on this node to have every record. */
+/**
+ * Returns the partitions for which this node is in neither the ISR nor the ELR, and so may be
+ * missing records.
+ */
 function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): string[] {
   return [...survivor.image.topicsByName.values()]
     .flatMap(({ name, partitions }) =>
@@ -215,7 +230,7 @@ function jsonOf(plan: RecoveryPlan) {
 
 const lockdownLines = [
   'Access: with an authorizer, only super.users have access afterwards, because revocations may be lost.',
-  '        initial.acls is not applied again, and of the initial users only those in super.users are.',
+  '        initial.acls is not reapplied, and initial users are recreated only if they are in super.users.',
   `        Review the users and ACLs, and then run: ${liftLockdownCommand}`,
 ]
 
@@ -226,20 +241,20 @@ function planText(plan: RecoveryPlan): string {
   const lines = [
     lastEpoch === 0
       ? bold(`Node ${nodeId} has no metadata log.`)
-      : `${bold(`Node ${nodeId} has the metadata up to offset ${endOffset}, epoch ${lastEpoch}.`)} The best survivor has the highest epoch, then the highest offset.`,
-    problem !== null && `The rest of its log is damaged: ${problem}.`,
+      : `${bold(`Node ${nodeId} has the metadata up to offset ${endOffset}, epoch ${lastEpoch}.`)} Recover from the node with the highest epoch, then the highest offset.`,
+    problem !== null && `The rest of its log is corrupt: ${problem}.`,
     `Keeps:  ${countedNames(topics, 'topic')}, ${countedNames(rest.users, 'user')}, ${count(rest.aclCount, 'ACL')}, and the records on every disk.`,
     rebuiltTopics.length > 0 &&
-      `        Only their folders tell of ${named(rebuiltTopics)}. They get this one replica and keep records for ever; set their settings again, and add last partitions that had no records.`,
-    `Loses:  topics, settings, users, ACLs, quotas, delegation tokens and moves of partitions that only other nodes know of${knownOffset > endOffset ? `, among them ${count(knownOffset - endOffset, 'entry', 'entries')} that this node once had` : ''}. Folders of such topics are set aside: trimaran strays list`,
+      `        Rebuilt from partition directories: ${named(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and add any trailing partitions that were empty.`,
+    `Loses:  topics, configs, users, ACLs, quotas, delegation tokens and reassignments known only to other nodes${knownOffset > endOffset ? `, including ${count(knownOffset - endOffset, 'entry', 'entries')} that this node previously had` : ''}. The data of lost topics is quarantined: trimaran strays list`,
     lastEpoch > 0 &&
       '        Deletions and password changes that this node has missed are undone. Check: trimaran users list, trimaran acls list',
     otherVoters.length > 0 &&
       '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Check within a week: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
     elsewhere.length > 0 &&
-      `Waits:  ${count(elsewhere.length, 'partition')} (${named(elsewhere)}) for other nodes, or for: trimaran elect --type unclean`,
-    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${named(otherVoters)} get their places back when they have caught up` : ''}.`,
+      `Waits:  ${count(elsewhere.length, 'partition')} (${named(elsewhere)}) until other nodes return, or until you run: trimaran elect --type unclean`,
+    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${named(otherVoters)} will rejoin after catching up` : ''}.`,
   ]
   return lines.filter(line => line !== false).join('\n')
 }

@@ -25,7 +25,9 @@ interface AddOptions extends VoterOptions {
 }
 
 const pollEveryMs = 100
-/** A running observer fetches twice a second, so one that is silent for this long is down. */
+/**
+ * A running observer fetches twice per second, so one that has not fetched for this long is down.
+ */
 const silentMsMax = 5_000
 
 export async function add(options: AddOptions): Promise<void> {
@@ -35,16 +37,16 @@ export async function add(options: AddOptions): Promise<void> {
       options.controller === undefined ? [observer.address] : parseBootstrap(options.controller)
     if (place === undefined || place === null) {
       throw new CliError(
-        `The quorum does not know where node ${options.id} is; say it with --controller host:port (the node's controller listener).`,
+        `The address of node ${options.id} is unknown. Specify its controller listener with --controller host:port.`,
       )
     }
     await addVoter(client, { ...observer, address: place }, options.timeout)
     const voters = [...quorum.voters.map(({ id }) => id), options.id].toSorted((a, b) => a - b)
-    printResult(options, observer.directoryId, voters, `Node ${options.id} is a voter now`)
+    printResult(options, observer.directoryId, voters, `Node ${options.id} is now a voter`)
   })
 }
 
-/** Waits until the node has caught up: one that has just been started needs a moment. */
+/** Waits for the observer to catch up, since it may have just started. */
 async function observerToAdd(
   client: ClusterClient,
   { id, directoryId, timeout }: AddOptions,
@@ -57,14 +59,14 @@ async function observerToAdd(
     const voter = quorum.voters.find(each => each.id === id)
     if (voter !== undefined) {
       throw new CliError(
-        `Node ${id} is a voter already (directory ${voter.directoryId}). Another directory of it can be added once this one is removed.`,
+        `Node ${id} is already a voter (directory ${voter.directoryId}). To add it with another directory, remove this voter first.`,
       )
     }
     const observer = quorum.observers.find(isMeant)
     const silentMs = observer === undefined ? 0 : silenceOf(observer, quorum)
     if (silentMs > silentMsMax) {
       throw new CliError(
-        `Node ${id} is down: the quorum last heard of it ${Math.round(silentMs / 1_000)} s ago. Start it first.`,
+        `Node ${id} is down: its last fetch was ${Math.round(silentMs / 1_000)} s ago. Start it first.`,
       )
     }
     if (observer !== undefined && observer.logEndOffset >= quorum.highWatermark) {
@@ -75,7 +77,10 @@ async function observerToAdd(
   }
 }
 
-/** The leader reports the current time as its own last fetch, so the silence is measured on its clock. */
+/**
+ * Returns the time since the member's last fetch, on the leader's clock. The leader reports the
+ * current time as its own last fetch.
+ */
 function silenceOf(member: QuorumMember, { voters }: Quorum): number {
   const nowMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))
   return member.lastFetchTimestampMs < 0 ? 0 : nowMs - member.lastFetchTimestampMs
@@ -84,12 +89,12 @@ function silenceOf(member: QuorumMember, { voters }: Quorum): number {
 function whyNot(quorum: Quorum, id: number, directoryId: string | undefined): string {
   const observer = quorum.observers.find(each => each.id === id)
   if (observer === undefined) {
-    return `Node ${id} does not fetch the metadata log. Start it with the role controller and controller.quorum.bootstrap.servers, and look into its log if it runs.`
+    return `Node ${id} is not fetching the metadata log. Start it with the controller role and controller.quorum.bootstrap.servers. If it is already running, check its log.`
   }
   if (directoryId !== undefined && observer.directoryId !== directoryId) {
-    return `Node ${id} runs with directory ${observer.directoryId}, not ${directoryId}.`
+    return `Node ${id} has directory id ${observer.directoryId}, not ${directoryId}.`
   }
-  return `Node ${id} has not caught up with the metadata log: it is at ${observer.logEndOffset}, the high watermark at ${quorum.highWatermark}.`
+  return `Node ${id} has not caught up with the metadata log: its log end offset is ${observer.logEndOffset}, and the high watermark is ${quorum.highWatermark}.`
 }
 
 export async function remove(options: VoterOptions): Promise<void> {
@@ -103,7 +108,7 @@ export async function remove(options: VoterOptions): Promise<void> {
     }
     await removeVoter(client, options.id, directoryId)
     const voters = quorum.voters.map(({ id }) => id).filter(id => id !== options.id)
-    printResult(options, directoryId, voters, `Node ${options.id} is no voter any more`)
+    printResult(options, directoryId, voters, `Node ${options.id} is no longer a voter`)
   })
 }
 
@@ -120,11 +125,11 @@ function printResult(
   }
 }
 
-/** An even number of voters survives no more losses than one voter less would. */
+/** An even number of voters tolerates no more failures than one voter fewer. */
 function toleranceText(voterCount: number): string {
   const losses = Math.floor((voterCount - 1) / 2)
-  const bears = `${count(voterCount, 'voter')} ${voterCount === 1 ? 'bears' : 'bear'} the loss of ${losses === 0 ? 'none' : losses}`
+  const bears = `${count(voterCount, 'voter')} can tolerate ${losses === 0 ? 'no failures' : count(losses, 'failure')}`
   return voterCount % 2 === 0
-    ? `${bears}; ${voterCount + 1} would bear ${losses + 1}.`
+    ? `${bears}; ${voterCount + 1} would tolerate ${losses + 1}.`
     : `${bears}.`
 }

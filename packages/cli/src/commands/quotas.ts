@@ -30,7 +30,7 @@ function entityOf({ user, clientId, ip }: EntityOptions): QuotaEntity {
 function namedEntity(options: EntityOptions): QuotaEntity {
   const entity = entityOf(options)
   if (Object.keys(entity).length > 0) return entity
-  throw new UsageError('Say whose quotas: --user, --client-id or --ip.')
+  throw new UsageError('Specify the quota entity with --user, --client-id or --ip.')
 }
 
 function print(all: readonly Quotas[], { json }: ClientVerbOptions): void {
@@ -42,7 +42,7 @@ function print(all: readonly Quotas[], { json }: ClientVerbOptions): void {
     return Object.entries(values).map(each => [...names, ...each])
   })
   const head = ['USER', 'CLIENT ID', 'IP', 'QUOTA', 'VALUE']
-  printLine(rows.length === 0 ? 'There is no such quota.' : table(head, rows))
+  printLine(rows.length === 0 ? 'No matching quotas.' : table(head, rows))
 }
 
 const quotasOf = (client: ClusterClient, entity: QuotaEntity): Promise<Quotas[]> =>
@@ -56,7 +56,7 @@ export async function list(options: EntityOptions): Promise<void> {
 function amountOf(key: string, text: string): number {
   const [, digits, prefix, binary] = /^(\d+(?:\.\d+)?)\s*(?:([kmg])(i)?b?)?$/i.exec(text) ?? []
   if (digits === undefined)
-    throw new UsageError(`${key} takes a number such as 50 or 10MiB, not "${text}".`)
+    throw new UsageError(`${key} must be a number such as 50 or 10MiB, not "${text}".`)
   if (prefix === undefined) return Number(digits)
   const exponent = 'kmg'.indexOf(prefix.toLowerCase()) + 1
   return Math.round(Number(digits) * (binary === undefined ? 1000 : 1024) ** exponent)
@@ -79,7 +79,7 @@ export async function remove(named: readonly string[], options: EntityOptions): 
     const present = (await quotasOf(client, entity)).flatMap(({ values }) => Object.keys(values))
     const missing = present.length === 0 ? 'such quota' : named.find(key => !present.includes(key))
     if (missing !== undefined)
-      throw new CliError(`There is no ${missing}; trimaran quotas list shows all.`)
+      throw new CliError(`There is no ${missing}. To see all quotas: trimaran quotas list`)
     const unwanted = named.length === 0 ? present : named
     await alterQuotas(
       client,

@@ -40,7 +40,7 @@ interface ReassignOptions extends ClientVerbOptions {
   readonly disallowReplicationFactorChange?: boolean
   readonly throttle?: number
   readonly preserveThrottles?: boolean
-  /** `--no-wait` makes it false. */
+  /** False with `--no-wait`. */
   readonly wait?: boolean
   readonly generate?: boolean
   readonly execute?: boolean
@@ -51,15 +51,17 @@ interface ReassignOptions extends ClientVerbOptions {
 }
 
 const pollIntervalMs = 200
-/** Replicas that seem to be in the wrong place are looked up again this often: the broker may be a moment behind. */
+/**
+ * How many times to recheck an assignment that differs from the target, since the broker's metadata
+ * may be stale.
+ */
 const doubtsMax = 5
 
 const modes = ['generate', 'execute', 'verify', 'cancel', 'list', 'unthrottle'] as const
 
 export async function reassign(topics: readonly string[], options: ReassignOptions): Promise<void> {
   const [mode = 'execute', other] = modes.filter(each => options[each] === true)
-  if (other !== undefined)
-    throw new UsageError(`--${mode} and --${other} exclude each other; give only one.`)
+  if (other !== undefined) throw new UsageError(`Specify only one of --${mode} and --${other}.`)
   await withClient(options, async client => {
     switch (mode) {
       case 'generate':
@@ -69,7 +71,8 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
           return changeThrottle(client, options.throttle, options)
         return execute(client, moveFrom(topics, options), options)
       case 'unthrottle':
-        if (topics.length > 0) throw new UsageError('--unthrottle is for all topics; name none.')
+        if (topics.length > 0)
+          throw new UsageError('--unthrottle applies to all topics and takes no topic arguments.')
         return changeThrottle(client, null, options)
       case 'verify':
         return verify(client, moveFrom(topics, options), options)
@@ -89,9 +92,7 @@ function moveFrom(topics: readonly string[], options: ReassignOptions): readonly
   const [topic] = topics
   if (file !== undefined) {
     if (topic !== undefined || partition !== undefined || replicas !== undefined) {
-      throw new UsageError(
-        '--file says which partitions go where; leave the topic, --partition and --replicas out.',
-      )
+      throw new UsageError('--file cannot be combined with a topic, --partition or --replicas.')
     }
     return parsePlan(readText(file), file)
   }
@@ -102,8 +103,8 @@ function moveFrom(topics: readonly string[], options: ReassignOptions): readonly
     replicas === undefined
   ) {
     throw new UsageError(
-      'Say what goes where: TOPIC --partition 0 --replicas 2,3,1 for one partition, --file plan.json ' +
-        'for many. --generate makes such a file.',
+      'Specify the new assignment: TOPIC --partition 0 --replicas 2,3,1 for one partition, or ' +
+        '--file plan.json for several. Use --generate to create a plan file.',
     )
   }
   return [{ topic, partition, replicas: parseBrokers('--replicas', replicas) }]
@@ -128,7 +129,7 @@ async function execute(
   const wanted = new Set(moves.map(nameOf))
   const before = currentMoves(topics).filter(each => wanted.has(nameOf(each)))
   if (options.json !== true && moves.length > 0) {
-    printLine('Before, as a file for the way back:')
+    printLine('Current assignment (save for rollback):')
     printLine(planJson(before))
     printLine()
   }
@@ -164,11 +165,11 @@ async function leaveThrottle(
 ): Promise<void> {
   const throttle = preserveThrottles ? 'none' : await endThrottle(client, topicsOf(moves))
   if (throttle === 'stays')
-    printNotice('The throttle stays until --verify finds that nothing moves any more.')
-  if (throttle === 'removed') printNotice('The throttle is removed.')
+    printNotice('The throttle remains until --verify finds that all reassignments are complete.')
+  if (throttle === 'removed') printNotice('The throttle was removed.')
 }
 
-/** Sets the throttle of the moves under way, or with null removes any throttle. */
+/** Sets the throttle for reassignments in progress, or removes it if `throttle` is null. */
 async function changeThrottle(
   client: ClusterClient,
   throttle: number | null,
@@ -179,11 +180,14 @@ async function changeThrottle(
     await setThrottles(client, [], throttle)
   else throw new CliError('Nothing is being reassigned, so there is nothing to throttle.')
   if (json === true) printJson({ throttle })
-  else if (throttle === null) printLine('The throttle is removed.')
-  else printLine(`Moves are throttled to ${throttle} bytes per second, until --unthrottle.`)
+  else if (throttle === null) printLine('The throttle was removed.')
+  else
+    printLine(
+      `Reassignments are throttled to ${throttle} bytes per second. Use --unthrottle to remove the limit.`,
+    )
 }
 
-/** Waits until none of the partitions moves any more. Ctrl-C ends only the waiting. */
+/** Waits for the reassignments to complete. Ctrl-C stops waiting but does not cancel them. */
 async function waited(
   client: ClusterClient,
   moves: readonly Move[],
@@ -199,7 +203,7 @@ async function waited(
 
 function leave(): void {
   process.stderr.write(
-    '\nThe partitions go on moving: trimaran reassign --list shows them, --cancel calls it off.\n',
+    '\nThe reassignments continue. Use trimaran reassign --list to show them, or --cancel to cancel them.\n',
   )
   process.exit(130)
 }
@@ -229,19 +233,23 @@ async function untilMoved(
   }
 }
 
-/** Says which nodes have to come back before the reassignments can end; empty if none. */
+/**
+ * Describes the offline nodes that block the reassignments. Returns an empty string if there are
+ * none.
+ */
 function waitingText(moving: readonly ReassignmentProgress[]): string {
   const down = [...new Set(moving.flatMap(each => each.down))].toSorted((a, b) => a - b)
   if (down.length === 0) return ''
   const blocked = moving.filter(each => each.down.length > 0).length
-  const verb = blocked === 1 ? 'waits' : 'wait'
+  const verb = blocked === 1 ? 'is waiting' : 'are waiting'
   return `${count(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
 function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[]): string {
   const moved = `${moves.length - moving.length} of ${count(moves.length, 'partition')} moved`
   const [first] = moving
-  const who = first === undefined ? '' : `${nameOf(first)} waits for ${first.missing.join(', ')}`
+  const who =
+    first === undefined ? '' : `${nameOf(first)} is waiting for ${first.missing.join(', ')}`
   return `${moved} · ${waitingText(moving) || who}`
 }
 
@@ -260,7 +268,9 @@ function printResult(
     }
     for (const each of alsoMoving) {
       if (each.state === 'moving')
-        printLine(`${nameOf(each)} moves to ${each.replicas.join(',')}: see --verify, --cancel.`)
+        printLine(
+          `${nameOf(each)} is moving to ${each.replicas.join(',')}. Use --verify to check progress, or --cancel.`,
+        )
     }
   }
   const failed = progress.filter(({ state }) => state === 'failed' || state === 'elsewhere')
@@ -278,7 +288,7 @@ async function verify(
   else {
     printLine(
       table(
-        ['PARTITION', 'TARGET', 'REPLICAS', 'STATE', 'WAITS FOR'],
+        ['PARTITION', 'TARGET', 'REPLICAS', 'STATE', 'WAITING FOR'],
         progress.map(each => [
           nameOf(each),
           each.replicas.join(','),
@@ -314,7 +324,9 @@ async function list(
   )
 }
 
-/** Cancels the reassignments that a file, topics or one partition name; all of them if nothing is named. */
+/**
+ * Cancels the reassignments selected by a file, topics or a partition, or all of them by default.
+ */
 async function cancel(
   client: ClusterClient,
   topics: readonly string[],
@@ -322,7 +334,7 @@ async function cancel(
 ): Promise<void> {
   const { file, partition } = options
   if (partition !== undefined && topics.length !== 1)
-    throw new UsageError('--partition needs one topic.')
+    throw new UsageError('--partition requires exactly one topic.')
   const named = file === undefined ? null : new Set(parsePlan(readText(file), file).map(nameOf))
   const moving = [...(await listReassignments(client, null)).values()].filter(
     each =>
@@ -357,7 +369,8 @@ async function generate(
     })
     return
   }
-  // Only the plan goes to stdout, so that it can be saved as a file for --file and for Kafka's own tool.
-  process.stderr.write(`Now:\n${planJson(current)}\n\nProposed:\n`)
+  // Only the plan goes to stdout, so that it can be saved as a file for --file and for Kafka's own
+  // tool.
+  process.stderr.write(`Current:\n${planJson(current)}\n\nProposed:\n`)
   printLine(planJson(proposed))
 }

@@ -21,12 +21,13 @@ interface RebalanceOptions extends ClientVerbOptions, ThrottleOptions {
 
 export async function rebalance(options: RebalanceOptions): Promise<void> {
   if (options.cancel && options.dryRun)
-    throw new UsageError('--cancel and --dry-run exclude each other; give only one.')
+    throw new UsageError('Specify only one of --cancel and --dry-run.')
   await withClient(options, async client => {
     if (!options.cancel) return spread(client, options)
     const cancelledPartitions = await callOff(client, null)
     if (options.json === true) printJson({ cancelledPartitions })
-    else printLine(`Cancelled ${count(cancelledPartitions, 'move')}, and removed the throttle.`)
+    else
+      printLine(`Cancelled ${count(cancelledPartitions, 'reassignment')} and removed the throttle.`)
   })
 }
 
@@ -37,14 +38,14 @@ async function spread(client: ClusterClient, options: RebalanceOptions): Promise
   const moves = withMovesUnderWay(layout, planRebalance(planInputOf(layout)))
   const report = reportOf(layout, moves)
   say(planText(report, options))
-  if (moves.length === 0) say('\nNo move would make the cluster more even.')
+  if (moves.length === 0) say('\nThe cluster is already balanced.')
   if (options.dryRun) {
     if (moves.length > 0) say('Nothing was changed.')
   } else {
     await moveShowingProgress(client, moves, options)
     const elected = await electPreferred(client, await readPartitions(client, null))
     if (moves.length > 0) say('The cluster is rebalanced.')
-    else if (elected > 0) say(`${count(elected, 'leadership')} went back to the first replica.`)
+    else if (elected > 0) say(`Elected the preferred leader for ${count(elected, 'partition')}.`)
   }
   if (options.json === true) printJson(report)
 }
@@ -54,14 +55,15 @@ function checkBrokers({ brokers, partitions }: Layout): void {
   for (const { id, isUp, isCordoned, roomBytes } of brokers) {
     if (!isUp && holders.has(id)) {
       throw new CliError(
-        `Node ${id} is down, and its partitions cannot move without it. Start it, or take it out with: trimaran cluster remove ${id}`,
+        `Node ${id} is down, so its partitions cannot be rebalanced. Start it, or decommission it with: trimaran cluster remove ${id}`,
       )
     }
-    if (!isUp) printWarning(`Node ${id} is down, and gets no replicas.`)
+    if (!isUp) printWarning(`Node ${id} is down and will not receive replicas.`)
     else if (isCordoned)
       printWarning(
-        `Node ${id} is cordoned, and left as it is. To end that: trimaran cluster remove ${id} --cancel`,
+        `Node ${id} is cordoned and excluded from the rebalance. To uncordon it: trimaran cluster remove ${id} --cancel`,
       )
-    else if (roomBytes < 0) printWarning(`Node ${id} has a full disk, and gets no replicas.`)
+    else if (roomBytes < 0)
+      printWarning(`Node ${id} has a full disk and will not receive replicas.`)
   }
 }

@@ -1,4 +1,7 @@
-/** The view of `cluster status`, from Kafka's protocol alone. Another Kafka tells less of its nodes and replicas. */
+/**
+ * Builds the `cluster status` view using only the Kafka protocol. Other Kafka implementations
+ * report less detail about nodes and replicas.
+ */
 import { partitionName, type ClusterClient, type Metadata } from '@trimaran/client'
 import { isCordoned } from '@trimaran/admin/balance/layout'
 import { askEveryNode } from '@trimaran/admin/every-node'

@@ -6,7 +6,7 @@ interface StartOptions {
   readonly addScram?: readonly string[]
 }
 
-/** Runs one node in this process until it is told to stop. */
+/** Runs one node in this process until it receives a shutdown signal. */
 export async function start(options: StartOptions): Promise<void> {
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const { runNode } = await import('@trimaran/server/run-node')

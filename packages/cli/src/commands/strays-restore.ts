@@ -32,13 +32,16 @@ interface RestoreOptions
   readonly to?: string
 }
 
-/** Clients cannot write to these, and their records name offsets and producers of a past that is gone. Each has its remedy. */
+/**
+ * Internal topics that cannot be restored, each with an alternative. Clients cannot write to them,
+ * and their records refer to offsets and producers that no longer exist.
+ */
 const coordinatorTopics: ReadonlyMap<string, string> = new Map([
-  ['__consumer_offsets', 'trimaran groups reset sets the offsets of a group.'],
-  ['__share_group_state', 'trimaran groups reset sets the offsets of a share group.'],
+  ['__consumer_offsets', 'To set the offsets of a group, use trimaran groups reset.'],
+  ['__share_group_state', 'To set the offsets of a share group, use trimaran groups reset.'],
   [
     '__transaction_state',
-    'trimaran transactions list --hanging finds the transactions that they would have ended.',
+    'To find transactions that were left open, use trimaran transactions list --hanging.',
   ],
 ])
 
@@ -64,7 +67,7 @@ export async function restore(
     folders.some(each => !each.isNamed && doubtful.includes(each))
   const copies = chosen.filter(copy => !isInternal(copy) && !isSkipped(copy))
   if (options.to !== undefined && new Set(copies.map(({ note }) => note.topic)).size > 1)
-    throw new UsageError('--to takes the records of one topic. Choose it with --topic.')
+    throw new UsageError('--to can only restore one topic at a time. Select it with --topic.')
   if (chosen.length === 0) say(found.folders.length === 0 ? nothingAside : nothingChosen)
   const done: Folder[] = []
   if (copies.length === 0 && options.json === true) printJson([])
@@ -85,7 +88,9 @@ export async function restore(
   }
   await untilNoticed(found, done)
   if (done.length > 0)
-    say(`Done with ${count(done.length, 'folder')}. Their nodes remove them within a week.`)
+    say(
+      `Marked ${count(done.length, 'folder')} as restored. The nodes delete restored folders within a week.`,
+    )
   for (const topic of new Set(chosen.filter(isInternal).map(({ note }) => note.topic)))
     process.stderr.write(`${internalAdvice(topic)}\n`)
   const selected = new Set(chosen.flatMap(({ folders }) => folders))
@@ -93,32 +98,34 @@ export async function restore(
   if (warning !== null) printWarning(warning)
   const leftCount = selected.size - done.length
   if (leftCount === 0 || options.dryRun === true) return
-  const left = count(leftCount, 'folder stays', 'folders stay')
+  const left = count(leftCount, 'folder still contains', 'folders still contain')
   process.stderr.write(
-    `${left}, with records that are not back. To give them up: trimaran strays delete\n`,
+    `${left} records that were not restored. To discard them: trimaran strays delete\n`,
   )
   process.exitCode = exitCodes.partly
 }
 
 const nothingChosen =
-  'No folder is known as a loss. trimaran strays list shows the others; name one, or give --all.'
+  'No folder is marked as data loss. To restore other folders (see trimaran strays list), specify their paths or use --all.'
 
 const originWarning = ({ path, note, isNamed }: Folder): string =>
   `${path} existed before ${note.topic}-${note.partition} was created on its node, so its records may belong to another partition or topic.` +
-  (isNamed ? '' : ' It is skipped. To restore it, name the folder or use --to.')
+  (isNamed ? '' : ' It is skipped. To restore it, specify its path or use --to.')
 
 const internalAdvice = (topic: string): string =>
-  `Records of ${topic} cannot be restored. trimaran dump-log FOLDER --print-data shows them; ` +
+  `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log FOLDER --print-data. ` +
   coordinatorTopics.get(topic)
 
 function isChosen({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
   if (isNamed) return true
-  // An outdated copy has nothing that the partition lacks, but for keys that were deleted.
+  // The only extra records in an outdated replica are keys that have since been deleted.
   if (note.restoredAtMs !== null || note.reason === 'outdated') return false
   return all === true || isLoss(note) || note.reason === 'unidentified'
 }
 
-/** The default address may be that of any cluster on this machine. */
+/**
+ * Guards against restoring into an unrelated cluster that happens to listen on the default address.
+ */
 async function requireSameCluster(
   client: ClusterClient,
   copies: readonly Copy[],
@@ -129,7 +136,7 @@ async function requireSameCluster(
     const own = clusterIdOf(folder)
     if (own === null || own === clusterId) continue
     throw new UsageError(
-      `${folder.path} is of cluster ${own}, but ${address} is cluster ${clusterId}. Name the cluster to write to with -b.`,
+      `${folder.path} belongs to cluster ${own}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
     )
   }
 }
@@ -153,7 +160,10 @@ async function plansFor(
   return plans
 }
 
-/** Returns the number of records written. Each folder that is done with is marked at once, and added to `done`. */
+/**
+ * Returns the number of records written. Each completed folder is marked as restored immediately
+ * and added to `done`.
+ */
 async function carryOutAll(
   client: ClusterClient,
   plans: readonly Plan[],
@@ -171,7 +181,8 @@ async function carryOutAll(
       const plan = await refreshed(client, planned, options)
       await writer.write(plan, onRecord)
       restoredCount += tallyOf([plan]).lacking
-      // A record counts in the first copy that has it, so one that retention threatens keeps them all.
+      // A record is counted only in the first log that contains it, so keep all folders if any
+      // record is past retention.
       if (tallyOf([plan]).pastRetention > 0) continue
       for (const folder of plan.verdicts.filter(isComplete).flatMap(({ copy }) => copy.folders)) {
         markRestored(folder)
@@ -182,10 +193,16 @@ async function carryOutAll(
   return restoredCount
 }
 
-/** Records below the log start may not have been deleted: the only replica starts there after it has lost its files. */
+/**
+ * Records below the log start offset were not necessarily deleted on purpose: the offset also
+ * advances when the only replica loses its files.
+ */
 const isComplete = ({ tally }: Verdict): boolean => tally.open === 0 && tally.deleted === 0
 
-/** Compares again if a compacted partition has got values while the user read the plan. */
+/**
+ * Repeats the comparison if a compacted partition received records while the user was reading the
+ * plan.
+ */
 async function refreshed(
   client: ClusterClient,
   plan: Plan,
@@ -202,7 +219,7 @@ async function refreshed(
 
 const progressIntervalMs = 2000
 
-/** Prints a line now and then, and none if the work is short. */
+/** Returns a callback that prints progress periodically. Short operations print nothing. */
 function progress(lineOf: (done: number) => string): Progress {
   let done = 0
   let dueMs = performance.now() + progressIntervalMs

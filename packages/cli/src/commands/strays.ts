@@ -27,7 +27,7 @@ export interface ConfirmOptions {
   readonly yes?: boolean
 }
 
-export const nothingAside = 'No records are set aside.'
+export const nothingAside = 'There are no quarantined records.'
 
 export async function list(paths: string[], options: FindOptions): Promise<void> {
   const { folders } = await findFolders(paths, options)
@@ -42,20 +42,20 @@ export async function remove(
   const found = await findFolders(paths, options)
   const { folders } = found
   if (options.all !== true && options.topic === undefined && folders.some(each => !each.isNamed))
-    throw new UsageError('Name the folders to delete, or give --topic or --all.')
+    throw new UsageError('Specify the folders to delete, or use --topic or --all.')
   const losses = folders.filter(({ note }) => isLoss(note)).length
-  const warning = `${count(losses, 'folder has', 'folders have')} committed records that may be nowhere else.`
+  const warning = `${count(losses, 'folder has', 'folders have')} committed records that may not exist anywhere else.`
   if (options.json === true) printJson(folders.map(jsonOf))
   else printLine(folders.length === 0 ? nothingAside : foldersTable(folders))
   if (losses > 0) process.stderr.write(`${warning}\n`)
   const unverified = folders.filter(({ note }) => !isLoss(note) && !expires(note)).length
   if (unverified > 0) {
     printWarning(
-      `${count(unverified, 'folder')} in the state "kept" may have records that are nowhere else. To compare: trimaran strays restore --all --dry-run`,
+      `${count(unverified, 'folder')} in the state "kept" may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
     )
   }
   if (options.dryRun === true || folders.length === 0) return
-  const question = `This deletes ${count(folders.length, 'folder')} for good.`
+  const question = `This permanently deletes ${count(folders.length, 'folder')}.`
   if (options.yes !== true && !(await confirmed(question)))
     throw new CliError('Nothing was deleted.')
   for (const { path } of folders) rmSync(path, { recursive: true, force: true })
@@ -80,7 +80,7 @@ function stateOf(note: StrayNote): Cell {
 export function foldersTable(folders: readonly Folder[]): string {
   const nowMs = Date.now()
   return table(
-    ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'SET ASIDE', 'STATE', 'WHY', 'FOLDER'],
+    ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'FOLDER'],
     folders.map(({ path, note }) => [
       note.topic,
       note.partition,

@@ -11,24 +11,24 @@ interface SizeOptions {
 interface TopicSize {
   readonly topic: string
   readonly partitions: number
-  /** The size of all copies together. */
+  /** The total size of all replicas. */
   readonly sizeBytes: number
-  /** The size of one copy of the largest partition. */
+  /** The size of one replica of the largest partition. */
   readonly largestPartitionBytes: number
 }
 
 interface DiskSize {
   readonly node: number
-  /** Bytes that the topics take on this node. */
+  /** The disk space used by topics on this node. */
   readonly topicBytes: number
-  /** The free space is null if the broker does not report it. */
+  /** Null if the broker does not report it. */
   readonly freeBytes: number | null
   readonly totalBytes: number | null
 }
 
 export const sizeText = (bytes: number): string => formatBytes(bytes, 'table')
 
-/** Shows how much room each topic takes, the largest first, and how much is left on each node. */
+/** Prints the disk usage of each topic, largest first, and the free space of each node. */
 export async function printSizes(
   client: ClusterClient,
   { brokers, topics: shown }: Pick<Metadata, 'brokers' | 'topics'>,
@@ -71,7 +71,7 @@ export async function printSizes(
 function draw(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
   printLine(
     table(
-      ['TOPIC', 'PARTITIONS', 'ALL COPIES', 'LARGEST PARTITION'],
+      ['TOPIC', 'PARTITIONS', 'ALL REPLICAS', 'LARGEST PARTITION'],
       topics.map(each => [
         each.topic,
         each.partitions,
@@ -83,7 +83,7 @@ function draw(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
   printLine()
   printLine(
     table(
-      ['NODE', 'TOPICS', 'FREE', 'OF'],
+      ['NODE', 'TOPICS', 'FREE', 'CAPACITY'],
       disks.map(({ node, topicBytes, freeBytes, totalBytes }) => [
         node,
         sizeText(topicBytes),
@@ -92,5 +92,5 @@ function draw(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
       ]),
     ),
   )
-  printLine(dim('Nodes on one machine share its disk.'))
+  printLine(dim('Nodes on the same machine may report the same disk.'))
 }

@@ -23,11 +23,14 @@ interface Cut {
 
 type Outcome = Cut & { readonly error: string | null }
 
-/** Deletes up to the ends that the user was told of, so a record that comes during the question stays. */
+/**
+ * Deletes only up to the end offsets shown in the prompt, so records produced in the meantime are
+ * kept.
+ */
 export async function truncate(named: readonly string[], options: TruncateOptions): Promise<void> {
   const topics = [...new Set(named)]
   if (options.partition.length > 0 && topics.length > 1)
-    throw new UsageError('--partition goes with one topic.')
+    throw new UsageError('--partition requires exactly one topic.')
   await withClient(options, async client => {
     const cuts: Cut[] = []
     for (const topic of topics) cuts.push(...(await cutsOf(client, topic, options.partition)))
@@ -36,7 +39,7 @@ export async function truncate(named: readonly string[], options: TruncateOption
       else printLine(`This would delete ${extentOf(cuts)}.`)
       return
     }
-    const question = `This deletes ${extentOf(cuts)} for good.`
+    const question = `This permanently deletes ${extentOf(cuts)}.`
     if (options.yes !== true && !(await confirmed(question)))
       throw new CliError('Nothing was deleted.')
     const outcomes: Outcome[] = []
@@ -67,7 +70,7 @@ async function cutsOf(client: ClusterClient, topic: string, named: readonly numb
   }))
 }
 
-/** Counts offsets, so records that compaction has removed and the markers of transactions are among them. */
+/** Counts offsets, so the result includes compacted records and transaction markers. */
 function extentOf(cuts: readonly Cut[]): string {
   const records = cuts.reduce((sum, cut) => sum + cut.toOffset - cut.fromOffset, 0)
   const topics = [...new Set(cuts.map(({ topic }) => topic))].join(', ')
@@ -78,7 +81,7 @@ function errorOf(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR): string | 
   if (errorCode === errorCodes.NONE) return null
   const why =
     errorCode === errorCodes.POLICY_VIOLATION
-      ? 'Brokers delete no records of a topic whose cleanup.policy lacks "delete". Add it with trimaran configs alter, or delete the topic.'
+      ? 'Records can only be deleted if cleanup.policy includes "delete". Add it with trimaran configs alter, or delete the topic.'
       : null
   return outcomeText(errorCode, why)
 }

@@ -32,7 +32,7 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const { partitions, replicationFactor, replicaAssignment } = options
   if (replicaAssignment !== undefined && (partitions ?? replicationFactor) !== undefined) {
     throw new UsageError(
-      '--replica-assignment says how many partitions and replicas there are; leave the other two out.',
+      '--replica-assignment cannot be combined with --partitions or --replication-factor.',
     )
   }
   const assignments = parseAssignment(replicaAssignment)
@@ -45,29 +45,30 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const isTaken = created.some(({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
   if (isTaken && tolerated === null && performance.now() - startedMs > promptMsMax) {
     printWarning(
-      'The request took long and may have been repeated, so the topic may be the one that this command has made. See: trimaran topics describe',
+      'The request was slow and may have been retried, so this command may have created the existing topic. See: trimaran topics describe',
     )
   }
   for (const topic of created) printFragility(topic)
 }
 
-/** A cluster that answers within this time has not lost a first attempt. */
+/** A response within this time means that the request was not retried. */
 const promptMsMax = 3000
 
-/** Warns if a new topic takes no records while one node is down. */
+/** Warns if a new topic rejects writes with acks=all while one node is down. */
 function printFragility({
   name,
   replicationFactor,
   configs,
 }: IncomingResponseOf<typeof apis.createTopics>['topics'][number]): void {
   const minimum = Number(configs?.find(config => config.name === minInSync)?.value ?? 1)
-  // A single copy needs no warning. With a minimum above the number of copies, the topic never takes records.
+  // A single replica needs no warning. If the minimum exceeds the replication factor, the topic
+  // always rejects such writes.
   if (replicationFactor < 2 || minimum < replicationFactor) return
-  const copies = `${name} has ${replicationFactor} copies and takes records while ${minimum} are in sync (${minInSync})`
+  const copies = `${name} has replication factor ${replicationFactor} and ${minInSync}=${minimum}`
   const effect =
     minimum > replicationFactor
-      ? 'it takes none with acks=all'
-      : 'with one node down it takes none with acks=all'
+      ? 'it rejects all writes with acks=all'
+      : 'with one node down it rejects writes with acks=all'
   process.stderr.write(`${yellow('note:')} ${copies}: ${effect}.\n`)
 }
 
@@ -102,7 +103,7 @@ export async function describe(
 ): Promise<void> {
   await withClient(options, async client => {
     const topics = await describedTopics(client, names)
-    // The commands in the advice repeat the option only if the user had to type it.
+    // Suggested commands include -b only if the user passed it.
     const isTyped = command.getOptionValueSource('bootstrapServer') === 'cli'
     const typedBootstrapServer = isTyped ? options.bootstrapServer : null
     const reports = await leaderlessOf(client, topics, typedBootstrapServer)
@@ -140,7 +141,7 @@ export async function describe(
       }
     }
     if (rows.length === 0 && isFiltered(options)) {
-      printLine('There is no such partition.')
+      printLine('No matching partitions.')
       return
     }
     printLine(
@@ -178,7 +179,7 @@ async function describedTopics(
     const isGone = topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     if (isGone) throw new CliError(`There is no topic "${topic.name}".`)
     if (topic.errorCode === errorCodes.INVALID_TOPIC_EXCEPTION)
-      throw new CliError(`"${topic.name}" is not a legal topic name.`)
+      throw new CliError(`"${topic.name}" is not a valid topic name.`)
   }
   return topics.toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
 }

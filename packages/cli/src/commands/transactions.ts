@@ -45,7 +45,7 @@ async function listIds(client: ClusterClient, { open, json }: ListOptions): Prom
   else printLine(table(['ID', 'STATE', 'PRODUCER', 'COORDINATOR'], rows))
   if (isComplete) return
   process.stderr.write(
-    'A transaction coordinator is missing or moving, so this list may lack its ids.\n',
+    'A transaction coordinator is unavailable or failing over, so this list may be incomplete.\n',
   )
   process.exitCode = exitCodes.partly
 }
@@ -58,7 +58,7 @@ async function listInPartitions(
   const shown = hanging === true ? open.filter(hangs) : open
   if (json === true) return printJson(shown)
   if (shown.length === 0)
-    return printLine(`No transaction ${hanging === true ? 'hangs' : 'is open'}.`)
+    return printLine(`No ${hanging === true ? 'hanging' : 'open'} transactions.`)
   const rows = shown.map(each => [
     each.topic,
     each.partition,
@@ -66,16 +66,14 @@ async function listInPartitions(
     each.producerId,
     each.producerEpoch,
     ago(each.lastTimestampMs, Date.now()),
-    each.transactionalId ?? painted(red, 'none: it hangs'),
+    each.transactionalId ?? painted(red, 'none (hanging)'),
   ])
   printLine(table(['TOPIC', 'PARTITION', 'START', 'PRODUCER', 'EPOCH', 'LAST WRITE', 'ID'], rows))
   const first = shown.find(hangs)
   if (first === undefined) return
   const command = `trimaran transactions abort --topic ${first.topic} --partition ${first.partition}`
   printLine(
-    dim(
-      `A hanging transaction holds read_committed consumers back until it is aborted: ${command}`,
-    ),
+    dim(`A hanging transaction blocks read_committed consumers until it is aborted: ${command}`),
   )
 }
 
@@ -88,12 +86,12 @@ export async function describe(id: string, options: ClientVerbOptions): Promise<
   printLine(`  coordinator  ${found.coordinator}`)
   printLine(`  timeout      ${found.timeoutMs / 1000} s`)
   if (!openStates.includes(found.state)) return
-  printLine(`  began        ${ago(found.startedMs ?? -1, Date.now())}`)
+  printLine(`  started      ${ago(found.startedMs ?? -1, Date.now())}`)
   printLine(`  partitions   ${found.partitions.map(nameOf).join(', ')}`)
 }
 
 function checkId(id: string): void {
-  if (id === '') throw new UsageError('A transactional id is never empty.')
+  if (id === '') throw new UsageError('The transactional id must not be empty.')
 }
 
 export function abort(id: string | undefined, options: AbortOptions): Promise<void> {
@@ -103,7 +101,7 @@ export function abort(id: string | undefined, options: AbortOptions): Promise<vo
   if (id === undefined && topic !== undefined && partition !== undefined)
     return withClient(options, client => abortHanging(client, { topic, partition }, options))
   throw new UsageError(
-    'Give either a transactional id, or --topic and --partition of a hanging transaction.',
+    'Specify either a transactional id, or the --topic and --partition of a hanging transaction.',
   )
 }
 
@@ -112,13 +110,13 @@ async function abortById(client: ClusterClient, id: string, { json }: AbortOptio
   const found = await describeTransaction(client, id)
   if (found.state === 'PrepareCommit')
     throw new CliError(
-      `The transaction of ${printable(id)} is committed, and only its markers are still due. It cannot be aborted.`,
+      `The transaction of ${printable(id)} is already committed and cannot be aborted. Only its markers remain to be written.`,
     )
   const fenced = found.state === 'Ongoing'
   if (fenced) await fenceProducer(client, found)
   if (json === true) printJson({ transactionalId: id, formerState: found.state, fenced })
   else if (fenced)
-    printLine(`Fenced the producer of ${printable(id)}, and aborted what it had not committed.`)
+    printLine(`Fenced the producer of ${printable(id)} and aborted its open transaction.`)
   else printLine(`${printable(id)} has nothing to abort: its state is ${found.state}.`)
 }
 
@@ -133,14 +131,14 @@ async function abortHanging(
   )
   const [first] = open
   if (first === undefined) {
-    const where = startOffset === undefined ? '' : ` that begins at offset ${startOffset}`
+    const where = startOffset === undefined ? '' : ` that starts at offset ${startOffset}`
     throw new CliError(`${name} has no open transaction${where}.`)
   }
   const hanging = open.filter(hangs)
   if (hanging.length === 0) {
     throw new CliError(
-      `The transaction at offset ${first.startOffset} of ${name} does not hang, and an abort in one partition would tear it apart. ` +
-        `To abort all of it: trimaran transactions abort ${printableWord(first.transactionalId ?? '')}`,
+      `The transaction at offset ${first.startOffset} of ${name} is not hanging, and aborting it in one partition would break its atomicity. ` +
+        `To abort the whole transaction: trimaran transactions abort ${printableWord(first.transactionalId ?? '')}`,
     )
   }
   for (const each of hanging) {

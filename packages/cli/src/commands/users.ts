@@ -19,7 +19,7 @@ import type { ClientVerbOptions } from '../program/options.ts'
 export async function list(options: ClientVerbOptions): Promise<void> {
   const users = await withClient(options, client => describeUsers(client))
   if (options.json === true) return printJson(users)
-  if (users.length === 0) return printLine('There is no user of SCRAM.')
+  if (users.length === 0) return printLine('There are no SCRAM users.')
   const rows = users.flatMap(({ name, credentials }) =>
     credentials.map(({ mechanism, iterations }) => [name, mechanism, iterations]),
   )
@@ -49,18 +49,20 @@ export async function set(name: string, options: SetOptions): Promise<void> {
   const before = await withClient(options, async client => {
     const [user] = await describeUsers(client, [name])
     if (user !== undefined && isDrawn && options.replace !== true)
-      throw new CliError(`User ${printable(name)} exists. --replace gives it a new password.`)
+      throw new CliError(
+        `User ${printable(name)} already exists. Use --replace to generate a new password.`,
+      )
     for (const each of credentials) await setCredential(client, name, each)
     return user
   })
   for (const { mechanism } of before?.credentials ?? [])
     if (!mechanisms.some(each => each === mechanism))
-      printNotice(`The password for ${mechanism} stays as it was.`)
+      printNotice(`The password for ${mechanism} is unchanged.`)
   if (options.json === true) return printJson({ name, mechanisms, ...(isDrawn && { password }) })
   const done = before === undefined ? 'Created user' : 'Changed the password of'
   const text = `${done} ${printable(name)} (${mechanisms.join(', ')}).`
   if (!isDrawn) return printLine(text)
-  printNotice(`${text} The password is shown only now:`)
+  printNotice(`${text} The password is shown only once:`)
   printLine(password)
 }
 
@@ -68,13 +70,15 @@ export async function remove(name: string, options: ClientVerbOptions): Promise<
   await withClient(options, async client => {
     const [user] = await describeUsers(client, [name])
     if (user === undefined)
-      throw new CliError(`There is no user ${printable(name)}; trimaran users list shows all.`)
+      throw new CliError(
+        `There is no user ${printable(name)}. To see all users: trimaran users list`,
+      )
     for (const { mechanism } of user.credentials)
       if (isScramMechanism(mechanism)) await deleteCredential(client, name, mechanism)
   })
   if (options.json === true) return printJson({ name })
   printLine(`Deleted user ${printable(name)}.`)
   printNotice(
-    `Open connections keep their rights until: trimaran acls delete --user ${printableWord(name)}`,
+    `Open connections keep their permissions until you run: trimaran acls delete --user ${printableWord(name)}`,
   )
 }

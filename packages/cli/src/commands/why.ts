@@ -40,12 +40,15 @@ interface WhyOptions extends ClientVerbOptions {
   readonly commandConfig?: string
 }
 
-/** So many of the newest events are read from each stream of a node: for the present, and for a question about the past. */
+/**
+ * How many recent events to read from each journal stream of a node, for the current state and for
+ * queries about the past.
+ */
 const eventsMax = { present: 2000, past: 100_000 }
-/** Without `--since`, so many of the last incidents are shown. */
+/** How many recent incidents to show without `--since`. */
 const incidentsMax = { cluster: 5, subject: 10 }
 const watchEveryMs = 1000
-/** The user is in a hurry, and a cluster that does not answer is an answer. */
+/** Kept short: during an outage, an unresponsive cluster is itself a diagnosis. */
 const retryTimeoutMs = 2000
 
 interface Question {
@@ -57,11 +60,9 @@ interface Question {
 export async function why(words: string[], options: WhyOptions, command: Command): Promise<void> {
   const { event, since } = options
   if (words.length > 2 || (words.length === 2 && words[0] !== 'node' && words[0] !== 'group'))
-    throw new UsageError('Ask about one thing: a topic, TOPIC-PARTITION, node ID, or group NAME.')
+    throw new UsageError('Specify one subject: TOPIC, TOPIC-PARTITION, node ID or group NAME.')
   if (event !== undefined && words.length > 0)
-    throw new UsageError(
-      `--event and "${named(words.join(' '))}" each say what to explain; give one.`,
-    )
+    throw new UsageError(`Specify only one of --event and "${named(words.join(' '))}".`)
   const question = {
     words,
     event,
@@ -80,7 +81,8 @@ export async function why(words: string[], options: WhyOptions, command: Command
     else if (isWatched) printJsonLine(documentOf(reading, incidentsFor(reading, question).shown))
     else printJson(documentOf(reading, incidentsFor(reading, question).shown))
     if (isWatched) return watch(reading, read, question, options.json === true)
-    // A cluster of which only files can be read is not well, whatever it was before.
+    // If only the files could be read, the cluster is unhealthy regardless of its last recorded
+    // state.
     if (options.check === true && (reading.verdict.rule !== 'well' || reading.view === null))
       process.exitCode = exitCodes.partly
   })
@@ -116,7 +118,7 @@ function subjectOf(
   const [, topic = '', partition = ''] = /^(.+)[-:](\d+)$/.exec(first) ?? []
   if (!isTopic(topic))
     throw new CliError(
-      `There is no topic "${named(first)}" that you may see, and no event of one. For a group, say: group NAME`,
+      `Topic "${named(first)}" does not exist or you are not authorized to see it, and no events mention it. For a group, use: group NAME`,
     )
   const count = view?.topics.find(({ name }) => name === topic)?.partitions.length ?? Infinity
   if (Number(partition) >= count)
@@ -129,7 +131,7 @@ function incidentsFor(reading: Reading, { words, sinceMs, event }: Question) {
   const about = subjectOf(words, reading)
   if (event !== undefined && story.find(event) === undefined)
     throw new CliError(
-      `The journals that were read have no event "${named(event)}". Ids look like m48211.1 or 2.7.15; --json shows them.`,
+      `Event "${named(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
   if (event !== undefined || sinceMs !== undefined)
     return { about, shown: incidentsOf(story, { about, sinceMs, event }), leftCount: 0 }
@@ -155,7 +157,7 @@ function linesOf(reading: Reading, question: Question, sources: Sources): string
     return blocks(eventLines(event, story, { isOngoing }), trees)
   }
   const down = view === null ? downOf(reading, sources) : null
-  const none = `The journal has no event${about === undefined ? '' : ` about ${named(question.words.join(' '))}`}${question.sinceMs === undefined ? '' : ' in that time'}.`
+  const none = `The journal has no event${about === undefined ? '' : ` about ${named(question.words.join(' '))}`}${question.sinceMs === undefined ? '' : ' in that period'}.`
   return blocks(
     paragraph(down?.heading ?? ''),
     verdictLines(verdict),
@@ -166,9 +168,9 @@ function linesOf(reading: Reading, question: Question, sources: Sources): string
   )
 }
 
-/** Says what the processes of a cluster do while only its files can be read. */
+/** Describes the state of the node processes when only the cluster's files could be read. */
 function downOf({ verdict, story, tellers }: Reading, sources: Sources) {
-  const heading = `By its files, this was the cluster on ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
+  const heading = `Last recorded state, from ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
   if (!sources.isLocal) return { heading, remedies: [] }
   const dir = dirOption(sources.directory ?? undefined)
   if (sources.runsHere) {
@@ -178,18 +180,18 @@ function downOf({ verdict, story, tellers }: Reading, sources: Sources) {
         ? ''
         : `, and ${nodes(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`
     return {
-      heading: `No node answers${state}. ${heading}`,
+      heading: `No node is responding${state}. ${heading}`,
       remedies: paused.map(id => ({
-        text: `Let node ${id} go on.`,
+        text: `Resume node ${id}.`,
         command: `trimaran cluster resume ${id}${dir}`,
       })),
     }
   }
   const away = new Set(openOf(story, 'away').map(({ node }) => node))
   const unseen = tellers.filter(id => !away.has(id))
-  const end = unseen.length === 0 ? '' : `, and ${nodes(unseen)} told of no shutdown`
+  const end = unseen.length === 0 ? '' : `, and ${nodes(unseen)} did not record a shutdown`
   return {
-    heading: `No node runs${end}. ${heading}`,
+    heading: `No node is running${end}. ${heading}`,
     remedies: [{ text: 'Start the cluster.', command: `trimaran cluster up${dir}` }],
   }
 }
@@ -197,7 +199,7 @@ function downOf({ verdict, story, tellers }: Reading, sources: Sources) {
 const blocks = (...all: readonly (readonly string[])[]): string[] =>
   all.filter(lines => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
 
-/** Says how the partition that was asked about is now. */
+/** Describes the current state of the queried partition. */
 function stateLines({ view }: Reading, about: Subject | undefined): string[] {
   if (about === undefined || !('topic' in about)) return []
   const found = view?.topics
@@ -219,19 +221,20 @@ function notesOf(
   { sinceMs }: Question,
   leftCount: number,
 ): string[] {
-  if (tellers.length === 0) return ['No node that answers has a journal, so causes cannot be told.']
+  if (tellers.length === 0)
+    return ['No responding node has an event journal, so causes cannot be determined.']
   return [
-    ...(leftCount > 0 ? [`--since shows ${counted(leftCount, 'earlier incident')}.`] : []),
+    ...(leftCount > 0 ? [`Use --since to show ${counted(leftCount, 'earlier incident')}.`] : []),
     ...(isCut && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
     ...(silent.length > 0
       ? [
-          `Told by ${nodes(tellers)}; the ${silent.length === 1 ? 'journal' : 'journals'} of ${nodes(silent)} could not be read.`,
+          `Reported by ${nodes(tellers)}; the ${silent.length === 1 ? 'journal' : 'journals'} of ${nodes(silent)} could not be read.`,
         ]
       : []),
   ]
 }
 
-/** Prints each new step below its cause, and the verdict when it changes. */
+/** Prints each new event below its cause, and the health verdict whenever it changes. */
 async function watch(
   first: Reading,
   read: () => Promise<Reading>,
@@ -284,7 +287,7 @@ async function watch(
     })
     const verdict =
       reading.view === null
-        ? paragraph('No node answers.', 'bad')
+        ? paragraph('No node is responding.', 'bad')
         : [...verdictLines(reading.verdict), ...remedyLines(reading.verdict.remedies)]
     printLine(['', ...blocks(...trees, isNewVerdict ? verdict : [])].join('\n'))
   }

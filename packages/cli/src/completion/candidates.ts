@@ -1,4 +1,4 @@
-/** Says what may come next on a command line. All of it follows from the declarations of the verbs. */
+/** Computes shell completion candidates from the command declarations. */
 import type { Argument, Command, Option } from 'commander'
 import { suggestions, type TypedOptions } from '../program/verb.ts'
 import { leadingOptions, sortWords } from '../program/word-order.ts'
@@ -12,7 +12,7 @@ export type NameKind = 'topic' | 'group' | 'context'
 export type NameLookup = (kind: NameKind, typed: TypedOptions) => Promise<readonly string[]>
 type Candidates = readonly Candidate[] | 'files'
 
-/** The last word is the one that is being typed, and may be empty. */
+/** The last word is the one being completed, and may be empty. */
 export async function candidatesFor(
   program: Command,
   words: readonly string[],
@@ -38,7 +38,7 @@ export async function candidatesFor(
   return all === 'files' ? all : all.filter(({ word }) => word.startsWith(current))
 }
 
-/** Takes the declarations of the leading options from a verb that has them all. */
+/** Returns the options allowed before a command, taken from a command that declares all of them. */
 function optionsBeforeVerbs(program: Command): readonly Option[] {
   const flags = [...leadingOptions.withValue, ...leadingOptions.switches]
   const { options } = sortWords(program, ['topics', 'list']).command
@@ -48,7 +48,7 @@ function optionsBeforeVerbs(program: Command): readonly Option[] {
 const optionNamed = (options: readonly Option[], flag: string): Option | undefined =>
   options.find(({ short, long }) => short === flag || long === flag)
 
-/** Commander's own parser would stop at the first mistake of a line that is not finished. */
+/** Parses leniently, because Commander would reject an incomplete command line. */
 function read(options: readonly Option[], words: readonly string[]) {
   const typed: Record<string, string | readonly string[]> = {}
   const set = (option: Option, value: string): void => {
@@ -86,7 +86,10 @@ function argumentAt({ registeredArguments: all }: Command, at: number): Argument
   return all[at] ?? (last?.variadic === true ? last : undefined)
 }
 
-/** The placeholder in the help says what a value is: `<topic>`, `<file>`, or choices as in `<topic|broker>`. */
+/**
+ * Infers the kind of value from its placeholder in the help: `<topic>`, `<file>`, or choices such
+ * as `<topic|broker>`.
+ */
 async function valuesFor(
   declared: Option | Argument | undefined,
   operands: readonly string[],
@@ -98,7 +101,7 @@ async function valuesFor(
   const placeholder =
     'flags' in declared ? (/[<[]([\w|]+)/.exec(declared.flags)?.[1] ?? '') : declared.name()
   if (placeholder.includes('|')) return placeholder.split('|')
-  // In `configs describe topic NAME`, the word before it says what is named.
+  // In `configs describe topic NAME`, the first operand is the entity type.
   const kind = placeholder === 'name' && !('flags' in declared) ? operands[0] : placeholder
   if (kind === 'topic' || kind === 'group' || kind === 'context') return namesOf(kind)
   return ['file', 'directory', 'path'].includes(placeholder) ? 'files' : []

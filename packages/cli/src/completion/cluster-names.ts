@@ -4,7 +4,7 @@ import { apis } from '@trimaran/protocol'
 import type { TypedOptions } from '../program/verb.ts'
 import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'
 
-/** Asks the cluster that the command would ask. */
+/** Fetches names from the cluster that the command being completed would connect to. */
 export async function clusterNames(
   kind: 'topic' | 'group',
   typed: TypedOptions,

@@ -1,4 +1,4 @@
-/** Answers a shell at a Tab: `trimaran __complete SHELL WORDS…`. */
+/** Handles a shell's completion request: `trimaran __complete SHELL WORDS…`. */
 import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
 import type { Command } from 'commander'
@@ -6,7 +6,7 @@ import { readContexts } from '../program/context-file.ts'
 import { candidatesFor, type NameLookup } from './candidates.ts'
 import { filesExitCode } from './scripts.ts'
 
-/** The prompt hangs meanwhile, so a cluster that takes longer gives no names. */
+/** The prompt is blocked during completion, so give up on a slow cluster. */
 const namesTimeoutMs = 3000
 
 export async function complete(
@@ -16,7 +16,7 @@ export async function complete(
   const words = shell === 'bash' ? rejoined(given) : given
   const candidates = await candidatesFor(program, words, namesOf).catch(() => [])
   if (candidates === 'files') return filesExitCode
-  // Bash replaces only what follows the last of these characters.
+  // Bash replaces only the text after the last `:` or `=`.
   const kept = shell === 'bash' ? (/^.*[:=]/.exec(words.at(-1) ?? '')?.[0].length ?? 0) : 0
   const lines = candidates
     .filter(({ word }) => printable(word) === word)
@@ -25,13 +25,16 @@ export async function complete(
   return exitCodes.done
 }
 
-/** Bash makes three words of `host:9092` and of `--acks=all`, and leaves their quotes in. */
+/**
+ * Rejoins words such as `host:9092` and `--acks=all`, which Bash splits in three, and removes
+ * quotes.
+ */
 export function rejoined(pieces: readonly string[]): string[] {
   const words: string[] = []
   let isOpen = false
   for (const piece of pieces) {
     const last = words.at(-1) ?? ''
-    // After an option a colon is a value of its own, as in `-k :`.
+    // After an option, a colon is a separate value, as in `-k :`.
     const isJoint: boolean =
       /^[:=]+$/.test(piece) && (!/^-[\w-]+$/.test(last) || (last.startsWith('--') && piece === '='))
     const before = isJoint || (isOpen && !piece.startsWith('-')) ? (words.pop() ?? '') : ''
@@ -43,7 +46,7 @@ export function rejoined(pieces: readonly string[]): string[] {
 
 const namesOf: NameLookup = async (kind, typed) => {
   if (kind === 'context') return Object.keys(readContexts().contexts)
-  // The timer also ends a look-up of a host that hangs, which closing the client would not.
+  // Exiting also aborts a hanging DNS lookup, which closing the client would not.
   setTimeout(() => process.exit(exitCodes.done), namesTimeoutMs).unref()
   return (await import('./cluster-names.ts')).clusterNames(kind, typed)
 }

@@ -1,6 +1,7 @@
 /**
- * The scripts know no verb: at each Tab they ask `trimaran __complete`, so they stay right after an upgrade. Each line of
- * its answer is a word, a tab and its meaning. The exit code 3 leaves the word to the shell's completion of files.
+ * The scripts delegate every completion to `trimaran __complete`, so they remain valid after an
+ * upgrade. Each output line is a word, a tab and a description. Exit code 3 falls back to the
+ * shell's file completion.
  */
 import { UsageError } from '@trimaran/common/tool'
 
@@ -61,6 +62,8 @@ const scripts = new Map(Object.entries({ bash, zsh, fish }))
 export function printScript(shell: string): void {
   const script = scripts.get(shell)
   if (script === undefined)
-    throw new UsageError(`There is completion for bash, zsh and fish, not for "${shell}".`)
+    throw new UsageError(
+      `Unsupported shell "${shell}". Completion is available for bash, zsh and fish.`,
+    )
   process.stdout.write(script)
 }

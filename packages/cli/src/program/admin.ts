@@ -1,64 +1,60 @@
 import { clientOptions, clusterOptions, propertyOptions } from './options.ts'
 import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
 
-export const brokers = family('brokers|broker', 'the brokers of any cluster, and what they hold', [
+export const brokers = family('brokers|broker', 'list the brokers of any cluster', [
   verb('list|ls', {
-    description: 'show each broker with its address, its rack, and how many partitions it has',
+    description: 'show each broker with its address, rack and partition counts',
     options: clientOptions,
     examples: ['trimaran brokers list -b kafka-1:9092'],
     load: async () => (await import('../commands/brokers.ts')).list,
   }),
 ])
 
-export const configs = family(
-  'configs|config',
-  'show and change the settings of topics, brokers and groups',
-  [
-    verb('describe', {
-      description: 'show the settings of a topic, a broker or a group',
-      arguments: ['<topic|broker|group>', ['<name>', 'topic name, broker id or group id']],
-      options: { '--all': 'defaults too, not only what was set', ...clientOptions },
-      examples: [
-        'trimaran configs describe topic orders',
-        'trimaran configs describe broker 1 --all',
-      ],
-      load: async () => (await import('../commands/configs.ts')).describe,
-    }),
-    verb('alter', {
-      description: 'change settings of a topic, a group, a broker, or all brokers',
-      arguments: [
-        '<topic|broker|group>',
-        ['<name>', 'topic name, group id, broker id, or "default" for all brokers'],
-      ],
-      options: {
-        '--set <key=value>': repeatable('set a value'),
-        '--delete <key>': repeatable('restore the default'),
-        ...clientOptions,
-      },
-      examples: [
-        'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
-        'trimaran configs alter group workers --set share.auto.offset.reset=earliest',
-      ],
-      load: async () => (await import('../commands/configs.ts')).alter,
-    }),
-  ],
-)
+export const configs = family('configs|config', 'show and change topic, broker and group configs', [
+  verb('describe', {
+    description: 'show the configs of a topic, broker or group',
+    arguments: ['<topic|broker|group>', ['<name>', 'topic name, broker id or group id']],
+    options: { '--all': 'include default and static values', ...clientOptions },
+    examples: [
+      'trimaran configs describe topic orders',
+      'trimaran configs describe broker 1 --all',
+    ],
+    load: async () => (await import('../commands/configs.ts')).describe,
+  }),
+  verb('alter', {
+    description: 'change the configs of a topic, a group, a broker or all brokers',
+    arguments: [
+      '<topic|broker|group>',
+      ['<name>', 'topic name, group id, broker id, or "default" for all brokers'],
+    ],
+    options: {
+      '--set <key=value>': repeatable('set a value'),
+      '--delete <key>': repeatable('restore the default'),
+      ...clientOptions,
+    },
+    examples: [
+      'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
+      'trimaran configs alter group workers --set share.auto.offset.reset=earliest',
+    ],
+    load: async () => (await import('../commands/configs.ts')).alter,
+  }),
+])
 
 export const elect = verb('elect', {
   description:
-    'elect leaders: preferred ones again, or any replica where none of the ISR is alive (may lose records)',
+    'run a preferred leader election, or an unclean election for partitions with no live in-sync replica (may lose records)',
   options: {
     '--type <type>': oneOf(['preferred', 'unclean']),
-    '-t, --topic <topic>': 'all its partitions; every topic without it',
+    '-t, --topic <topic>': 'only partitions of this topic (default: all topics)',
     '-p, --partition <number>': wholeNumber('one partition of --topic', 0),
-    '-y, --yes': 'do not ask at a terminal before records may be lost',
+    '-y, --yes': 'skip the confirmation prompt before an unclean election',
     ...clientOptions,
   },
   examples: ['trimaran elect', 'trimaran elect --type unclean --topic orders --partition 3'],
   load: async () => (await import('../commands/elect.ts')).elect,
 })
 
-export const quorum = family('quorum', 'show the metadata quorum, change its voters, recover it', [
+export const quorum = family('quorum', 'inspect, resize and recover the metadata quorum', [
   verb('status', {
     description: 'show leader, epoch, high watermark, and voters and observers with their lag',
     options: clientOptions,
@@ -66,14 +62,15 @@ export const quorum = family('quorum', 'show the metadata quorum, change its vot
     load: async () => (await import('../commands/quorum.ts')).status,
   }),
   verb('add', {
-    description: 'make a running node a voter, once it has caught up',
+    description: 'add a running node as a voter after it has caught up',
     options: {
       '--id <number>': required(wholeNumber('node id', 0)),
-      '--directory-id <uuid>': "id of the node's metadata directory; by default its current one",
-      '--controller <host:port>': 'where the other voters reach it; by default what it advertises',
+      '--directory-id <uuid>': "id of the node's metadata directory (default: its current one)",
+      '--controller <host:port>':
+        "the node's controller listener (default: its advertised address)",
       '--timeout <ms>': withDefault(
         30_000,
-        wholeNumber('how long to wait for it to catch up, and for the change', 1),
+        wholeNumber('how long to wait for the node to catch up and the change to commit', 1),
       ),
       ...clientOptions,
     },
@@ -84,38 +81,42 @@ export const quorum = family('quorum', 'show the metadata quorum, change its vot
     load: async () => (await import('../commands/quorum-voters.ts')).add,
   }),
   verb('remove', {
-    description: 'remove a voter, alive or not; it is an observer until it is added again',
+    description: 'remove a voter, running or not; the node becomes an observer',
     options: {
       '--id <number>': required(wholeNumber('node id', 0)),
-      '--directory-id <uuid>': 'by default the one that quorum status shows',
+      '--directory-id <uuid>':
+        "id of the voter's metadata directory (default: as shown by quorum status)",
       ...clientOptions,
     },
     examples: ['trimaran quorum remove --id 3', 'trimaran quorum remove --id 3 --json'],
     load: async () => (await import('../commands/quorum-voters.ts')).remove,
   }),
   verb('recover', {
-    description: 'found the quorum anew from a survivor, when its majority is gone for good',
+    description: 'recover from permanent quorum loss, using the metadata of a surviving node',
     arguments: [
       [
         '[directory]',
-        'data directory of the survivor; by default the best node of the local cluster',
+        'data directory of the surviving node (default: the most up-to-date node of the local cluster)',
       ],
     ],
     options: {
-      '-c, --config <file>': "the survivor's server.properties, in the place of its directory",
-      '-o, --override <key=value>': repeatable('a setting that wins over the file'),
-      '--id <number>': wholeNumber('this node of the local cluster, and not the best', 0),
-      '--from <directory>': "take the metadata from a copy of another node's directory",
-      '--force': 'also if other voters have a leader; their quorum ends',
-      '--dry-run': 'only say what is kept and lost',
-      '-y, --yes': 'do not ask',
+      '-c, --config <file>': "the surviving node's server.properties, instead of its directory",
+      '-o, --override <key=value>': repeatable('override a setting from the file'),
+      '--id <number>': wholeNumber(
+        'recover from this node of the local cluster instead of the most up-to-date one',
+        0,
+      ),
+      '--from <directory>': "read the metadata from a copy of another node's directory",
+      '--force': 'recover even if other voters have a leader, abandoning their quorum',
+      '--dry-run': 'show what would be kept and lost, without changing anything',
+      '-y, --yes': 'skip the confirmation prompt',
       ...propertyOptions,
       ...clusterOptions,
     },
     noEffect: ({ config, override }, operands) => ({
       dir:
         (config !== undefined || override.length + operands.length > 0) &&
-        'beside a directory, --config or --override',
+        'with a directory, --config or --override',
     }),
     examples: [
       'trimaran quorum recover --dry-run',

@@ -2,7 +2,10 @@ import { createRequire } from 'node:module'
 import { jsonOption, propertyOptions } from './options.ts'
 import { family, oneOf, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
-/** Loads the scenarios for the help only: other commands need none. In the package they are in `trimaran/chaos`. */
+/**
+ * Loads the scenarios lazily, because only the help needs them. In the published package they are
+ * in `trimaran/chaos`.
+ */
 function scenarioList(): string {
   const isSource = import.meta.filename.endsWith('.ts')
   const { scenarios } = createRequire(import.meta.url)(
@@ -10,52 +13,67 @@ function scenarioList(): string {
   ) as typeof import('@trimaran/chaos/scenarios')
   return scenarios.map(({ name, words }) => `  ${name.padEnd(21)} ${words}`).join('\n')
 }
-const whichCluster = `Without --scenario, the cluster that runs in this directory is tested, or a
-temporary one if none runs. With --scenario it is a temporary one, unless
---here, --dir or -b names another.`
-const verdictCodes = 'Exit code: 0 every promise was kept, 1 one was broken or nothing can be said'
+const whichCluster = `Without --scenario, the cluster running in this directory is tested, or a
+temporary cluster if there is none. With --scenario, a temporary cluster is
+used unless you specify --here, --dir or -b.`
+const verdictCodes =
+  'Exit codes: 0 all guarantees held, 1 a guarantee was violated or the result is\ninconclusive'
 
 export const chaos = family('chaos', 'inject faults into a cluster, and check its guarantees', [
   verb('run', {
-    description: 'load a cluster, inject faults again and again, then report what was lost',
+    description:
+      'inject faults into a cluster under load, and report lost, duplicated or reordered records',
     options: {
       '-s, --scenario <name>':
-        'one of the list below, or a file of your own (default: leader-kill, without compaction)',
+        'a scenario from the list below, or a scenario file (default: leader-kill, without compaction)',
       '--duration <seconds>': wholeNumber(
-        'how long faults are injected (default: 20, with --scenario 60)',
+        'how long to inject faults (default: 20, or 60 with --scenario)',
         1,
       ),
-      '--rate <records/s>': withDefault(1000, wholeNumber('rate of all producers together', 1)),
-      '--seed <number>': wholeNumber('decides which nodes fail, and when (default: random)', 0),
+      '--rate <records/s>': withDefault(1000, wholeNumber('total rate of all producers', 1)),
+      '--seed <number>': wholeNumber(
+        'random seed that determines which nodes fail and when (default: random)',
+        0,
+      ),
       '--acks <acks>': oneOf(
         ['all', '1'],
-        'with 1 records may be lost, and the verdict says which',
+        'producer acks; with 1, records may be lost and the verdict lists them',
       ),
       '-z, --compression <codec>': oneOf(
         ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
-        'the codec of all producers',
+        'compression codec of all producers',
       ),
       '--transactions':
-        'write half of the records in transactions, and look for torn, aborted and hanging ones',
+        'write half of the records in transactions, and check for partial commits, aborted reads and hanging transactions',
       '--groups':
-        'also read in a classic, a consumer and a share group, and judge owners, commits and locks',
+        'also consume in classic, consumer and share groups, and check partition ownership, commits and record locks',
       '--partitions <count>': withDefault(6, wholeNumber('partitions of the topic under test', 1)),
-      '--producers <count>': withDefault(2, wholeNumber('each writes to every partition', 1)),
-      '--consumers <count>': withDefault(1, wholeNumber('each reads during the run', 0)),
+      '--producers <count>': withDefault(
+        2,
+        wholeNumber('number of producers, each writing to every partition', 1),
+      ),
+      '--consumers <count>': withDefault(
+        1,
+        wholeNumber('number of consumers that read during the run', 0),
+      ),
       '--here': 'test the cluster of docker-compose up or `cluster up` in this directory',
-      '--nodes <count>': wholeNumber('nodes of a temporary cluster (default: 3)', 1),
-      '-p, --port <port>': wholeNumber('its port, as in `cluster up` (default: 29092)', 1),
-      '--override <key=value>': repeatable('a setting of its nodes'),
-      '--dir <directory>': 'test this cluster of `cluster up` instead',
-      '-b, --bootstrap-server <host:port,…>': 'test this Kafka cluster instead, by your commands',
+      '--nodes <count>': wholeNumber('number of nodes in the temporary cluster (default: 3)', 1),
+      '-p, --port <port>': wholeNumber(
+        'first port of the temporary cluster, as in `cluster up` (default: 29092)',
+        1,
+      ),
+      '--override <key=value>': repeatable('a setting for the nodes of the temporary cluster'),
+      '--dir <directory>': 'test the `cluster up` cluster in this directory',
+      '-b, --bootstrap-server <host:port,…>':
+        'test this Kafka cluster, injecting faults with --hooks or --kill-command',
       ...propertyOptions,
       '--hooks <file>':
-        'a program of yours: "can" prints the faults it knows, "<fault> <node>" and "<remedy> <node>" do it (see deploy/chaos-hooks.sh)',
+        'fault injection program: "can" lists the supported faults, "<fault> <node>" injects one, and "<remedy> <node>" undoes it (see deploy/chaos-hooks.sh)',
       '--kill-command <command>':
-        'instead of --hooks: takes a node away; {} is its id (leader-kill, controller-kill, all-kill)',
-      '--heal-command <command>': 'brings the node back',
-      '--history <file>': 'where the history goes (default: chaos-<scenario>-<seed>.jsonl)',
-      '--report <file>': 'where the HTML report goes (default: beside the history)',
+        'instead of --hooks: a command that kills a node, with {} as its id (leader-kill, controller-kill, all-kill)',
+      '--heal-command <command>': 'a command that restarts the killed node',
+      '--history <file>': 'output file for the history (default: chaos-<scenario>-<seed>.jsonl)',
+      '--report <file>': 'output file for the HTML report (default: next to the history)',
       ...jsonOption,
     },
     examples: [
@@ -68,20 +86,20 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
       'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',
       "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill trimaran-{}' --heal-command 'docker start trimaran-{}'",
-      'trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # this one must lose',
-      'trimaran chaos run --scenario unclean-election --duration 10           # this one too',
-      'trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # and this',
+      'trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # expected to lose records',
+      'trimaran chaos run --scenario unclean-election --duration 10           # expected to lose records',
+      'trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # expected to lose records',
     ],
     notes: () =>
-      `${whichCluster}\n\nScenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 wrong usage.\n`,
+      `${whichCluster}\n\nScenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 usage error.\n`,
     load: async () => (await import('../commands/chaos-run.ts')).runVerb,
   }),
   verb('check', {
-    description: 'judge a history of what clients did and were told (JSON Lines)',
-    arguments: [['<file>', 'as `chaos run` writes it, or any other client']],
+    description: 'check a history of client operations (JSON Lines) for violated guarantees',
+    arguments: [['<file>', 'a history written by `chaos run` or any other client']],
     options: {
       '--count-acks-1':
-        'also count lost records that only a leader acknowledged, as `chaos run --acks 1` does; no cluster promises to keep them',
+        'also count lost records that were acknowledged with acks=1, as `chaos run --acks 1` does; these have no durability guarantee',
       ...jsonOption,
     },
     examples: [

@@ -1,14 +1,20 @@
-/** The user's names for clusters. Every client reads this file, so it imports next to nothing. */
+/**
+ * Reads the contexts file, which stores named cluster connections. Every client command loads this
+ * module, so keep its imports minimal.
+ */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { textOfFile } from '@trimaran/common/text-file'
 import { UsageError } from '@trimaran/common/tool'
 
-/** Says how to connect to a cluster. */
+/** The connection settings of a cluster. */
 export interface Context {
   readonly bootstrapServer: string
-  /** Kafka's client properties for TLS and a login. They may hold secrets, so nothing prints them. */
+  /**
+   * Kafka client properties for TLS and authentication. They may contain secrets and are never
+   * printed.
+   */
   readonly clientProperties?: Readonly<Record<string, string>>
 }
 const contextKeys: readonly string[] = [
@@ -16,7 +22,7 @@ const contextKeys: readonly string[] = [
   'clientProperties',
 ] satisfies (keyof Context)[]
 
-/** Keys of later releases stay in these objects, so that a change of the file keeps them. */
+/** Unknown keys written by later releases are preserved when the file is rewritten. */
 export interface ContextFile {
   readonly current?: string | null
   readonly contexts: Readonly<Record<string, Context>>
@@ -39,7 +45,7 @@ export function readContexts(): ContextFile {
   try {
     file = JSON.parse(textOfFile(readFileSync(path)).trim() || '{"contexts":{}}')
   } catch (error) {
-    // The parser's message may quote the text around the mistake.
+    // The parser's message may quote file contents, including secrets, so use only the position.
     const { message } = error as Error
     const place = /\(line \d+ column \d+\)$/.exec(message)?.[0] ?? ''
     const why = error instanceof SyntaxError ? `it is not valid JSON ${place}`.trim() : message
@@ -65,11 +71,14 @@ const isContextFile = (file: unknown): file is ContextFile =>
 const isTexts = (value: unknown): boolean =>
   isObject(value) && Object.values(value).every(each => typeof each === 'string')
 
-/** Returns null if only its owner can read the file. A command leaves it so; a copy or an editor may not. */
+/**
+ * Returns a warning if other users can read the file. The CLI writes it with mode 600, but a copy
+ * or an editor may change that.
+ */
 export function exposureWarning(): string | null {
   const path = contextFilePath()
   const isOpen = process.platform !== 'win32' && (statSync(path).mode & 0o077) !== 0
-  return isOpen ? `Other users can read the logins in ${path}. Run: chmod 600 ${path}` : null
+  return isOpen ? `Other users can read the credentials in ${path}. Run: chmod 600 ${path}` : null
 }
 
 export function requireContext({ contexts }: ContextFile, name: string): Context {
@@ -78,17 +87,17 @@ export function requireContext({ contexts }: ContextFile, name: string): Context
   const names = Object.keys(contexts)
   const advice =
     names.length === 0
-      ? 'Make one with: trimaran contexts create NAME -b HOST:PORT'
-      : `It has ${names.join(', ')}.`
+      ? 'Create one with: trimaran contexts create NAME -b HOST:PORT'
+      : `Available contexts: ${names.join(', ')}.`
   throw new UsageError(`There is no context "${name}" in ${contextFilePath()}. ${advice}`)
 }
 
-/** An unknown key may ask for encryption or a login, so no command connects without it. */
+/** Rejects a context with unknown keys, because they may require encryption or authentication. */
 export function usableContext(file: ContextFile, name: string): Context {
   const context = requireContext(file, name)
   const unknown = Object.keys(context).find(key => !contextKeys.includes(key))
   if (unknown === undefined) return context
   throw new UsageError(
-    `The context "${name}" in ${contextFilePath()} has "${unknown}", which this release does not know.`,
+    `Context "${name}" in ${contextFilePath()} has the key "${unknown}", which this release does not support.`,
   )
 }

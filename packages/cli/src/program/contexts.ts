@@ -3,16 +3,16 @@ import { family, verb } from './verb.ts'
 
 const connectionOptions = {
   '-b, --bootstrap-server <host:port,…>':
-    'brokers to ask first; by default bootstrap.servers of the properties',
+    'bootstrap servers (default: bootstrap.servers from the client properties)',
   ...propertyOptions,
 }
 
 export const contexts = family(
   'contexts|context',
-  'names for clusters, and the one that commands ask',
+  'manage named cluster connections and select the default',
   [
     verb('create|add', {
-      description: 'give a cluster a name',
+      description: 'save a cluster connection under a name',
       arguments: ['<name>'],
       options: { ...connectionOptions, '--use': 'also make it the current context' },
       examples: [
@@ -29,19 +29,21 @@ export const contexts = family(
       load: async () => (await import('../commands/contexts.ts')).alter,
     }),
     verb('use', {
-      description: 'choose the context that commands ask if they name no cluster',
+      description: 'set the default context for commands that do not specify a cluster',
       arguments: ['[context]'],
-      options: { '--none': 'no context: commands ask the cluster that runs in their directory' },
+      options: {
+        '--none': 'clear the default, so that commands use the cluster in the working directory',
+      },
       examples: ['trimaran contexts use staging', 'trimaran contexts use --none'],
       load: async () => (await import('../commands/contexts.ts')).use,
     }),
     verb('list|ls', {
-      description: 'show the contexts; the current one has a star',
+      description: 'list the contexts, marking the current one with *',
       options: jsonOption,
       load: async () => (await import('../commands/contexts.ts')).list,
     }),
     verb('delete|rm', {
-      description: 'forget a context; nothing happens to its cluster',
+      description: 'delete a context; the cluster is not affected',
       arguments: ['<context>'],
       load: async () => (await import('../commands/contexts.ts')).remove,
     }),

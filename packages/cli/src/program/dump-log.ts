@@ -2,29 +2,31 @@ import { verb, wholeNumber } from './verb.ts'
 import type { DumpLogOptions } from '@trimaran/dump/dump-run'
 
 export const dumpLog = verb('dump-log', {
-  description: "print a node's files, and report damage in them; the node may be running",
-  arguments: [['<path...>', 'a segment or a file beside it, a partition, or a data directory']],
+  description: "print a node's log files and report corruption; the node may be running",
+  arguments: [
+    ['<path...>', 'a segment, index or snapshot file, a partition directory, or a data directory'],
+  ],
   options: {
-    '--print-data': 'records with keys, values and headers',
-    '--deep': 'records with their sizes',
-    '--skip-record-metadata': 'records without offsets and timestamps',
-    '--from-offset <offset>': wholeNumber('begin there', 0),
-    '--max-batches <count>': wholeNumber('stop after so many', 1),
-    '--verify-index-only': 'compare the indexes with their logs, and print what differs',
-    '--index-sanity-check': 'the short check of indexes that brokers make at their start',
-    '--metadata': "the log of the metadata quorum in a node's data directory",
-    '--json': 'print one JSON object a line',
+    '--print-data': 'print records with their keys, values and headers',
+    '--deep': 'print records with their sizes',
+    '--skip-record-metadata': 'omit the offsets and timestamps of records',
+    '--from-offset <offset>': wholeNumber('start at this offset', 0),
+    '--max-batches <count>': wholeNumber('stop after this many batches', 1),
+    '--verify-index-only': 'verify the indexes against their logs and print mismatches',
+    '--index-sanity-check': 'run the quick index check that brokers perform at startup',
+    '--metadata': "print the metadata log in a node's data directory",
+    '--json': 'print one JSON object per line',
   },
   noEffect: ({ metadata, verifyIndexOnly, indexSanityCheck, printData, deep }) => {
     const withMetadata = metadata === true && 'with --metadata'
-    const withIndexes = (verifyIndexOnly ?? indexSanityCheck) === true && 'in a check of indexes'
+    const withIndexes = (verifyIndexOnly ?? indexSanityCheck) === true && 'in an index check'
     const withoutRecords = (printData ?? deep) !== true && 'without --print-data or --deep'
     return {
       printData: withMetadata || withIndexes,
       deep: withMetadata || withIndexes,
       skipRecordMetadata: withMetadata || withIndexes || withoutRecords,
       maxBatches: metadata !== true && withIndexes,
-      verifyIndexOnly: withMetadata || (indexSanityCheck === true && 'beside --index-sanity-check'),
+      verifyIndexOnly: withMetadata || (indexSanityCheck === true && 'with --index-sanity-check'),
       indexSanityCheck: withMetadata,
     }
   },

@@ -1,6 +1,9 @@
 import type { Command } from 'commander'
 
-/** The first help fits a window of 80 × 24, so only these verbs get a line. The others are named below them. */
+/**
+ * The top-level help must fit an 80 × 24 terminal, so only these commands get a description. The
+ * others are listed by name.
+ */
 const explained = new Set([
   'cluster',
   'console',
@@ -31,7 +34,7 @@ ${lines.join('\n')}
 
 Also:   ${others.slice(0, half).join(', ')},
         ${others.slice(half).join(', ')}
-Begin:  trimaran cluster up
+Start:  trimaran cluster up
 More:   trimaran <command> --help, trimaran --version
 `
 }

@@ -4,7 +4,7 @@ import { family, suggesting, verb, wholeNumber, withDefault } from './verb.ts'
 export const groups = family('groups|group', 'consumer and share groups: members, offsets, lag', [
   verb('list|ls', {
     description: 'show the groups with their states',
-    options: { '--lag': 'also show how many records each group is behind', ...clientOptions },
+    options: { '--lag': "also show each group's lag", ...clientOptions },
     load: async () => (await import('../commands/groups.ts')).list,
   }),
   verb('describe', {
@@ -15,24 +15,26 @@ export const groups = family('groups|group', 'consumer and share groups: members
     load: async () => (await import('../commands/groups.ts')).describe,
   }),
   verb('reset', {
-    description: 'set the committed offsets of a group that has no members',
+    description: 'reset the committed offsets of an empty group',
     arguments: ['<group>'],
     options: {
-      '-t, --topic <topic>': 'the topic whose offsets are set',
+      '-t, --topic <topic>': 'the topic whose offsets to reset',
       '-p, --partition <number>': wholeNumber('one partition of --topic', 0),
-      '--all-topics': 'every topic of which the group has committed offsets',
+      '--all-topics': 'all topics for which the group has committed offsets',
       '--to <position>': withDefault(
         'earliest',
         suggesting(
           ['earliest', 'latest'],
-          'earliest, latest, an offset, or a time as in 2026-12-01T10:00',
+          'earliest, latest, an offset, or a time such as 2026-12-01T10:00',
         ),
       ),
-      '--by <records>': wholeNumber('move so many records forward, or back if it is negative'),
-      '--execute': 'set the offsets; without it they are only shown',
+      '--by <records>': wholeNumber(
+        'shift the offsets by this many records; negative values rewind',
+      ),
+      '--execute': 'apply the reset (default: dry run)',
       ...clientOptions,
     },
-    noEffect: ({ by }) => ({ to: by !== undefined && 'beside --by' }),
+    noEffect: ({ by }) => ({ to: by !== undefined && 'with --by' }),
     examples: [
       'trimaran groups reset billing --topic orders --to earliest --execute',
       'trimaran groups reset billing --all-topics --to 2026-12-01T10:00',
@@ -41,7 +43,7 @@ export const groups = family('groups|group', 'consumer and share groups: members
     load: async () => (await import('../commands/groups-reset.ts')).reset,
   }),
   verb('delete|rm', {
-    description: 'delete groups that have no members, with their offsets',
+    description: 'delete empty groups and their offsets',
     arguments: ['<group...>'],
     options: clientOptions,
     load: async () => (await import('../commands/groups.ts')).remove,

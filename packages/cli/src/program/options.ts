@@ -16,11 +16,13 @@ import {
   contextVariable,
 } from './which-cluster.ts'
 
-export const jsonOption = { '--json': 'print one JSON document' }
+export const jsonOption = { '--json': 'print the result as JSON' }
 
 export const propertyOptions = {
-  '--command-config <file>': "Kafka's client properties for TLS and a login",
-  '-X, --command-property <key=value>': repeatable('one such property, as security.protocol=SSL'),
+  '--command-config <file>': 'Kafka client properties file for TLS and authentication',
+  '-X, --command-property <key=value>': repeatable(
+    'a client property, such as security.protocol=SSL',
+  ),
 }
 
 const brokerOptions = (hasFiles: boolean) => ({
@@ -28,22 +30,22 @@ const brokerOptions = (hasFiles: boolean) => ({
     ...withVariable(
       bootstrapVariable,
       () => bootstrapOf(process.env[clusterVariable]),
-      'brokers to ask first; by default those of the current context, or of the cluster that runs in this directory',
+      'bootstrap servers; defaults to the current context, or the cluster running in this directory',
     ),
     discover: (typed: TypedOptions) => chooseBrokers(typed, hasFiles),
   },
-  '--context <context>': orVariable(contextVariable, 'ask the cluster that has this name'),
+  '--context <context>': orVariable(contextVariable, 'connect using this saved context'),
   ...propertyOptions,
 })
 
 export const bootstrapOption = {
   ...brokerOptions(false),
-  '--dir <directory>': 'ask this cluster of `cluster up`',
+  '--dir <directory>': 'connect to the `cluster up` cluster in this directory',
 }
-/** These are for a verb that declares `--dir` itself, because it works on the files of a cluster too. */
+/** For commands that declare their own `--dir` because they also access a cluster's files. */
 export const bootstrapBesideDirOption = brokerOptions(true)
 
-/** Every verb that is a client of a cluster has these options. */
+/** The options of every command that connects to a cluster as a client. */
 export const clientOptions = { ...bootstrapOption, ...jsonOption }
 export interface ClientVerbOptions {
   readonly bootstrapServer: string
@@ -51,11 +53,11 @@ export interface ClientVerbOptions {
   readonly json?: boolean
 }
 
-/** Every verb that works on a cluster which is there has these options. */
+/** The options of every command that manages an existing local cluster. */
 export const clusterOptions = {
   '--dir <directory>': orVariable(
     clusterVariable,
-    `the directory of a cluster of \`cluster up\`; by default ${defaultDirectory}, or the containers of docker-compose up`,
+    `directory of a \`cluster up\` cluster; defaults to ${defaultDirectory}, or the containers of docker-compose up`,
   ),
   ...jsonOption,
 }
@@ -64,10 +66,11 @@ export interface ClusterVerbOptions {
   readonly json?: boolean
 }
 
-/** These are for a verb of `cluster` that works on any other cluster, too. */
+/** For `cluster` subcommands that also work on remote clusters. */
 export const anyClusterOptions = {
-  '-b, --bootstrap-server <host:port,…>': 'brokers of any cluster, in the place of a local one',
-  '--context <context>': 'the cluster that has this name, in the place of a local one',
+  '-b, --bootstrap-server <host:port,…>':
+    'bootstrap servers of any cluster, instead of the local one',
+  '--context <context>': 'a saved context, instead of the local cluster',
   ...propertyOptions,
   ...clusterOptions,
 }
@@ -81,12 +84,15 @@ export interface AnyClusterOptions extends ClusterVerbOptions {
 export const throttleOptions = {
   '--throttle <bytes>': withDefault(
     50_000_000,
-    wholeNumber('bytes per second that each broker may send, and fetch, for the moves', 1),
+    wholeNumber(
+      'replication limit for reassignments, in bytes per second per broker and direction',
+      1,
+    ),
   ),
-  '--unthrottled': 'copy as fast as the brokers can',
+  '--unthrottled': 'replicate without a rate limit',
 }
 
-/** `cluster up` has these options. */
+/** The options of `cluster up`. */
 export const localOptions = {
   '--dir <directory>': withVariable(
     clusterVariable,

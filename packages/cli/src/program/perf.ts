@@ -10,8 +10,8 @@ import {
 } from './verb.ts'
 
 const loadOptions = {
-  '--duration <seconds>': wholeNumber('stop after so long', 1),
-  '--profile <directory>': 'write CPU profiles of the nodes of a local cluster there',
+  '--duration <seconds>': wholeNumber('stop after this many seconds', 1),
+  '--profile <directory>': "write CPU profiles of a local cluster's nodes to this directory",
   ...bootstrapBesideDirOption,
   ...localOptions,
 }
@@ -23,29 +23,40 @@ const besideBrokers = (
   dir:
     profile === undefined &&
     ('bootstrapServer' in typed || 'context' in typed) &&
-    'beside -b or --context, without --profile',
+    'with -b or --context unless --profile is set',
 })
 const producerOptions = {
   '--producer-property <key=value>': repeatable(
     'acks, batch.size, linger.ms, compression.type, enable.idempotence, …',
   ),
-  '--warm-up <seconds>': withDefault(0, wholeNumber('leave this time out of the result', 0)),
+  '--warm-up <seconds>': withDefault(
+    0,
+    wholeNumber('exclude this initial period from the results', 0),
+  ),
 }
-const workers = withDefault(1, wholeNumber('threads that carry the load', 1))
+const workers = withDefault(1, wholeNumber('number of worker threads', 1))
 
-export const perf = family('perf', 'load this or any Kafka cluster, and measure it', [
+export const perf = family('perf', 'measure the throughput and latency of any Kafka cluster', [
   verb('produce', {
     description: 'produce records and report rate and latency, as kafka-producer-perf-test does',
     arguments: ['<topic>'],
     options: {
-      '-n, --num-records <count>': wholeNumber('stop after so many', 1),
+      '-n, --num-records <count>': wholeNumber('stop after this many records', 1),
       '-t, --throughput <records/s>': withDefault(
         -1,
-        decimal('send by a schedule, and count latency from when a record was due; -1: no limit'),
+        decimal(
+          'target rate, with latency measured from the scheduled send time; -1 for unlimited',
+        ),
       ),
-      '-s, --record-size <bytes>': wholeNumber('random letters (default: 1024)', 1),
-      '--payload-file <file>': 'a value per line, taken in turn',
-      '--producers <count>': withDefault(1, wholeNumber('each has its own connections and id', 1)),
+      '-s, --record-size <bytes>': wholeNumber(
+        'size of each value, filled with random letters (default: 1024)',
+        1,
+      ),
+      '--payload-file <file>': 'read values from this file, one per line, round-robin',
+      '--producers <count>': withDefault(
+        1,
+        wholeNumber('number of producers, each with its own connections and producer id', 1),
+      ),
       '--workers <count>': workers,
       ...producerOptions,
       ...loadOptions,
@@ -62,12 +73,12 @@ export const perf = family('perf', 'load this or any Kafka cluster, and measure 
     description: 'read records and report the rate, as kafka-consumer-perf-test does',
     arguments: ['<topic...>'],
     options: {
-      '-n, --messages <count>': wholeNumber('stop after so many', 1),
-      '-g, --group <group>': 'read as a group; without it one consumer reads all partitions',
-      '--members <count>': withDefault(1, wholeNumber('members of the group', 1)),
+      '-n, --messages <count>': wholeNumber('stop after this many records', 1),
+      '-g, --group <group>': 'consume in this group (default: one consumer reads all partitions)',
+      '--members <count>': withDefault(1, wholeNumber('number of group members', 1)),
       '--workers <count>': workers,
       '--from-beginning':
-        'start at the oldest record; without --messages and --duration, to the end of every partition',
+        'start at the oldest record; without --messages or --duration, stop at the end of every partition',
       ...loadOptions,
     },
     noEffect: besideBrokers,
@@ -78,11 +89,15 @@ export const perf = family('perf', 'load this or any Kafka cluster, and measure 
     load: async () => (await import('../commands/perf.ts')).perfConsume,
   }),
   verb('e2e', {
-    description: 'produce by a schedule, read the records back, and report both latencies',
+    description:
+      'produce at a fixed rate, consume the records, and report produce and end-to-end latency',
     arguments: ['<topic>'],
     options: {
-      '-t, --throughput <records/s>': withDefault(100, wholeNumber('records due each second', 1)),
-      '-n, --num-records <count>': wholeNumber('stop after so many (default: after 10 seconds)', 1),
+      '-t, --throughput <records/s>': withDefault(100, wholeNumber('target rate', 1)),
+      '-n, --num-records <count>': wholeNumber(
+        'stop after this many records (default: stop after 10 seconds)',
+        1,
+      ),
       '-s, --record-size <bytes>': withDefault(100, wholeNumber('size of the values', 16)),
       ...producerOptions,
       ...loadOptions,

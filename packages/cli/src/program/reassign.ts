@@ -3,11 +3,11 @@ import { verb, wholeNumber } from './verb.ts'
 
 export const rebalance = verb('rebalance', {
   description:
-    'spread replicas and leaders over the brokers by size and rack, with few moves. Broken off, it can be given again',
+    'balance replicas and leaders across brokers by size and rack, with few reassignments; safe to rerun if interrupted',
   options: {
-    '--dry-run': 'show the plan, and change nothing',
+    '--dry-run': 'show the plan without changing anything',
     ...throttleOptions,
-    '--cancel': 'cancel the moves under way, and remove their throttle',
+    '--cancel': 'cancel reassignments in progress and remove their throttle',
     ...clientOptions,
   },
   noEffect: ({ cancel, unthrottled }) => ({
@@ -24,28 +24,32 @@ export const rebalance = verb('rebalance', {
 
 export const reassign = verb('reassign', {
   description:
-    'move partitions to other brokers; files are those of kafka-reassign-partitions. Waits until they are there',
+    'reassign partitions to other brokers and wait for completion; plan files use the kafka-reassign-partitions format',
   arguments: ['[topic...]'],
   options: {
     '-p, --partition <number>': wholeNumber('one partition of the topic', 0),
-    '--replicas <ids>': 'its new brokers, as in 2,3,1; the first is the preferred leader',
-    '-f, --file <file>': 'many at once: {"version":1,"partitions":[{topic,partition,replicas}]}',
-    '--execute': 'move the partitions (the default)',
-    '--no-wait': 'start the moves and return',
+    '--replicas <ids>': 'the new replica list, such as 2,3,1; the first is the preferred leader',
+    '-f, --file <file>':
+      'a reassignment plan: {"version":1,"partitions":[{topic,partition,replicas}]}',
+    '--execute': 'start the reassignment (the default)',
+    '--no-wait': 'return without waiting for completion',
     '--throttle <bytes>': wholeNumber(
-      'bytes per second that each broker may send, and fetch, for the moves; alone, for those under way',
+      'replication limit in bytes per second per broker and direction; without a plan, changes the limit of reassignments in progress',
       1,
     ),
-    '--unthrottle': 'remove the throttle of all moves',
+    '--unthrottle': 'remove the throttle from all reassignments',
     '--preserve-throttles':
-      'keep the throttle; otherwise waiting, --verify and --cancel remove it once nothing moves',
-    '--disallow-replication-factor-change': 'refuse a move that changes the number of replicas',
-    '--verify': 'show the progress of --file or the partition; exit code 4 until all have moved',
-    '--list': 'show all moves in progress',
-    '--cancel': 'cancel the moves of --file, topics or a partition, or all moves',
-    '--generate': 'print a file that spreads the topics evenly over --brokers; move nothing',
-    '--brokers <ids>': 'for --generate: brokers to use, as in 1,2,3',
-    '--replication-factor <number>': wholeNumber('for --generate: a new number of replicas', 1),
+      'keep the throttle, which waiting, --verify and --cancel otherwise remove when no reassignment remains',
+    '--disallow-replication-factor-change':
+      'reject a reassignment that changes the replication factor',
+    '--verify': 'show the progress of --file or the partition; exit code 4 until complete',
+    '--list': 'list the reassignments in progress',
+    '--cancel':
+      'cancel the reassignments of --file, the given topics or a partition (default: all)',
+    '--generate':
+      'print a plan that spreads the topics evenly over --brokers, without executing it',
+    '--brokers <ids>': 'with --generate: the brokers to use, such as 1,2,3',
+    '--replication-factor <number>': wholeNumber('with --generate: the new replication factor', 1),
     ...clientOptions,
   },
   noEffect: ({

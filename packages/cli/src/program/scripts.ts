@@ -2,13 +2,16 @@ import { verb } from './verb.ts'
 
 export const scripts = verb('scripts', {
   description: "write Kafka's scripts (kafka-topics.sh and the others) into a directory",
-  summary: "write kafka-topics.sh and Kafka's others into a directory",
+  summary: 'install kafka-topics.sh and other Kafka scripts in a directory',
   arguments: ['<directory>'],
   examples: ['trimaran scripts kafka/bin', 'PATH=$PATH:$PWD/kafka/bin'],
   load: async () => (await import('@trimaran/kafka-scripts/write')).writeScripts,
 })
 
-/** This verb is declared for the help: `run` in program.ts carries it out before commander sees Kafka's options. */
+/**
+ * Declared only for the help: `run` in program.ts executes it before Commander can parse Kafka's
+ * options.
+ */
 export const script = verb('script', {
   description: "run one of Kafka's scripts with Kafka's options",
   arguments: ['<name>', '[arguments...]'],
@@ -17,7 +20,7 @@ export const script = verb('script', {
 })
 
 export const completion = verb('completion', {
-  description: 'print the script with which a shell completes verbs, options, topics and groups',
+  description: 'print a shell completion script for commands, options, topics and groups',
   arguments: ['<bash|zsh|fish>'],
   examples: [
     'source <(trimaran completion bash)    # in ~/.bashrc',

@@ -1,26 +1,26 @@
 import { clientOptions, jsonOption } from './options.ts'
 import { family, oneOf, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
-const principal = ['<user>', 'alice, User:alice, or "*" for everybody'] as const
+const principal = ['<user>', 'alice, User:alice, or "*" for all users'] as const
 const operations = [
   '<operations>',
-  'read, write, create, delete, alter, describe, describe-configs, alter-configs, all, …; with commas',
+  'comma-separated list: read, write, create, delete, alter, describe, describe-configs, alter-configs, all, …',
 ] as const
 
 const resourceOptions = {
   '-t, --topic <name>': repeatable('a topic'),
   '-g, --group <id>': repeatable('a group'),
   '--transactional-id <id>': repeatable('a transactional id'),
-  '--cluster': 'the cluster as a whole',
+  '--cluster': 'the cluster resource',
 }
 const patternOptions = {
   ...resourceOptions,
-  '--literal': 'a * at the end of a name is part of it, and makes it no prefix',
+  '--literal': 'treat a trailing * as part of the name instead of as a prefix pattern',
 }
 const filterOptions = {
-  '-u, --user <user>': 'only the ACLs that name this user',
-  '--operation <operation>': 'only the ACLs of this operation',
-  '--host <address>': 'only the ACLs that name this address',
+  '-u, --user <user>': 'only ACLs for this user',
+  '--operation <operation>': 'only ACLs for this operation',
+  '--host <address>': 'only ACLs for this client address',
   '--permission <permission>': oneOf(['any', 'allow', 'deny']),
   ...patternOptions,
   ...clientOptions,
@@ -36,8 +36,8 @@ export const security = family('security', "inspect a node's security configurat
     description:
       'list the sockets that a node would open, and their protection; exit code 1 if exposed',
     options: {
-      '-c, --config <file>': 'server.properties; the environment is read too, as by start',
-      '-o, --override <key=value>': repeatable('a setting that wins over the file'),
+      '-c, --config <file>': 'server.properties; environment variables also apply, as with start',
+      '-o, --override <key=value>': repeatable('override a setting from the file'),
       '--container': "use the image's defaults, variables and mounted files; implied in the image",
       '--strict': 'exit with code 1 on warnings too',
       ...jsonOption,
@@ -50,15 +50,15 @@ export const security = family('security', "inspect a node's security configurat
   }),
 ])
 
-export const acls = family('acls|acl', 'say who may do what, and ask why', [
+export const acls = family('acls|acl', 'manage ACLs and check authorization', [
   verb('list|ls', {
-    description: 'show ACLs; for a name, all that apply to it',
+    description: 'list ACLs; for a named resource, list all ACLs that apply to it',
     options: filterOptions,
     examples: ['trimaran acls list', 'trimaran acls list --topic orders'],
     load: async () => (await import('../commands/acls.ts')).list,
   }),
   verb('allow', {
-    description: 'allow operations; a name with * at its end is a prefix',
+    description: 'allow operations; a name ending in * is a prefix pattern',
     arguments: [principal, operations],
     options: ruleOptions,
     examples: [
@@ -68,29 +68,29 @@ export const acls = family('acls|acl', 'say who may do what, and ask why', [
     load: async () => (await import('../commands/acls.ts')).allow,
   }),
   verb('deny', {
-    description: 'deny operations, whatever other ACLs allow',
+    description: 'deny operations, overriding any ACL that allows them',
     arguments: [principal, operations],
     options: ruleOptions,
     examples: ["trimaran acls deny '*' delete --topic 'audit-*'"],
     load: async () => (await import('../commands/acls.ts')).deny,
   }),
   verb('delete|rm', {
-    description: 'delete the ACLs that have exactly these names',
+    description: 'delete the ACLs that match these filters exactly',
     options: {
-      '-y, --yes': 'do not ask at a terminal',
+      '-y, --yes': 'skip the confirmation prompt',
       '--dry-run': 'only show what would be deleted',
-      '--recovery-lockdown': 'the ACLs with which quorum recover has denied everything',
+      '--recovery-lockdown': 'delete the deny-all ACLs that quorum recover added',
       ...filterOptions,
     },
     examples: ['trimaran acls delete --user shop --topic orders'],
     load: async () => (await import('../commands/acls.ts')).remove,
   }),
   verb('check', {
-    description: 'say whether a user may do something, and by which rule; exit code 1 if not',
+    description: 'check whether a user is authorized, and by which rule; exit code 1 if denied',
     arguments: [['<user>', 'alice, or User:alice'], operations],
     options: {
       ...resourceOptions,
-      '--host <address>': "the client's address, for ACLs that name one",
+      '--host <address>': "the client's IP address, for host-specific ACLs",
       ...clientOptions,
     },
     examples: ['trimaran acls check billing read --topic orders --group billing-1'],
@@ -98,9 +98,9 @@ export const acls = family('acls|acl', 'say who may do what, and ask why', [
   }),
 ])
 
-export const users = family('users|user', 'users who log in with SCRAM', [
+export const users = family('users|user', 'manage SCRAM users', [
   verb('list|ls', {
-    description: 'show the users of SCRAM, with their mechanisms',
+    description: 'list SCRAM users and their mechanisms',
     options: clientOptions,
     examples: ['trimaran users list'],
     load: async () => (await import('../commands/users.ts')).list,
@@ -110,10 +110,10 @@ export const users = family('users|user', 'users who log in with SCRAM', [
     arguments: ['<name>'],
     options: {
       '--password-file <file>':
-        'read the password from this file, or with - from standard input; without it, a random one is printed',
+        'read the password from this file, or from standard input with - (default: generate and print a random password)',
       '--mechanism <mechanism>': oneOf(['both', 'SCRAM-SHA-256', 'SCRAM-SHA-512']),
-      '--iterations <count>': withDefault(4096, wholeNumber('rounds of PBKDF2, up to 16384')),
-      '--replace': 'without --password-file: give a user who exists a new password',
+      '--iterations <count>': withDefault(4096, wholeNumber('PBKDF2 iterations, up to 16384')),
+      '--replace': 'without --password-file: generate a new password for an existing user',
       ...clientOptions,
     },
     noEffect: ({ passwordFile }) => ({
@@ -123,7 +123,7 @@ export const users = family('users|user', 'users who log in with SCRAM', [
     load: async () => (await import('../commands/users.ts')).set,
   }),
   verb('delete|rm', {
-    description: 'delete a user; the ACLs, quotas and open connections stay',
+    description: "delete a user's credentials; ACLs, quotas and open connections are not affected",
     arguments: ['<name>'],
     options: clientOptions,
     examples: ['trimaran users delete shop'],
@@ -132,13 +132,13 @@ export const users = family('users|user', 'users who log in with SCRAM', [
 ])
 
 const entityOptions = {
-  '-u, --user <name>': 'a user, or "*" for each that has no quota of its own',
+  '-u, --user <name>': 'a user, or "*" for the default user quota',
   '--client-id <id>': 'a client id, or "*"',
   '--ip <address>': 'an address, or "*"',
   ...clientOptions,
 }
 
-export const quotas = family('quotas|quota', 'limit what a client may take of each broker', [
+export const quotas = family('quotas|quota', 'manage client quotas', [
   verb('list|ls', {
     description: 'show quotas',
     options: entityOptions,
@@ -146,11 +146,12 @@ export const quotas = family('quotas|quota', 'limit what a client may take of ea
     load: async () => (await import('../commands/quotas.ts')).list,
   }),
   verb('set', {
-    description: 'set quotas; rates are per second and broker, and bytes may be written as 10MiB',
+    description:
+      'set quotas; rates are per second per broker, and sizes accept units such as 10MiB',
     arguments: [
       [
         '<key=value...>',
-        'producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; of an address, connection_creation_rate',
+        'producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; with --ip, connection_creation_rate',
       ],
     ],
     options: entityOptions,
@@ -161,7 +162,7 @@ export const quotas = family('quotas|quota', 'limit what a client may take of ea
     load: async () => (await import('../commands/quotas.ts')).set,
   }),
   verb('delete|rm', {
-    description: 'delete quotas: those with these keys, or all of a user, client id or address',
+    description: 'delete the given quota keys, or all quotas of a user, client id or IP address',
     arguments: ['[key...]'],
     options: entityOptions,
     examples: ['trimaran quotas delete --user shop'],

@@ -3,20 +3,23 @@ import { family, repeatable, required, verb, wholeNumber, wholeNumbers } from '.
 
 export const topics = family(
   'topics|topic',
-  'create, list, describe, change, empty and delete topics',
+  'create, list, describe, alter, truncate and delete topics',
   [
     verb('create', {
       description: 'create topics',
       arguments: ['<name...>'],
       options: {
-        '-p, --partitions <count>': wholeNumber("how many partitions (default: the cluster's)", 1),
-        '-r, --replication-factor <count>': wholeNumber(
-          "copies of each (default: the cluster's)",
+        '-p, --partitions <count>': wholeNumber(
+          'number of partitions (default: num.partitions)',
           1,
         ),
-        '--replica-assignment <1:2,2:3>': 'brokers of each partition, the preferred leader first',
-        '-c, --config <key=value>': repeatable('a setting of the topic'),
-        '--if-not-exists': 'no error if the topic exists',
+        '-r, --replication-factor <count>': wholeNumber(
+          'replicas per partition (default: default.replication.factor)',
+          1,
+        ),
+        '--replica-assignment <1:2,2:3>': 'broker ids for each partition, preferred leader first',
+        '-c, --config <key=value>': repeatable('a topic config'),
+        '--if-not-exists': 'succeed if the topic already exists',
         ...clientOptions,
       },
       examples: [
@@ -26,10 +29,10 @@ export const topics = family(
       load: async () => (await import('../commands/topics.ts')).create,
     }),
     verb('list|ls', {
-      description: 'show the names of the topics',
+      description: 'list topic names',
       options: {
-        '--exclude-internal': 'leave out topics such as __consumer_offsets',
-        '--size': 'show their sizes, and how full the disks are',
+        '--exclude-internal': 'hide internal topics such as __consumer_offsets',
+        '--size': 'show topic sizes and disk usage',
         ...clientOptions,
       },
       load: async () => (await import('../commands/topics.ts')).list,
@@ -49,21 +52,23 @@ export const topics = family(
       load: async () => (await import('../commands/topics.ts')).describe,
     }),
     verb('alter', {
-      description: 'add partitions; settings are changed with `configs alter`',
+      description: 'add partitions; to change configs, use `configs alter`',
       arguments: ['<topic>'],
       options: {
-        '-p, --partitions <count>': required(wholeNumber('the new total; it can only grow', 1)),
+        '-p, --partitions <count>': required(
+          wholeNumber('the new partition count, which can only increase', 1),
+        ),
         ...clientOptions,
       },
       load: async () => (await import('../commands/topics.ts')).alter,
     }),
     verb('truncate|empty', {
-      description: 'delete all records; the topic, its settings and the offsets of groups stay',
+      description: 'delete all records but keep the topic, its configs and group offsets',
       arguments: ['<topic...>'],
       options: {
         '-p, --partition <number>': wholeNumbers('only this partition', 0),
-        '--dry-run': 'only say what would be deleted',
-        '-y, --yes': 'do not ask',
+        '--dry-run': 'show what would be deleted without deleting it',
+        '-y, --yes': 'skip the confirmation prompt',
         ...clientOptions,
       },
       examples: ['trimaran topics truncate orders', 'trimaran topics truncate orders -p 0 --yes'],
@@ -72,7 +77,7 @@ export const topics = family(
     verb('delete|rm', {
       description: 'delete topics with their records',
       arguments: ['<topic...>'],
-      options: { '--if-exists': 'no error if the topic does not exist', ...clientOptions },
+      options: { '--if-exists': 'succeed if the topic does not exist', ...clientOptions },
       load: async () => (await import('../commands/topics.ts')).remove,
     }),
   ],

@@ -13,7 +13,9 @@ export interface PropertyOptions {
   readonly commandProperty?: readonly string[]
 }
 
-/** Returns the client properties of `--command-config` and `-X`, and warns of those that no verb reads. */
+/**
+ * Returns the connection properties from `--command-config` and `-X`, and warns about any others.
+ */
 export function typedProperties({
   commandConfig,
   commandProperty = [],
@@ -24,6 +26,6 @@ export function typedProperties({
   ]
   const others = all.map(([key]) => key).filter(key => !isConnectionProperty(key))
   if (others.length > 0)
-    printWarning(`Only client properties of the connection count here, not ${keysText(others)}.`)
+    printWarning(`Only connection properties are supported here. Ignoring ${keysText(others)}.`)
   return new Map(all.filter(([key]) => isConnectionProperty(key)))
 }

@@ -1,36 +1,45 @@
-/** Describes verbs as data, so that the compiler can hold what is parsed against what a command reads. */
+/**
+ * Declares commands as data, so that the compiler can check the options a command reads against
+ * those it declares.
+ */
 import { Argument, Option, type Command } from 'commander'
 import type { ClientSecurity } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 
 export interface OptionSpec<T> {
   readonly help: string
-  /** The compiler infers the type from this field, which is never set. */
+  /** Never set. It exists only so that the compiler can infer the value type. */
   readonly type?: T
   readonly configure?: (option: Option) => Option
-  /** Finds a better value when the command runs, or null. It may take time, which the help must not. */
+  /**
+   * Resolves a value when the command runs, or null. Unlike a default it may be slow, because the
+   * help does not call it.
+   */
   readonly discover?: (typed: TypedOptions) => Promise<Discovery<T> | null>
 }
 
-/** The options that stand on the command line, without defaults and variables. */
+/** The options passed on the command line, excluding defaults and environment variables. */
 export type TypedOptions = Readonly<Record<string, unknown>>
 
 export interface Discovery<T> {
   readonly value?: T
-  /** The source is `cli` if the value follows from what was typed. */
+  /** `cli` if the value was derived from command-line options. */
   readonly source: 'cli' | 'default'
   readonly warning?: string
-  /** How to get into the cluster that was found. The command gets this among its options. */
+  /** The security settings of the discovered cluster, passed to the command with its options. */
   readonly security?: ClientSecurity
 }
 
-/** The command always gets a value for such an option. */
+/** An option that always has a value. */
 type Present<T> = OptionSpec<T> & { readonly isPresent: true }
 
-/** The keys are flags as the help shows them. A string is the help of a switch, or of an option that takes any text. */
+/**
+ * Keyed by flags as shown in the help. A string value is the help text of a boolean or free-text
+ * option.
+ */
 type OptionTable = Readonly<Record<string, string | OptionSpec<unknown>>>
 
-/** An argument as the help shows it, alone or with its help and its parser. */
+/** An argument as shown in the help, optionally with help text and a parser. */
 type ArgumentSpec =
   | string
   | readonly [name: string, help: string, parse?: (text: string) => unknown]
@@ -38,7 +47,9 @@ type ArgumentSpec =
 type CamelCase<S> = S extends `${infer A}-${infer B}`
   ? `${A}${Capitalize<CamelCase<B>>}`
   : S & string
-/** The name under which commander stores an option: `-n, --max-messages <count>` is `maxMessages`. */
+/**
+ * The name under which commander stores an option: `-n, --max-messages <count>` is `maxMessages`.
+ */
 type NameOf<Flags> = Flags extends `--no-${infer Name}`
   ? CamelCase<Name>
   : Flags extends `${string}--${infer Rest}`
@@ -71,11 +82,14 @@ type Action<A extends readonly ArgumentSpec[], O> = (
 
 interface VerbSpec<A, O, Run> {
   readonly description: string
-  /** Stands for a description that is too long for a list of verbs. */
+  /** A shorter description for command lists. */
   readonly summary?: string
   readonly arguments?: A
   readonly options?: O
-  /** Says of options when they do nothing, as in `without --generate`. One that was typed then gets a warning. */
+  /**
+   * Returns, for each option, the condition under which it is ignored, such as
+   * `without --generate`. Passing an ignored option prints a warning.
+   */
   readonly noEffect?: (
     options: OptionValues<NoInfer<O>>,
     operands: readonly string[],
@@ -84,17 +98,20 @@ interface VerbSpec<A, O, Run> {
   readonly examples?: readonly string[]
   /** Returns text for the end of the help. */
   readonly notes?: () => string
-  /** Imports the command when it runs, so that no command pays for the code of the others. */
+  /**
+   * Imports the implementation lazily, so that a command does not pay the startup cost of the
+   * others.
+   */
   readonly load: () => Promise<Run>
 }
 
-/** A verb, or a family of verbs. It is declared with its other names behind bars, as in `list|ls`. */
+/** A command or command group. Aliases are separated by bars, as in `list|ls`. */
 export interface Verb {
   readonly names: readonly string[]
   readonly addTo: (parent: Command) => void
 }
 
-/** The result is no `Verb`, and so does not compile, if the command reads an option that is not declared. */
+/** Causes a compile error if the command reads an undeclared option. */
 type Checked<Undeclared> = [Undeclared] extends [never] ? Verb : { undeclaredOption: Undeclared }
 
 export function verb<
@@ -174,7 +191,10 @@ const ignoredTexts = (command: Command, typed: TypedOptions, ignored: TypedOptio
     return isIgnored ? [`${option.long} has no effect ${when}.`] : []
   })
 
-/** Commander keeps the last value of an option that takes one. The result says which others were dropped. */
+/**
+ * Commander keeps only the last value of a repeated option. Returns a function that lists warnings
+ * for such options.
+ */
 function watchRepetitions(command: Command): () => string[] {
   const given = new Map<Option, readonly string[]>()
   for (const option of command.options) {
@@ -187,7 +207,8 @@ function watchRepetitions(command: Command): () => string[] {
     [...given]
       .filter(([, texts]) => new Set(texts).size > 1)
       .map(
-        ([{ long }, texts]) => `${long} takes one value; only the last, "${texts.at(-1)}", counts.`,
+        ([{ long }, texts]) =>
+          `${long} was given more than once; using the last value, "${texts.at(-1)}".`,
       )
 }
 
@@ -207,14 +228,14 @@ export const withDefault = <T = string>(
   spec: string | OptionSpec<T>,
 ): Present<NoInfer<T>> => present(spec, option => option.default(value))
 
-/** The environment variable counts if the option is not given, and the fallback if neither is. */
+/** An option that defaults to the environment variable, then to `fallback`. */
 export const withVariable = (
   variable: string,
   fallback: () => string,
   help: string,
 ): Present<string> => present(help, option => option.env(variable).default(fallback()))
 
-/** The environment variable counts if the option is not given. */
+/** An option that defaults to the environment variable. */
 export const orVariable = (variable: string, help: string): OptionSpec<string> => ({
   help,
   configure: option => option.env(variable),
@@ -241,7 +262,7 @@ export const wholeNumbers = (help: string, min?: number): Present<readonly numbe
       .default([], 'none'),
   )
 
-/** Completion offers these values of options that take others too. */
+/** Values that completion suggests for options that also accept other values. */
 export const suggestions = new WeakMap<Option | Argument, readonly string[]>()
 
 export const suggesting = (values: readonly string[], help: string): OptionSpec<string> => ({

@@ -1,4 +1,7 @@
-/** Decides which cluster a client asks: that of an option, of a variable, of the current context, or the one that runs here. */
+/**
+ * Selects the cluster for a client command. In order of precedence: options, environment variables,
+ * the current context, the local cluster.
+ */
 import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
 import {
   clientPropertiesIn,
@@ -15,22 +18,23 @@ import {
 import type { Discovery, TypedOptions } from './verb.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
-/** This names the client properties for the brokers of `bootstrapVariable`, and for no others. */
+/** The client properties file that applies only to the brokers in `bootstrapVariable`. */
 const propertiesVariable = 'TRIMARAN_COMMAND_CONFIG'
 export const contextVariable = 'TRIMARAN_CONTEXT'
 export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 
-/** A client can do without Docker's answer, so it does not wait long for it. */
+/** Kept short, because a client can fall back to the default address. */
 const dockerTimeoutMs = 3000
 
-/** A cluster, with the client properties of its context or the file that has them. */
+/** A cluster with its client properties, either inline from a context or as a file path. */
 interface Found extends Discovery<string> {
   readonly properties?: Context['clientProperties'] | string | null
 }
 
 /**
- * Returns no value if `--bootstrap-server` has the right one already, which may be that of its variable or its default.
- * With `hasFiles`, the verb needs `--dir` for the files of a cluster too, so that option may stand beside another.
+ * Returns no value if `--bootstrap-server` is already correct, including through its variable or
+ * default. With `hasFiles`, the command also uses `--dir` to access files, so `--dir` may be
+ * combined with the other options.
  */
 export async function chooseBrokers(
   typed: TypedOptions,
@@ -39,10 +43,10 @@ export async function chooseBrokers(
   const { bootstrapServer, context, dir } = typed as Readonly<Record<string, string | undefined>>
   const named = [bootstrapServer, context, hasFiles ? undefined : dir]
   if (named.filter(each => each !== undefined).length > 1)
-    throw new UsageError('--bootstrap-server, --context and --dir each name a cluster; give one.')
+    throw new UsageError('Specify only one of --bootstrap-server, --context and --dir.')
   const own = await propertiesOf(typed)
   const listed = own.get('bootstrap.servers')
-  // The login of a context or a local cluster never goes to brokers that were named in another way.
+  // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const { properties, ...found }: Found =
     listed !== undefined && (bootstrapServer ?? context ?? dir) === undefined
       ? { value: listed, source: 'cli' }
@@ -74,13 +78,16 @@ async function findBrokers(typed: TypedOptions, hasFiles: boolean): Promise<Foun
   if (bootstrapServer !== undefined) return { source: 'cli' }
   if (context !== undefined) return { ...ofContext(readContexts(), context), source: 'cli' }
   if (dir === undefined) return unnamedBrokers()
-  // These verbs were released with the variable counting before `--dir`.
+  // For backward compatibility, the variable takes precedence over `--dir` for these commands.
   if (hasFiles && process.env[bootstrapVariable] !== undefined)
-    return { source: 'default', warning: `${bootstrapVariable} names the brokers, not --dir.` }
+    return {
+      source: 'default',
+      warning: `Using the brokers in ${bootstrapVariable} instead of those of --dir.`,
+    }
   const value = runningBootstrapOf(dir)
   if (value !== null)
     return { value, source: hasFiles ? 'default' : 'cli', properties: clientPropertiesIn(dir) }
-  const problem = `No node of a cluster in ${dir} runs`
+  const problem = `No cluster is running in ${dir}`
   if (!hasFiles) throw new UsageError(`${problem}. Start it with: trimaran cluster up --dir ${dir}`)
   return { ...(await unnamedBrokers()), warning: `${problem}.` }
 }
@@ -112,7 +119,7 @@ async function unnamedBrokers(): Promise<Found> {
   if (typeof file.current === 'string') {
     const current = ofContext(file, file.current)
     if (!runsHere && compose === null) return current
-    const warning = `This asks the context "${file.current}", not the cluster of this directory. To end that: trimaran contexts use --none`
+    const warning = `Using context "${file.current}" instead of the cluster in this directory. To change that: trimaran contexts use --none`
     return { ...current, warning: [current.warning ?? [], warning].flat().join(' ') }
   }
   if (compose === null) return local

@@ -5,20 +5,23 @@ import { verb, type TypedOptions } from './verb.ts'
 const brokerFlags = '-b, --bootstrap-server <host:port,…>'
 const brokers = clientOptions[brokerFlags]
 
-/** A directory in which no node runs is read, so no broker is looked for. */
+/**
+ * If no node is running in `--dir`, the journals are read from disk and broker discovery is
+ * skipped.
+ */
 const isOfFiles = ({ dir, bootstrapServer, context }: TypedOptions): boolean =>
   typeof dir === 'string' &&
   (bootstrapServer ?? context) === undefined &&
   runningBootstrapOf(dir) === null
 
 export const why = verb('why', {
-  description: 'say what is wrong, its chain of causes, and the command that ends it',
-  summary: 'what is wrong, why, and what ends it',
+  description: 'diagnose cluster problems: show the chain of causes and a suggested fix',
+  summary: 'diagnose problems: show their causes and a suggested fix',
   arguments: [['[topic...]', 'only the events of TOPIC, TOPIC-PARTITION, node ID or group NAME']],
   options: {
-    '--since <time>': 'all that happened since then: 15m, 2h, 7d or 2026-12-01T10:00',
-    '--event <id>': 'one event with its rule, loss and cost',
-    '-w, --watch': 'go on with new events, until Ctrl-C',
+    '--since <time>': 'show all incidents since this time: 15m, 2h, 7d or 2026-12-01T10:00',
+    '--event <id>': 'explain one event, including its cause, data loss and impact',
+    '-w, --watch': 'print new events until Ctrl-C',
     '--check': 'exit code 4 if the cluster is unhealthy or a node does not respond',
     ...clientOptions,
     [brokerFlags]: {
@@ -27,7 +30,7 @@ export const why = verb('why', {
         isOfFiles(typed) ? Promise.resolve(null) : brokers.discover(typed),
     },
     '--dir <directory>':
-      'a cluster of `cluster up`, running or not; or the data directory of a node, or a folder with several',
+      "a `cluster up` directory (running or not), a node's data directory, or a directory containing several of those",
   },
   noEffect: ({ watch, event }) => ({
     check: watch === true && event === undefined && 'with --watch',

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 
-/** These options may stand before the verb, as in `trimaran -b host:9092 topics list`. */
+/** Options that may precede the command, as in `trimaran -b host:9092 topics list`. */
 export const leadingOptions = {
   withValue: [
     '-b',
@@ -14,7 +14,9 @@ export const leadingOptions = {
   switches: ['--json'],
 }
 
-/** Returns how many words the leading option at the start of `words` takes; 0 if there is none. */
+/**
+ * Returns the number of words in the leading option at the start of `words`, or 0 if there is none.
+ */
 function leadingLength([word = '']: readonly string[]): number {
   if (leadingOptions.withValue.includes(word)) return 2
   const isJoined = leadingOptions.withValue.some(name =>
@@ -30,7 +32,7 @@ export function firstVerb(words: readonly string[]): string | undefined {
 }
 
 export interface SortedWords {
-  /** The last verb or family that the words name. */
+  /** The innermost command or command group named by the words. */
   readonly command: Command
   readonly path: readonly string[]
   readonly leading: readonly string[]
@@ -55,9 +57,10 @@ export function sortWords(program: Command, words: readonly string[]): SortedWor
   return { command, path, leading, rest }
 }
 
-/** Moves the leading options behind the verb, which refuses those that it does not take. */
+/** Moves the leading options after the command, which then rejects any that it does not support. */
 export function verbFirst(program: Command, words: readonly string[]): string[] {
   const { command, path, leading, rest } = sortWords(program, words)
-  // Without a verb only a help or an error follows, and that should be about the verb.
+  // Without a complete command, drop the options so that the help or error is about the missing
+  // command.
   return [...path, ...(command.commands.length === 0 ? leading : []), ...rest]
 }

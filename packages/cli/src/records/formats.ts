@@ -1,4 +1,7 @@
-/** How `consume` prints a record. A pipe or a file gets its bytes, and a terminal nothing that it would obey. */
+/**
+ * Formats records for `consume`. Pipes and files receive raw bytes; in a terminal, control
+ * characters are escaped.
+ */
 import type { ConsumedRecord } from '@trimaran/client'
 import { printableLines } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
@@ -24,7 +27,7 @@ export function formatter(options: FormatOptions): Part {
   const pattern = patterns.get(format) ?? format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
   if (/^[\w-]*$/.test(pattern)) {
     printWarning(
-      `--format "${format}" is none of value, key-value and json, and has no placeholder such as %v. It is printed as it is for each record.`,
+      `--format "${format}" is not value, key-value or json, and has no placeholder such as %v. It is printed literally for each record.`,
     )
   }
   const fields = fieldsOf(options)
@@ -32,7 +35,7 @@ export function formatter(options: FormatOptions): Part {
     const field = at % 2 === 0 ? () => piece : fields[piece]
     if (field !== undefined) return field
     throw new UsageError(
-      `--format does not know ${piece}; it knows ${Object.keys(fields).join(' ')}.`,
+      `Unknown --format placeholder ${piece}. Supported: ${Object.keys(fields).join(' ')}.`,
     )
   })
   return record => joined(parts.map(part => part(record)))
@@ -41,7 +44,7 @@ export function formatter(options: FormatOptions): Part {
 const joined = (pieces: readonly (string | Uint8Array)[]): Buffer =>
   Buffer.concat(pieces.map(piece => (typeof piece === 'string' ? Buffer.from(piece) : piece)))
 
-/** The letters are kcat's. */
+/** The placeholders match those of kcat. */
 function fieldsOf(options: FormatOptions): Readonly<Record<string, Part>> {
   const shown = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
     if (bytes === null) return ''

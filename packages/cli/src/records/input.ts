@@ -22,10 +22,10 @@ export interface InputRecord extends OutgoingRecord {
 
 type Input = AsyncIterable<Uint8Array>
 
-/** Brokers refuse a larger request by default (`socket.request.max.bytes`). */
+/** Brokers reject larger requests by default (`socket.request.max.bytes`). */
 const rawBytesMax = 100 * 1024 * 1024
 
-/** Checks the options at once, so that a wrong one is refused before a topic is created. */
+/** Validates the options eagerly, so that a usage error cannot auto-create a topic. */
 export function inputReader(options: InputOptions): (input: Input) => AsyncGenerator<InputRecord> {
   checkOptions(options)
   const { format, partition, tombstone = false } = options
@@ -61,15 +61,15 @@ export function inputReader(options: InputOptions): (input: Input) => AsyncGener
 function checkOptions(options: InputOptions): void {
   const { format, key, keySeparator, keepPartitions, keepTimestamps } = options
   if (key !== undefined && keySeparator !== undefined)
-    throw new UsageError('--key and --key-separator each say what the key is; give one.')
+    throw new UsageError('Specify only one of --key and --key-separator.')
   if (keySeparator !== undefined && format !== 'lines')
-    throw new UsageError(`--key-separator splits lines, and does not go with -f ${format}.`)
+    throw new UsageError(`--key-separator cannot be combined with -f ${format}.`)
   if ((keepPartitions ?? keepTimestamps) !== undefined && format !== 'json')
-    throw new UsageError('--keep-partitions and --keep-timestamps need -f json.')
+    throw new UsageError('--keep-partitions and --keep-timestamps require -f json.')
   if (keepPartitions === true && options.partition !== undefined)
-    throw new UsageError('--keep-partitions and --partition each choose the partition; give one.')
+    throw new UsageError('Specify only one of --keep-partitions and --partition.')
   if (options.keyEncoding !== 'text' && format !== 'json' && (key ?? keySeparator) === undefined)
-    throw new UsageError('--key-encoding needs --key or --key-separator.')
+    throw new UsageError('--key-encoding requires --key or --key-separator.')
 }
 
 function fixedKey(text: string, { keyEncoding }: InputOptions): Buffer {
@@ -80,10 +80,10 @@ function fixedKey(text: string, { keyEncoding }: InputOptions): Buffer {
   }
 }
 
-/** kcat writes `key=value` and rpk `key:value`. A key alone has null as its value. */
+/** Accepts kcat's `key=value` and rpk's `key:value`. A bare key has a null value. */
 function parseHeader(text: string): NonNullable<OutgoingRecord['headers']>[number] {
   const at = text.indexOf(text.includes('=') ? '=' : ':')
-  if (at === 0 || text === '') throw new UsageError(`--header wants key=value, not "${text}".`)
+  if (at === 0 || text === '') throw new UsageError(`--header must be key=value, not "${text}".`)
   if (at < 0) return { key: text, value: null }
   return { key: text.slice(0, at), value: Buffer.from(text.slice(at + 1)) }
 }
@@ -120,7 +120,7 @@ async function* whole(input: Input): AsyncGenerator<Buffer> {
   for await (const chunk of input) {
     bytes += chunk.length
     if (bytes > rawBytesMax)
-      throw new CliError('The input has more than 100 MiB, which is too much for one record.')
+      throw new CliError('The input exceeds 100 MiB, which is too large for one record.')
     chunks.push(chunk)
   }
   yield Buffer.concat(chunks)

@@ -1,4 +1,4 @@
-/** Reads the lines of JSON that `consume` prints and the console exports. */
+/** Parses the JSON lines that `consume` prints and the console exports. */
 import { isUtf8 } from 'node:buffer'
 import type { OutgoingRecord } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
@@ -20,16 +20,17 @@ const recordFields = [
 ]
 
 export interface JsonRecord extends Required<Pick<OutgoingRecord, 'key' | 'value' | 'headers'>> {
-  /** Returns a number of the line, which must have it. */
+  /** Returns a numeric field, and throws if it is missing. */
   number(name: 'partition' | 'timestampMs'): number
 }
 
-/** The options say how those keys and values are written whose line does not. */
+/** `options` supplies the encodings for lines that do not specify their own. */
 export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecord {
-  if (!isUtf8(line)) throw new CliError('It is not UTF-8, as JSON must be.')
+  if (!isUtf8(line)) throw new CliError('The JSON is not valid UTF-8.')
   const json = objectOf(parsed(line.toString()), recordFields)
-  // A line without a value would delete its key in a compacted topic.
-  if (json['value'] === undefined) throw new CliError('It has no "value"; a tombstone has null.')
+  // Require an explicit value, so that an omission cannot delete a key in a compacted topic.
+  if (json['value'] === undefined)
+    throw new CliError('"value" is missing. Use null for a tombstone.')
   const headers: unknown = json['headers'] ?? []
   if (!Array.isArray(headers))
     throw new CliError('"headers" must be a list, as in [{"key":"source","value":"shop"}].')
@@ -47,7 +48,7 @@ export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecor
       // A record without a timestamp has −1.
       const min = name === 'partition' ? 0 : -1
       if (typeof value === 'number' && Number.isSafeInteger(value) && value >= min) return value
-      throw new CliError(`It needs a whole number as its "${name}".`)
+      throw new CliError(`"${name}" must be a whole number.`)
     },
   }
 }
@@ -56,17 +57,21 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new CliError(`${quoted(text)} is no JSON; a line is like {"key":"a","value":"b"}.`)
+    throw new CliError(
+      `${quoted(text)} is not valid JSON. Expected a line like {"key":"a","value":"b"}.`,
+    )
   }
 }
 
 function objectOf(json: unknown, fields: readonly string[]): Json {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw new CliError(`${quoted(JSON.stringify(json))} is no object like {"key":"a","value":"b"}.`)
+    throw new CliError(
+      `${quoted(JSON.stringify(json))} is not an object like {"key":"a","value":"b"}.`,
+    )
   const unknown = Object.keys(json).find(key => !fields.includes(key))
   if (unknown === undefined) return json as Json
   throw new CliError(
-    `There is no field ${quoted(unknown)}, only ${fields.join(', ')}. To send lines of JSON as values, leave out -f json.`,
+    `Unknown field ${quoted(unknown)}. Supported fields: ${fields.join(', ')}. To send JSON lines as record values, omit -f json.`,
   )
 }
 

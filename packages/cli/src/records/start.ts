@@ -1,4 +1,4 @@
-/** Where `consume` begins without a group. */
+/** Determines the start offsets of `consume` without a group. */
 import { earliest, latest, listOffsets, type ClusterClient } from '@trimaran/client'
 import { parseTimestamp } from '@trimaran/common/time'
 import { UsageError } from '@trimaran/common/tool'
@@ -14,7 +14,7 @@ export type Start =
   | { readonly kind: 'earliest' | 'latest' }
   | { readonly kind: 'offset' | 'beforeEnd' | 'time'; readonly value: number }
 
-/** These are the words of Kafka's tools, of kcat and of rpk. */
+/** The names used by Kafka's tools, kcat and rpk. */
 const namedStarts = new Map<string, 'earliest' | 'latest'>([
   ['earliest', 'earliest'],
   ['beginning', 'earliest'],
@@ -26,9 +26,7 @@ const namedStarts = new Map<string, 'earliest' | 'latest'>([
 export function startOf(options: StartOptions, nowMs: number): Start {
   const { fromBeginning, offset, since, tail } = options
   if ([offset ?? fromBeginning, since, tail].filter(each => each !== undefined).length > 1) {
-    throw new UsageError(
-      '--from-beginning, --offset, --since and --tail each say where to start; give one.',
-    )
+    throw new UsageError('Specify only one of --from-beginning, --offset, --since and --tail.')
   }
   if (since !== undefined) return { kind: 'time', value: parseTime(since, nowMs) }
   if (offset === undefined) return { kind: fromBeginning === true ? 'earliest' : 'latest' }
@@ -42,7 +40,9 @@ export function startOf(options: StartOptions, nowMs: number): Start {
 
 const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** A date alone is midnight in UTC, and a time without a zone is that of this machine, as for `groups reset`. */
+/**
+ * As in `groups reset`, a date alone means midnight UTC, and a time without a zone is local time.
+ */
 export function parseTime(text: string, nowMs: number): number {
   if (/^-?(\d+(ms|s|m|h|d))+$/.test(text)) {
     const parts = [...text.matchAll(/(\d+)(ms|s|m|h|d)/g)]
@@ -52,14 +52,14 @@ export function parseTime(text: string, nowMs: number): number {
     )
     return Math.max(0, nowMs - agoMs)
   }
-  // Seconds since 1970 have ten digits. Fewer are more likely a duration that lacks its unit.
+  // Epoch seconds have ten digits. A shorter number is more likely a duration with a missing unit.
   if (/^\d{10}$/.test(text)) return Number(text) * 1000
   if (/^(0|\d{11,15})$/.test(text)) return Number(text)
   const timeMs = parseTimestamp(text, 'local')
   // Negative timestamps would mean the start or the end of the log.
   if (timeMs !== null) return Math.max(0, timeMs)
   throw new UsageError(
-    `--since is a time as in 2026-12-01T10:00, a duration as in 90s, 15m, 2h or 7d, or milliseconds since 1970, not "${text}".`,
+    `--since must be a time such as 2026-12-01T10:00, a duration such as 90s, 15m, 2h or 7d, or epoch milliseconds, not "${text}".`,
   )
 }
 
@@ -78,7 +78,7 @@ export async function startOffsets(
     listOffsets(client, topic, partitions, timestamp, readCommitted)
   if (start.kind === 'offset') return new Map(partitions.map(each => [each, start.value]))
   if (start.kind === 'earliest') return at(earliest)
-  // The ends come first: a record that is written between the two questions is then read.
+  // Fetch the end offsets first, so that a record produced between the two requests is not skipped.
   const ends = await at(latest)
   if (start.kind === 'time') {
     const found = [...(await at(start.value))].filter(([, offset]) => offset >= 0)

@@ -1,4 +1,7 @@
-/** Finds the newest records of partitions. Offsets cannot be counted for that: markers and compaction leave gaps. */
+/**
+ * Finds the newest records of partitions. Subtracting from the end offset is not enough, because
+ * transaction markers and compaction leave gaps.
+ */
 import { earliest, listOffsets, PartitionReader } from '@trimaran/client'
 import type { ClusterClient, ConsumedRecord, Position } from '@trimaran/client'
 
@@ -7,7 +10,10 @@ interface TailOptions {
   readonly readCommitted: boolean
 }
 
-/** Returns the records before the positions, the oldest first. Those of one partition keep their order. */
+/**
+ * Returns the records that precede the given positions, oldest first, preserving order within each
+ * partition.
+ */
 export async function newestRecords(
   client: ClusterClient,
   ends: readonly Position[],
@@ -25,14 +31,14 @@ export async function newestRecords(
   return newest
 }
 
-/** Reads ever longer stretches towards the start of the log, until it has enough. */
+/** Reads backwards in increasingly large ranges until it has enough records. */
 async function lastOf(
   client: ClusterClient,
   end: Position,
   firstOffset: number,
   { count, readCommitted }: TailOptions,
 ): Promise<readonly ConsumedRecord[]> {
-  // If retention deletes records meanwhile, there are fewer of them.
+  // If retention deletes records during the read, return fewer.
   const whenGone = { to: earliest, tell: () => {} } as const
   const reader = new PartitionReader(client, { readCommitted, whenGone })
   let found: readonly ConsumedRecord[] = []

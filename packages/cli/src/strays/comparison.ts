@@ -1,39 +1,42 @@
 /**
- * Finds the records of copies that their partition lacks. Offsets cannot tell, because the partition has given them to
- * other records, and a record that was restored, or that its producer has sent again, has a new one. So records are
- * compared by their content, and equal ones are counted.
+ * Finds the quarantined records that are missing from their partition. Offsets cannot be used,
+ * because the partition has reused them, and a restored or resent record has a new offset. Records
+ * are therefore compared by content, counting duplicates.
  */
 import type { DecodedRecord } from '@trimaran/protocol'
 import type { Copy, Outcome } from './copy.ts'
 import { contentDigest, Digests, keyDigest } from './digests.ts'
 
 export interface Terms {
-  /** Only the newest value of a key is taken, and none that would overwrite a newer one. */
+  /** If true, only the newest value of each key is restored, and never over a newer one. */
   readonly isCompacted: boolean
-  /** This is false if the topic gives each record a new timestamp. */
+  /** False if the topic uses LogAppendTime. */
   readonly keepsTimestamps: boolean
-  /** Retention would soon delete records that are older. */
+  /** Older records would soon be deleted by retention. */
   readonly retainedSinceMs: number
   readonly withOpenTransactions: boolean
-  /** Returns the offset below which the records of a copy were deleted on purpose. */
+  /** Returns the offset below which a log's records were deleted on purpose. */
   readonly deletedBelow: (copy: Copy) => number
-  /** Reads the records of the partition among which those of the copies may be. */
+  /** Reads the range of the partition that could contain the quarantined records. */
   readonly readPartition: () => AsyncIterable<readonly DecodedRecord[]>
   readonly onRecord: () => void
-  /** Tests set it low. */
+  /** Overridden in tests. */
   readonly recordsPerPass?: number
 }
 
-/** Counts of records. One that several copies have counts in the first, unless it is aborted, open or deleted. */
+/**
+ * Record counts. A record in several quarantined logs is counted only in the first, unless it is
+ * aborted, open or deleted.
+ */
 export interface Tally {
   lacking: number
   present: number
   aborted: number
   open: number
   deleted: number
-  /** The key has a newer value, or the record has no key, in a compacted topic. */
+  /** Records of a compacted topic that have no key, or whose key has a newer value. */
   superseded: number
-  /** Retention will delete this many of the lacking ones again. */
+  /** How many of the missing records retention will delete again. */
   pastRetention: number
 }
 
@@ -47,14 +50,17 @@ export const emptyTally = (): Tally => ({
   pastRetention: 0,
 })
 
-/** A record takes up to 49 bytes of the tables, so they have 200 MB at most. More records are compared in passes. */
+/**
+ * Each record uses up to 49 bytes, so this caps the tables at 200 MB. Larger inputs are compared in
+ * several passes.
+ */
 const recordsPerPass = 4_000_000
 
-/** What is to become of the records of one copy. */
+/** The comparison result for one quarantined log: which of its records to restore. */
 export class Verdict {
   readonly copy: Copy
   readonly tally = emptyTally()
-  /** One bit for each record, in the order of `Copy.records`. */
+  /** One bit per record, in the order of `QuarantinedLog.records`. */
   readonly #lacking: Uint8Array
 
   constructor(copy: Copy) {
@@ -89,7 +95,7 @@ export async function compare(copies: readonly Copy[], terms: Terms): Promise<Ve
 
 interface Digested {
   readonly content: bigint
-  /** This is null unless the topic is compacted and the record has a key. */
+  /** Null unless the topic is compacted and the record has a key. */
   readonly key: bigint | null
 }
 
@@ -100,7 +106,10 @@ interface Candidate extends Digested {
   readonly standing: Outcome | 'deleted'
 }
 
-/** Compares the records whose digests fall into one class. Equal records, and those of one key, are in the same. */
+/**
+ * Compares the records in one hash bucket. Equal records, and records with the same key, always
+ * share a bucket.
+ */
 class Pass {
   readonly #verdicts: readonly Verdict[]
   readonly #terms: Terms
@@ -123,7 +132,7 @@ class Pass {
     }
     const newest = new NewestValues(this.#keys)
     if (this.#terms.isCompacted) for (const each of this.#candidates()) newest.offer(each)
-    /** How often the partition has each content. */
+    /** How often each content digest occurs in the partition. */
     const stored = new Uint32Array(this.#contents.size)
     for await (const records of this.#terms.readPartition()) {
       for (const record of records) {
@@ -139,7 +148,7 @@ class Pass {
 
   #judge(stored: Uint32Array, newest: NewestValues): void {
     const seen = new Uint32Array(stored.length)
-    /** How often each content has been counted, in whichever copy. */
+    /** How often each content digest has been counted, across all quarantined logs. */
     const counted = new Uint32Array(stored.length)
     let current: Verdict | null = null
     for (const candidate of this.#candidates()) {
@@ -147,7 +156,8 @@ class Pass {
       if (verdict !== current) seen.fill(0)
       current = verdict
       const number = this.#contents.numberOf(candidate.content)
-      // A producer may have sent the same record again after an abort, and that one counts by itself.
+      // A producer may have resent the same record after an abort, and the resent one is counted
+      // separately.
       if (standing === 'aborted') {
         verdict.tally.aborted++
         continue
@@ -183,7 +193,7 @@ class Pass {
     }
   }
 
-  /** Returns null for a record of another pass. */
+  /** Returns null if the record belongs to another pass. */
   #digest(record: DecodedRecord): Digested | null {
     const { isCompacted, keepsTimestamps, onRecord } = this.#terms
     onRecord()
@@ -193,13 +203,13 @@ class Pass {
   }
 }
 
-/** The newest record of each key in the copies, and whether the partition wants it. */
+/** Tracks the newest quarantined record of each key, and whether it needs to be restored. */
 class NewestValues {
   readonly #keys: Digests
   readonly #contents: BigUint64Array
   readonly #timestampsMs: Float64Array
   readonly #verdicts: Verdict[] = []
-  /** 1 if the partition's last record of the key is that one, or is newer. */
+  /** 1 if the partition already has that record, or a newer one, as the key's latest value. */
   readonly #isSettled: Uint8Array
 
   constructor(keys: Digests) {
@@ -210,7 +220,7 @@ class NewestValues {
     this.#verdicts.length = keys.size
   }
 
-  /** Within a copy the later record is the newer one. Between copies only timestamps can tell. */
+  /** Within one log, the later record is newer. Across logs, timestamps decide. */
   offer({ key, content, timestampMs, standing, verdict }: Candidate): void {
     if (key === null || standing !== 'committed') return
     const number = this.#keys.numberOf(key)
@@ -221,14 +231,14 @@ class NewestValues {
     this.#verdicts[number] = verdict
   }
 
-  /** A record that no copy has was written after them. */
+  /** A record that is in none of the quarantined logs was written after them. */
   noteStored({ key, content }: Digested, isInCopies: boolean): void {
     const number = key === null ? -1 : this.#keys.numberOf(key)
     if (number >= 0)
       this.#isSettled[number] = Number(!isInCopies || content === this.#contents[number])
   }
 
-  /** Returns true once for each key whose newest record the partition lacks. */
+  /** Returns true once for each key whose newest record is missing from the partition. */
   take({ key, content }: Candidate): boolean {
     const number = key === null ? -1 : this.#keys.numberOf(key)
     if (number < 0 || this.#isSettled[number] === 1 || content !== this.#contents[number])

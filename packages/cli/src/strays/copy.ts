@@ -12,7 +12,7 @@ import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import { baseOffsetOf } from '@trimaran/dump/script-log'
 import type { Folder } from './folders.ts'
 
-/** What became of a record's transaction. One without a transaction counts as committed. */
+/** The outcome of a record's transaction. Non-transactional records count as committed. */
 export type Outcome = 'committed' | 'aborted' | 'open'
 
 export interface Survey {
@@ -20,14 +20,14 @@ export interface Survey {
   readonly damagedPlaceCount: number
   readonly batchBytesMax: number
   readonly compression: Compression
-  /** The transactions that are not known as committed, by their producer and their first offset. */
+  /** Aborted and open transactions, keyed by producer id and first offset. */
   readonly outcomes: ReadonlyMap<string, Outcome>
 }
 
-/** The records that one node has set aside from one partition, in the order of their offsets. */
+/** The records that one node quarantined from one partition, in offset order. */
 export class Copy {
   readonly folders: readonly Folder[]
-  /** The note of the first folder. */
+  /** The `stray.json` metadata of the first folder. */
   readonly note: StrayNote
   #survey: Survey | null = null
 
@@ -36,17 +36,17 @@ export class Copy {
     this.note = folders[0].note
   }
 
-  /** This is true if the partition has given the offsets of these records to other ones. */
+  /** True if these records were truncated, so that the partition has reused their offsets. */
   get isCut(): boolean {
     return isCut(this.note)
   }
 
-  /** The first use reads all files. */
+  /** The first access reads all segment files. */
   get survey(): Survey {
     return (this.#survey ??= surveyOf(this.#steps()))
   }
 
-  /** Yields the records of the batches that are whole. Each is valid until the next one is asked for. */
+  /** Yields the records of intact batches. Each record is valid only until the next iteration. */
   *records(): Generator<readonly [DecodedRecord, Outcome]> {
     const { outcomes } = this.survey
     const open = new Map<number, Outcome>()
@@ -91,7 +91,8 @@ function surveyOf(steps: Iterable<WalkStep>): Survey {
   for (const step of steps) {
     if (step.kind === 'damage') {
       sum.damagedPlaceCount++
-      // The damage may hide an abort, so the producer's next marker says nothing of the records before it.
+      // The corrupt range may hide an abort marker, so a later marker cannot be applied to earlier
+      // records.
       open.clear()
       continue
     }
@@ -118,8 +119,9 @@ function surveyOf(steps: Iterable<WalkStep>): Survey {
 }
 
 /**
- * Makes a copy of each folder. A follower may cut in several steps, each further back, and a transaction's marker may
- * then be in another folder than its records. So cuts of one node that meet are one copy.
+ * Groups folders into quarantined logs. A follower may truncate in several steps, leaving a
+ * transaction's marker in a different folder from its records, so adjacent truncations on one node
+ * form a single log.
  */
 export function copiesOf(folders: readonly Folder[]): Copy[] {
   const chains: [Folder, ...Folder[]][] = []

@@ -1,7 +1,9 @@
 import { hash } from 'node:crypto'
 import type { DecodedRecord } from '@trimaran/protocol'
 
-/** Two of ten million records share a digest of 64 bits in one of 300,000 restores. */
+/**
+ * With 64-bit digests and ten million records, a collision occurs in about one of 300,000 restores.
+ */
 const digestOf = (bytes: Uint8Array): bigint => hash('sha1', bytes, 'buffer').readBigUInt64BE()
 
 export const keyDigest = (key: Uint8Array): bigint => digestOf(key)
@@ -14,13 +16,16 @@ export function contentDigest(record: DecodedRecord, withTimestamp: boolean): bi
   return digestOf(Buffer.concat([head, ...parts.filter(part => part !== null)]))
 }
 
-/** A set of digests that takes 8 bytes for each, and numbers them. It is filled first, and then only asked. */
+/**
+ * A set that stores each digest in 8 bytes and assigns it an index. All additions must precede the
+ * first lookup.
+ */
 export class Digests {
   #digests = new BigUint64Array(1024)
   #size = 0
   #isSorted = false
 
-  /** Numbers lie below this. */
+  /** The exclusive upper bound of the indexes. */
   get size(): number {
     return this.#size
   }

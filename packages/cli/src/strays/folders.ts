@@ -1,4 +1,4 @@
-/** Finds the folders `…-stray` in the files of nodes, which may run meanwhile. */
+/** Finds `*-stray` folders in data directories. The nodes may be running. */
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -21,9 +21,9 @@ import type { ClusterVerbOptions } from '../program/options.ts'
 export interface Folder {
   readonly path: string
   readonly note: StrayNote
-  /** The paths of its segments, by their offsets. */
+  /** The segment paths, in offset order. */
   readonly segments: readonly string[]
-  /** The user has named this folder itself, not its data directory. */
+  /** True if the user specified this folder itself rather than its data directory. */
   readonly isNamed: boolean
 }
 
@@ -40,7 +40,7 @@ export interface FindOptions extends ClusterVerbOptions {
 
 export interface Found {
   readonly folders: readonly Folder[]
-  /** This is null if paths were named. */
+  /** Null if paths were specified. */
   readonly cluster: LocalNodes | null
 }
 
@@ -69,7 +69,7 @@ export const removedNodeDirectories = (clusterDirectory: string): string[] =>
     .filter(name => new RegExp(`^${removedNodePrefix}\\d+-\\d+$`).test(name))
     .map(name => join(clusterDirectory, name))
 
-/** Takes the directory of a local node, whose data may be missing. */
+/** `ownDirectory` is the directory of a local node. Its data directory may be missing. */
 export function foldersOfNode(ownDirectory: string): Folder[] {
   const data = join(ownDirectory, 'data')
   const names = existsSync(data) ? attempt(data, () => readdirSync(data)).toSorted() : []
@@ -78,16 +78,16 @@ export function foldersOfNode(ownDirectory: string): Folder[] {
 
 function foldersAt(path: string): Folder[] {
   if (!attempt(path, () => statSync(path)).isDirectory())
-    throw new UsageError(`${path} is a file. Name a folder …-stray, or a data directory.`)
+    throw new UsageError(`${path} is a file. Specify a *-stray folder or a data directory.`)
   if (parseStrayName(basename(resolve(path))) !== null) return folderAt(path, true)
   const names = attempt(path, () => readdirSync(path)).toSorted()
   const strays = names.filter(name => parseStrayName(name) !== null)
   if (strays.length === 0 && !names.includes('meta.properties'))
-    throw new UsageError(`${path} is neither a folder …-stray nor the data directory of a node.`)
+    throw new UsageError(`${path} is neither a *-stray folder nor the data directory of a node.`)
   return strays.flatMap(name => folderAt(join(path, name), false))
 }
 
-/** Returns nothing for a folder without records, or one that its node is still filling. */
+/** Skips a folder that has no records or that its node is still writing. */
 function folderAt(path: string, isNamed: boolean): Folder[] {
   const named = parseStrayName(basename(resolve(path)))
   if (named === null || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return []
@@ -105,25 +105,33 @@ function folderAt(path: string, isNamed: boolean): Folder[] {
   return [{ path, segments, isNamed, note: parseStrayNote(bytes, { ...named, sizeBytes }) }]
 }
 
-/** Returns the id of the cluster that the folder's data directory belongs to; null if it lies elsewhere. */
+/**
+ * Returns the cluster id of the enclosing data directory, or null if the folder is not inside one.
+ */
 export function clusterIdOf({ path }: Folder): string | null {
   const file = join(dirname(resolve(path)), 'meta.properties')
   if (!existsSync(file)) return null
   return /^cluster\.id=(.+)$/m.exec(attempt(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
 }
 
-/** The node then stops reporting the folder, and removes it later. Until then a restore that went wrong can be redone. */
+/**
+ * The node stops reporting a restored folder and deletes it later. Until then, a faulty restore can
+ * be repeated.
+ */
 export function markRestored({ path, note }: Folder): void {
   const file = join(path, strayNoteFileName)
   writeFileSync(`${file}.new`, formatStrayNote({ ...note, restoredAtMs: Date.now() }))
   renameSync(`${file}.new`, file)
 }
 
-/** A node looks at its folders every second. */
+/** Nodes check their stray folders every second. */
 const noticeTimeoutMs = 5000
 const noticePauseMs = 100
 
-/** Waits until the running nodes have stopped reporting these folders, so that the next `cluster status` is true. */
+/**
+ * Waits until the running nodes stop reporting these folders, so that the next `cluster status` is
+ * accurate.
+ */
 export async function untilNoticed({ cluster }: Found, folders: readonly Folder[]): Promise<void> {
   if (cluster === null) return
   const paths = new Set(folders.map(({ path }) => resolve(path)))

@@ -1,4 +1,4 @@
-/** Says what a restore keeps and loses. */
+/** Formats a restore plan: which records are restored, skipped or lost. */
 import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
 import { type Plan, tallyOf } from './plan.ts'
@@ -28,33 +28,33 @@ export function planLines(plans: readonly Plan[]): string[] {
   const notes: readonly (readonly [amount: number, text: string])[] = [
     [
       lacking,
-      'The records go to the ends of their partitions, with their keys, headers and timestamps. They get new offsets:\n' +
-        'consumers read them after newer records, and again if they had read them before.',
+      'The records are appended with their original keys, headers and timestamps, but get new offsets:\n' +
+        'consumers see them after newer records, and receive duplicates if they read them before.',
     ],
-    [aborted, `Left out: ${records(aborted)} of aborted transactions.`],
+    [aborted, `Skipped: ${records(aborted)} of aborted transactions.`],
     [
       open,
-      `Left out: ${records(open)} of transactions whose outcome is not in the folders. --with-open-transactions takes them.`,
+      `Skipped: ${records(open)} of transactions with no commit or abort marker. Use --with-open-transactions to include them.`,
     ],
     [
       deleted,
-      `Left out: ${records(deleted)} below the log start, which count as deleted. --with-deleted takes them.`,
+      `Skipped: ${records(deleted)} below the log start offset, treated as deleted. Use --with-deleted to include them.`,
     ],
     [
       superseded,
-      `Left out: ${records(superseded)} of compacted topics, whose keys have newer values.`,
+      `Skipped: ${records(superseded)} of compacted topics, whose keys have newer values.`,
     ],
     [
       damaged,
-      `Lost: the records in ${count(damaged, 'damaged place')}. trimaran dump-log FOLDER names them.`,
+      `Lost: the records in ${count(damaged, 'corrupt range')}. For details: trimaran dump-log FOLDER`,
     ],
     [
       pastRetention,
-      `Retention will soon delete ${records(pastRetention)} again, so their folders stay. Raise retention.ms first, or use --to.`,
+      `Retention will soon delete ${records(pastRetention)} again, so their folders are kept. Increase retention.ms first, or use --to.`,
     ],
   ]
   return [
-    table(['TOPIC', 'PARTITION', 'FOLDERS', 'TO RESTORE', 'ALREADY THERE'], rows),
+    table(['TOPIC', 'PARTITION', 'FOLDERS', 'TO RESTORE', 'ALREADY PRESENT'], rows),
     '',
     ...notes.filter(([amount]) => amount > 0).map(([, text]) => text),
     ...[...Map.groupBy(plans, ({ target }) => target).values()].flatMap(topicLines),
@@ -68,13 +68,13 @@ function topicLines(plans: readonly Plan[]): string[] {
   const partitions = count(last.partition + 1, 'partition')
   if (topicId === null)
     return [
-      `${name} is created with ${partitions} and keeps its records for ever. For other settings, create it first.`,
+      `${name} is created with ${partitions} and unlimited retention. For other settings, create it first.`,
     ]
   return [
     last.partition >= partitionCount &&
-      `${name} grows to ${partitions}, which changes where keys go.`,
+      `${name} is expanded to ${partitions}, which changes the mapping of keys to partitions.`,
     isCompacted &&
-      `${name} is compacted. Stop its producers first. A key whose tombstone compaction has removed comes back.`,
+      `${name} is compacted. Stop its producers first. A deleted key reappears if its tombstone has been compacted away.`,
     !keepsTimestamps && `${name} has LogAppendTime, so the records get new timestamps.`,
   ].filter(line => line !== false)
 }

@@ -7,7 +7,7 @@ export interface PlanOptions {
   readonly withDeleted?: boolean
 }
 
-/** What is restored into one partition. */
+/** The restore plan for one partition. */
 export interface Plan {
   readonly target: Target
   readonly partition: number
@@ -15,7 +15,7 @@ export interface Plan {
   readonly verdicts: readonly Verdict[]
 }
 
-/** Hears of each record that is worked on. */
+/** Called once per processed record. */
 export type Progress = () => void
 
 export async function planFor(
@@ -25,15 +25,17 @@ export async function planFor(
   onRecord: Progress,
 ): Promise<Plan> {
   const { target } = reader
-  // The offsets of a copy mean nothing in another topic, be it one of the same name.
+  // Quarantined offsets are meaningless in another topic, even a recreated one with the same name.
   const isOwn = ({ note }: Copy): boolean =>
     note.topic === target.name && (note.topicId ?? target.topicId) === target.topicId
-  // Records below a cut are the same in the partition as ever, and may equal some of the copy's by chance.
+  // Skip records below the truncation point: they were never lost, and could match quarantined ones
+  // by coincidence.
   const cutOffsets = copies.map(copy =>
     isOwn(copy) && copy.isCut ? (copy.note.cutToOffset ?? 0) : 0,
   )
   const cutAt = Math.min(...cutOffsets)
-  // A partition that ends below a cut has lost more since. A restore then wrote below the cut, too.
+  // If the partition now ends below the truncation point, it has lost more data, and an earlier
+  // restore may have written below that point.
   const startOffset = Math.max(range.startOffset, cutAt <= range.endOffset ? cutAt : 0)
   const inOrder = copies.toSorted(
     (a, b) =>

@@ -1,4 +1,4 @@
-/** Keeps the directory of a removed local node if it may have the last copy of any record. */
+/** Keeps the directory of a removed local node if it may hold the only copy of any record. */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
@@ -18,8 +18,9 @@ export const unrestoredFoldersOf = (ownDirectory: string): Folder[] =>
   foldersOfNode(ownDirectory).filter(({ note }) => note.restoredAtMs === null)
 
 /**
- * Deletes the directory of a stopped node, or returns where it is kept. A node that was down has
- * not compared its replicas with their leaders, which may lack records after an unclean election.
+ * Deletes the directory of a stopped node, or returns the path where it is kept. A node that was
+ * down has not reconciled its replicas with their leaders, which may be missing records after an
+ * unclean election.
  */
 export function retireNode(clusterDirectory: string, id: number, wasDown: boolean): string | null {
   const own = nodeDirectory(clusterDirectory, id)
@@ -50,7 +51,10 @@ const hasRecords = (path: string): boolean =>
       name => parseSegmentFileName(name)?.kind === 'log' && fs.statSync(join(path, name)).size > 0,
     )
 
-/** Makes a replica readable for `strays restore`. A folder with another name stays as it is. */
+/**
+ * Converts a replica into a stray folder for `strays restore`. Other directories are left
+ * unchanged.
+ */
 function quarantine(data: string, name: string): void {
   const parsed = parsePartitionDirectoryName(name)
   if (parsed === null) return

@@ -5,14 +5,14 @@ import type { Plan, Progress } from './plan.ts'
 import { makeRoom, type Target } from './target.ts'
 
 const batchBytes = 256 * 1024
-/** No more is sent before it is acknowledged, so that little follows a batch that has failed. */
+/** Flush at this size, to limit how much is written after a failed batch. */
 const unflushedBytesMax = 4 * 1024 * 1024
-/** A record counts for this much beside its key and value, so that empty ones are flushed too. */
+/** Per-record overhead, so that empty records also trigger flushes. */
 const recordBytesMin = 64
 
 const copied = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes)
 
-/** Carries out the plans of one target. */
+/** Executes the restore plans for one target topic. */
 export class TargetWriter {
   readonly #producer: Producer
   #failure: string | null = null
@@ -29,7 +29,7 @@ export class TargetWriter {
       for (const { copy } of verdicts.filter(({ tally }) => tally.lacking > 0)) {
         needed.partitionCount = Math.max(needed.partitionCount, partition + 1)
         needed.batchBytesMax = Math.max(needed.batchBytesMax, copy.survey.batchBytesMax)
-        // A large record may fit into the topic's limit only if it is compressed as before.
+        // A large record may fit max.message.bytes only with its original compression.
         if (compression === 'none') compression = copy.survey.compression
       }
     }
@@ -49,7 +49,7 @@ export class TargetWriter {
     })
   }
 
-  /** Produces the records that the partition lacks, in their order. */
+  /** Produces the missing records in their original order. */
   async write(plan: Plan, onRecord: Progress): Promise<void> {
     let unflushedBytes = 0
     for (const verdict of plan.verdicts) {
@@ -71,8 +71,8 @@ export class TargetWriter {
     await this.#producer.flush()
     if (this.#failure === null) return
     throw new CliError(
-      `${target.name}-${partition} has refused records: ${this.#failure}\n` +
-        'Their folders stay as they are. Run the command again to go on; it writes no record twice.',
+      `${target.name}-${partition} rejected the records: ${this.#failure}\n` +
+        'Their folders are unchanged. Rerun the command to continue; it does not write duplicates.',
     )
   }
 }

@@ -14,19 +14,19 @@ import { createPartitions, createTopics } from '@trimaran/admin/topics'
 
 export interface Target {
   readonly name: string
-  /** This is null if there is no such topic. */
+  /** Null if the topic does not exist. */
   readonly topicId: string | null
   readonly partitionCount: number
   readonly isCompacted: boolean
   readonly keepsTimestamps: boolean
-  /** −1 if records are not deleted by their age. */
+  /** −1 if there is no time-based retention. */
   readonly retentionMs: number
   readonly batchBytesMax: number
 }
 
 /** Kafka's default of max.message.bytes. */
 const defaultBatchBytesMax = 1_048_588
-/** A transaction's default timeout, and a moment for its abort. */
+/** The default transaction timeout, plus time for the abort. */
 const stallTimeoutMs = 75_000
 
 export async function targetOf(client: ClusterClient, name: string): Promise<Target> {
@@ -58,7 +58,10 @@ export async function targetOf(client: ClusterClient, name: string): Promise<Tar
   }
 }
 
-/** Creates the topic, or the partitions that it lacks. A new topic deletes nothing, because its settings are not known. */
+/**
+ * Creates the topic or its missing partitions. A new topic gets unlimited retention, because its
+ * original configs are unknown.
+ */
 export async function makeRoom(
   client: ClusterClient,
   target: Target,
@@ -85,7 +88,10 @@ export interface Range {
   readonly endOffset: number
 }
 
-/** Reads the partitions of a target, one after the other. They share its metadata, which is large if they are many. */
+/**
+ * Reads the partitions of a target topic sequentially, sharing the topic's metadata, which can be
+ * large.
+ */
 export class TargetReader {
   readonly target: Target
   readonly #client: ClusterClient
@@ -98,7 +104,10 @@ export class TargetReader {
     this.#reader = new PartitionReader(client, { readCommitted: true, whenGone })
   }
 
-  /** Returns a function that tells the range of each of these partitions. One that does not exist is empty. */
+  /**
+   * Returns a lookup function for the partitions' offset ranges. A nonexistent partition has an
+   * empty range.
+   */
   async ranges(partitions: readonly number[]): Promise<(partition: number) => Range> {
     const { name, partitionCount } = this.target
     const existing = partitions.filter(partition => partition < partitionCount)
@@ -111,7 +120,7 @@ export class TargetReader {
     })
   }
 
-  /** Reads what a read_committed consumer gets, and waits for transactions that are open within the range. */
+  /** Reads with read_committed isolation, waiting for open transactions within the range. */
   async *read(
     partition: number,
     { startOffset, endOffset }: Range,
@@ -126,7 +135,7 @@ export class TargetReader {
       if (position.nextOffset !== before) movedAtMs = performance.now()
       if (performance.now() - movedAtMs < stallTimeoutMs) continue
       throw new CliError(
-        `${topic}-${partition} cannot be read beyond offset ${before}, so it is not known what it lacks. ` +
+        `${topic}-${partition} cannot be read beyond offset ${before}, so the missing records cannot be determined. ` +
           `It may have no leader, or an open transaction: trimaran transactions list --topic ${topic}`,
       )
     }

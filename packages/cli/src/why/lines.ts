@@ -1,4 +1,4 @@
-/** The text of `trimaran why`, in 80 columns. */
+/** Formats the output of `trimaran why` for 80 columns. */
 import { offsetOf } from '@trimaran/journal/file-format'
 import type { Step } from '@trimaran/diagnostics/incidents'
 import { tellingOf, type Severity } from '@trimaran/diagnostics/sentences'
@@ -54,7 +54,7 @@ export function verdictLines({
   unchecked,
 }: Verdict): string[] {
   const since =
-    sinceMs === null ? '' : ` It has lasted ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
+    sinceMs === null ? '' : ` Duration: ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
   return [
     ...paragraph(sentence, severity).map(bold),
     ...paragraph(([why, safe, risk].filter(each => each !== null).join(' ') + since).trimStart()),
@@ -63,7 +63,7 @@ export function verdictLines({
   ]
 }
 
-/** A command has a line of its own and is never broken, so that it can be copied. */
+/** Commands are printed unwrapped on their own line, so that they can be copied. */
 export const remedyLines = (remedies: Verdict['remedies']): string[] =>
   remedies.flatMap(({ text, command }) => [
     ...paragraph(text),
@@ -82,18 +82,18 @@ export function eventLines(
   const offset = offsetOf(event.id)
   const unknown =
     event.cause === null
-      ? 'The journal names no cause.'
+      ? 'No cause was recorded.'
       : `Event ${named(event.cause)}, which was not read.`
   const rows = {
-    When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', and it still goes on' : ''}`,
+    When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', ongoing' : ''}`,
     [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:
       cause === undefined ? unknown : `${tellingOf(cause).sentence} (${named(cause.id)})`,
     Rule: rule,
     Lost: loss,
     Cost: cost,
     Partitions: partitionList(event.about.topics) || null,
-    'Asked by': event.by && named(event.by),
-    [offset === null ? 'Told by' : 'Decided by']:
+    Initiator: event.by && named(event.by),
+    [offset === null ? 'Reported by' : 'Decided by']:
       event.kind === 'node.away'
         ? null
         : `Node ${event.node}${offset === null ? '' : `, at metadata offset ${figure(offset)}`}`,

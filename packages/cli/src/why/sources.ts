@@ -1,4 +1,7 @@
-/** Where `trimaran why` gets its story: from the nodes that run, and from the files of those that do not. */
+/**
+ * Collects the events for `trimaran why` from running nodes, and from the journal files of stopped
+ * nodes.
+ */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { ClientError, ConnectionError, RetriableError, type ClusterClient } from '@trimaran/client'
@@ -23,9 +26,11 @@ import { clusterVariable } from '../program/which-cluster.ts'
 export interface Reading {
   readonly verdict: Verdict
   readonly story: Story
-  /** This is null if only files were read. */
+  /** Null if only files were read. */
   readonly view: HealthSnapshot | null
-  /** The nodes whose journals were read, and those whose journals could not be. */
+  /**
+   * The nodes whose journals were read. `silent` lists the nodes whose journals were unavailable.
+   */
   readonly tellers: readonly NodeId[]
   readonly silent: readonly NodeId[]
   readonly isCut: boolean
@@ -36,14 +41,14 @@ export interface Place {
   readonly context: string | undefined
   readonly commandConfig?: string
   readonly dir?: string
-  /** `--bootstrap-server` is on the command line. */
+  /** True if `--bootstrap-server` was passed on the command line. */
   readonly isNamed: boolean
 }
 
 const kafkaDefault = 'localhost:9092'
 
 export class Sources {
-  /** The directory that has the files of the cluster, if one is known. */
+  /** The directory that contains the cluster's files, if known. */
   readonly directory: string | null
   readonly #place: Place
   #earlier: Diagnosis | undefined
@@ -59,7 +64,7 @@ export class Sources {
     this.directory = dir ?? (isNear ? near : null)
   }
 
-  /** Returns the state of each process, for a cluster of `cluster up`. */
+  /** Returns the state of each process of a `cluster up` cluster. */
   #processes(): { readonly id: NodeId; readonly state: string }[] {
     const { directory } = this
     if (directory === null) return []
@@ -104,7 +109,7 @@ export class Sources {
     }
   }
 
-  /** Asks the cluster. If no node answers and its files are at hand, they tell what happened last. */
+  /** Queries the cluster, falling back to its journal files if no node responds. */
   async read(client: ClusterClient, eventsMax: number): Promise<Reading> {
     if (this.#place.dir !== undefined && !this.runsHere) return this.#readFiles()
     try {
@@ -145,9 +150,9 @@ export class Sources {
   async #dataOf(id: NodeId): Promise<string> {
     const directory = this.directory ?? ''
     const own = nodeDirectory(directory, id)
-    // A bundle has the journal, and no file of settings.
+    // A `cluster bundle` archive contains the journal but no server.properties.
     if (existsSync(join(own, journalFolderName))) return own
-    // The settings of a directory that was copied name the place where it was.
+    // In a copied directory, log.dirs still points to the original location.
     const usual = join(own, 'data')
     if (existsSync(join(usual, journalFolderName))) return usual
     return (await settingsInFile(directory, id)).get('log.dirs') ?? usual
@@ -165,7 +170,7 @@ export class Sources {
     ).flat()
     if (events.length === 0) {
       throw new CliError(
-        `There is no journal in ${resolve(directory)}. Name the directory of a cluster, the data directory of a node, or a folder with several of those.`,
+        `There is no journal in ${resolve(directory)}. Specify a cluster directory, a node's data directory, or a directory containing several of those.`,
       )
     }
     const nodesOf = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>

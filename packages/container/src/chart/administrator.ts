@@ -1,4 +1,4 @@
-/** How the hooks get into a cluster that may be starting, or restarting pod by pod. */
+/** Connects the Helm hooks to a cluster that may be starting or in a rolling restart. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -25,9 +25,11 @@ import { messageOf, printLine } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
 import type { Plan } from './plan.ts'
 
-/** Volumes and images may take long to come. Helm's own time-out usually ends first. */
+/**
+ * Provisioning volumes and pulling images can be slow. Helm's own timeout usually expires first.
+ */
 const patienceMs = 15 * 60_000
-/** A password that has just been set reaches every broker well within this time. */
+/** A new password propagates to every broker well within this time. */
 const loginPatienceMs = 20_000
 const pauseMs = 500
 
@@ -36,7 +38,7 @@ export function ask<T>(
   login: Login,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  // Without an authority of its own, the certificate is of a public one.
+  // Without a custom CA, verify the certificate against the public CAs.
   const security = {
     ...(usesTls(login.protocol) && { tls: { context: {} } }),
     ...forOwnClient(login),
@@ -50,7 +52,7 @@ const mayPass = (error: unknown): boolean =>
   (error instanceof ClientError && error.problem.kind === 'unreachable') ||
   (error instanceof ResponseError && errorInfo(error.status.errorCode).retriable)
 
-/** Repeats an attempt while the cluster is away, and says once for each reason why it waits. */
+/** Retries while the cluster is unavailable, printing each new reason for the wait. */
 export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
   const startedMs = performance.now()
   let refusedSinceMs = Infinity
@@ -74,7 +76,10 @@ export const isTaken = (plan: Plan, login: Login): Promise<boolean> =>
     (error: unknown) => (isSecurityError(error) ? false : Promise.reject(error as Error)),
   )
 
-/** Returns the login that the cluster takes: the wanted one, or that with the password from before a change. */
+/**
+ * Returns the credentials that the cluster accepts: the configured ones, or those with the previous
+ * password.
+ */
 export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Promise<Login> =>
   patiently(async () => {
     if (known !== undefined && wanted.password !== undefined && known !== wanted.password) {

@@ -1,4 +1,7 @@
-/** The few calls to Kubernetes that the chart's pods make. Its own client would be larger than all of Trimaran. */
+/**
+ * A minimal Kubernetes API client for the chart's pods. The official client is larger than all of
+ * Trimaran.
+ */
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
@@ -16,11 +19,11 @@ export interface Listed {
 
 /** The objects of one namespace. */
 export interface Namespace {
-  /** Returns null if there is no such object. */
+  /** Returns null if the object does not exist. */
   read(kind: Kind, name: string): Promise<Texts | null>
-  /** Creates the object, or sets these keys of it. */
+  /** Creates the object, or updates the given keys. */
   write(kind: Kind, name: string, data: Texts): Promise<void>
-  /** Returns Trimaran's objects, without those that are being deleted. */
+  /** Lists Trimaran's objects, excluding those being deleted. */
   list(kind: 'pods' | 'persistentvolumeclaims'): Promise<Listed[]>
 }
 
@@ -36,7 +39,7 @@ interface Item {
 
 const account = '/var/run/secrets/kubernetes.io/serviceaccount'
 const callTimeoutMs = 15_000
-/** A role that has just been bound may be unknown for a moment, and an API server may restart. */
+/** A new role binding can take a moment to propagate, and an API server may restart. */
 const attemptsMax = 10
 const retryPauseMs = 1000
 
@@ -60,10 +63,10 @@ async function send(method: string, path: string, body: object | undefined) {
   return { status: response.statusCode ?? 0, answer: await text(response) }
 }
 
-/** Returns null if there is nothing at the path. */
+/** Returns null if the path does not exist. */
 async function call<T = Item>(method: string, path: string, body?: object): Promise<T | null> {
   if (process.env['KUBERNETES_SERVICE_HOST'] === undefined)
-    throw new CliError("This is a step of Trimaran's Helm chart, and runs only in its pods.")
+    throw new CliError("This command is part of Trimaran's Helm chart and runs only in its pods.")
   for (let attempt = 1; ; attempt++) {
     const { status, answer } = await send(method, path, body).catch((error: Error) => ({
       status: 0,
@@ -73,7 +76,7 @@ async function call<T = Item>(method: string, path: string, body?: object): Prom
     if (status === 404 && method !== 'POST') return null
     const mayPass = [0, 401, 403, 429].includes(status) || status >= 500
     if (!mayPass || attempt === attemptsMax)
-      throw new CliError(`Kubernetes did not ${method} ${path}: ${answer}`)
+      throw new CliError(`Kubernetes API request ${method} ${path} failed: ${answer}`)
     await sleep(retryPauseMs)
   }
 }
@@ -83,7 +86,10 @@ const recoded = (data: Texts, from: BufferEncoding, to: BufferEncoding): Texts =
     Object.entries(data).map(([key, value]) => [key, Buffer.from(value, from).toString(to)]),
   )
 
-/** What is written is part of `owner`. It lacks the label of Helm's release, for which Argo CD would prune it. */
+/**
+ * Created objects are labeled as part of `owner`. They omit Helm's release label, which would make
+ * Argo CD prune them.
+ */
 export function namespaceOf(namespace: string, owner: string): Namespace {
   const base = `namespaces/${namespace}`
   const labels = { 'app.kubernetes.io/name': 'trimaran', 'app.kubernetes.io/part-of': owner }

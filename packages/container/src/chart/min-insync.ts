@@ -40,7 +40,9 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
   return []
 }
 
-/** The replication factor caps the value, so topics with at most `stored` replicas are unaffected. */
+/**
+ * The replication factor caps the value, so topics with at most `stored` replicas are unaffected.
+ */
 async function availabilityRisk(
   client: ClusterClient,
   stored: number,

@@ -26,7 +26,7 @@ export interface WantedTopic {
   readonly config?: Readonly<Record<string, string | number | boolean | null>>
 }
 
-/** What the pods of a release are like. */
+/** The release parameters that the hooks compare across upgrades. */
 export interface Shape {
   readonly protocol: Login['protocol']
   readonly clusterId: string
@@ -38,7 +38,10 @@ export interface Shape {
   readonly podsChecksum: string
 }
 
-/** The values of a release, as the chart's `hooks.yaml` hands them on. Its schema has checked them. */
+/**
+ * The values of a release, as passed by the chart's `hooks.yaml` and already validated by its
+ * schema.
+ */
 export interface Plan extends Shape {
   readonly name: string
   readonly namespace: string
@@ -48,13 +51,15 @@ export interface Plan extends Shape {
   readonly scaleDown: 'drain' | 'refuse'
   readonly restartWhileUnready: boolean
   readonly tlsSecret: string
-  /** This is null if the certificate comes from the user or from cert-manager. */
+  /** Null if the certificate is provided by the user or by cert-manager. */
   readonly ownCertificateHosts: readonly string[] | null
   readonly users: Readonly<Record<string, WantedUser>>
   readonly topics: Readonly<Record<string, WantedTopic>>
 }
 
-/** What the values have put into the cluster. Only this is taken out again when it leaves the values. */
+/**
+ * The resources created from the Helm values. Only these are deleted when removed from the values.
+ */
 export interface Managed {
   readonly users: readonly string[]
   readonly acls: readonly Acl[]
@@ -64,10 +69,13 @@ export interface Managed {
 
 export const nothingManaged: Managed = { users: [], acls: [], quotas: [], configs: [] }
 
-/** What the hooks remember. Like the claims, it outlives the release. Its `replicas` are the brokers that may hold data. */
+/**
+ * The hooks' persistent state. Like the PVCs, it outlives the release. `replicas` counts the
+ * brokers that may hold data.
+ */
 export interface State extends Shape {
   readonly managed: Managed
-  /** The lowest broker that an unfinished scale-down has begun to drain. */
+  /** The lowest broker id that an unfinished scale-down started to drain. */
   readonly drainedFrom: number | null
 }
 
@@ -78,7 +86,7 @@ export async function readState(namespace: Namespace, { name }: Plan): Promise<S
   return { ...(JSON.parse(state) as State), managed: JSON.parse(unpacked) as Managed }
 }
 
-/** A config map takes 1 MiB, which 7,000 ACLs would fill if they were not packed. */
+/** Compresses `managed`, because 7,000 uncompressed ACLs would fill a ConfigMap's 1 MiB. */
 export const writeState = (
   namespace: Namespace,
   { name }: Plan,

@@ -1,4 +1,4 @@
-/** The hook before an installation, an upgrade or a rollback. If it fails, Helm changes nothing. */
+/** The pre-install, pre-upgrade and pre-rollback hook. If it fails, Helm changes nothing. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { administrator } from '@trimaran/local-cluster/secure/users'
 import { usesSasl } from '@trimaran/common'
@@ -11,7 +11,7 @@ import { managedBy } from './reconcile.ts'
 import { missingInRollout, refusalOf } from './refusals.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
-/** A pod that has just been replaced gets this long to become ready. */
+/** How long to wait for a recently replaced pod to become ready. */
 const readyPatienceMs = 30_000
 
 export async function prepare(
@@ -20,7 +20,7 @@ export async function prepare(
   run: RunCommand,
   patienceMs = readyPatienceMs,
 ): Promise<void> {
-  // An ACL that could never apply is refused before anything changes.
+  // Validate the ACLs before changing anything.
   managedBy(plan)
   const own = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
   const listOwn = async (kind: Parameters<Namespace['list']>[0]): Promise<Listed[]> =>
@@ -37,7 +37,7 @@ export async function prepare(
   const hadLogins = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
   if (hadLogins && (known ?? (await secrets.passwordOf(administrator))) === undefined) {
     throw new CliError(
-      `The claims data-${plan.name}-… have a cluster whose secrets are gone, and a new password would not open it. Create the secret ${plan.name}-user-admin with the former "password", or delete the claims for a new cluster.`,
+      `The PVCs data-${plan.name}-… contain a cluster whose secrets are missing, and it would reject a new password. Create the secret ${plan.name}-user-admin with the previous "password", or delete the PVCs to start a new cluster.`,
     )
   }
   await secrets.keepNodeSecrets()
@@ -51,7 +51,7 @@ export async function prepare(
   const drainedFrom = before?.drainedFrom ?? null
   const state: State = {
     ...shapeOf(plan),
-    // These three change when the second hook has seen the upgrade happen.
+    // The provision hook updates these three after the upgrade has been applied.
     replicas: Math.max(plan.replicas, before?.replicas ?? 0),
     podsChecksum: (before ?? plan).podsChecksum,
     volumeBytes: (before ?? plan).volumeBytes,
@@ -61,14 +61,14 @@ export async function prepare(
   await writeState(namespace, plan, state)
   if (!isShrinking) return
   const advice = isDraining
-    ? 'They could not be drained; the same upgrade goes on from here.'
+    ? 'Draining failed; rerun the upgrade to continue.'
     : `Drain them first, or set scaleDown=drain: trimaran cluster remove --above ${plan.replicas - 1} --drain-only`
   await clusterRemove(
     run,
     plan,
     await logIn(plan, admin, known),
     ['--above', plan.replicas - 1, isDraining ? '--drain-only' : '--check'],
-    `The brokers from ${plan.replicas} on still hold partitions, so they stay. ${advice}`,
+    `Brokers ${plan.replicas} and above still hold partitions and cannot be removed. ${advice}`,
   )
 }
 
@@ -81,7 +81,7 @@ async function requireSafeRollout(
     if (missing.length === 0) return
     if (performance.now() < deadlineMs) continue
     throw new CliError(
-      `This upgrade restarts the pods, and would stop a ready one while these are not ready: ${missing.join(', ')}. Wait for them, or set restartWhileUnready=true if the upgrade is their cure.`,
+      `This upgrade restarts the pods, and would stop a ready pod while these are not ready: ${missing.join(', ')}. Wait for them, or set restartWhileUnready=true if the upgrade is meant to fix them.`,
     )
   }
 }

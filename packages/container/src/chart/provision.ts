@@ -1,4 +1,6 @@
-/** The hook after an installation, an upgrade or a rollback. Pods may still be starting or restarting. */
+/**
+ * The post-install, post-upgrade and post-rollback hook. Pods may still be starting or restarting.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeUsers, scramIterations, setCredential } from '@trimaran/admin/users'
 import { RetriableError, type ClusterClient } from '@trimaran/client'
@@ -15,18 +17,21 @@ import { readState, shapeOf, writeState, type Plan, type State } from './plan.ts
 import { droppedFrom, managedBy, reconcileAccess, reconcileTopics, together } from './reconcile.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
-/** New topics wait this long for all brokers, so that their partitions are spread over them. */
+/**
+ * How long to wait for all brokers before creating topics, so that partitions are spread evenly.
+ */
 const brokersPatienceMs = 120_000
-/** The pods that a scale-down takes away get this long to end. */
+/** How long to wait for the pods removed by a scale-down to terminate. */
 const stopPatienceSeconds = 120
 
 export async function provision(namespace: Namespace, plan: Plan, run: RunCommand): Promise<void> {
   const before = await readState(namespace, plan)
   if (before === null)
-    throw new CliError(`The config map ${plan.name}-state is gone. Repeat the upgrade.`)
+    throw new CliError(`The ConfigMap ${plan.name}-state is missing. Rerun the upgrade.`)
   const managed = managedBy(plan)
   const dropped = droppedFrom(before.managed, managed)
-  // If this hook is broken off, the next one must know what either may have made.
+  // Record both the old and new resources first, so that the next hook can clean up if this one is
+  // interrupted.
   const begun = { ...before, ...shapeOf(plan), replicas: before.replicas }
   await writeState(namespace, plan, { ...begun, managed: together(managed, dropped) })
 
@@ -68,8 +73,10 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
         : { ...managed, configs: [...managed.configs, ...dropped.configs] },
   })
   if (problems.length > 0)
-    throw new CliError(`All else is in place, but not this:\n${problems.join('\n')}`)
-  printLine('The cluster is as the values say.')
+    throw new CliError(
+      `These values could not be applied (all others were):\n${problems.join('\n')}`,
+    )
+  printLine('The cluster matches the Helm values.')
 }
 
 async function setPassword(client: ClusterClient, { username = '', password = '' }: Login) {
@@ -100,7 +107,7 @@ async function finishScaling(
   const first = before.drainedFrom ?? replicas
   if (first < replicas) {
     const staying = Array.from({ length: replicas - first }, (_, at) => first + at)
-    const failure = 'The scale-down that was broken off could not be undone. Repeat the upgrade.'
+    const failure = 'The interrupted scale-down could not be rolled back. Rerun the upgrade.'
     await clusterRemove(run, plan, admin, [...staying, '--cancel'], failure)
   }
   if (before.replicas <= replicas) return
@@ -109,6 +116,6 @@ async function finishScaling(
     plan,
     admin,
     ['--above', replicas - 1, '--wait', stopPatienceSeconds],
-    `The brokers from ${replicas} on are still registered. Repeat the upgrade when their pods have ended.`,
+    `Brokers ${replicas} and above are still registered. Rerun the upgrade after their pods have terminated.`,
   )
 }

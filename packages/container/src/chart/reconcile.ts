@@ -1,4 +1,7 @@
-/** Brings the users, ACLs, quotas and topics of a cluster to what the values say. Each step can be repeated. */
+/**
+ * Reconciles a cluster's users, ACLs, quotas and topics with the Helm values. Every step is
+ * idempotent.
+ */
 import { aclText, operationsOn, principalOf, resourcesOf } from '@trimaran/admin/acl-words'
 import { aclKey, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
 import { reasonOf, type ItemStatus } from '@trimaran/admin/client'
@@ -27,7 +30,7 @@ import type { Managed, Plan, WantedAcl, WantedTopic } from './plan.ts'
 
 type Wanted = Pick<Plan, 'users' | 'topics'>
 
-/** The controller takes 10,000 records in one request. */
+/** The controller accepts at most 10,000 records per request. */
 const aclsPerRequest = 1000
 
 const listOf = (words: string | readonly string[] = []): string[] => [words].flat()
@@ -78,7 +81,7 @@ function without<T>(all: readonly T[], others: readonly T[], keyOf: (item: T) =>
   return all.filter(each => !keys.has(keyOf(each)))
 }
 
-/** Returns what `before` has and `now` lacks. */
+/** Returns the resources that are in `before` but not in `now`. */
 export const droppedFrom = (before: Managed, now: Managed): Managed => ({
   users: without(before.users, now.users),
   acls: without(before.acls, now.acls, aclKey),
@@ -110,7 +113,8 @@ export async function reconcileAccess(
   wanted: Wanted,
   dropped: Managed,
 ): Promise<void> {
-  // Denials come first and go last, so that no moment allows more than the old or the new values do.
+  // Add DENY rules first and delete them last, so that access never exceeds what the old or new
+  // values allow.
   const isDenial = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
   const missing = without(managedBy(wanted).acls, await describeAcls(client), aclKey)
   const added = missing.toSorted((a, b) => isDenial(b) - isDenial(a))
@@ -128,7 +132,7 @@ export async function reconcileAccess(
   }
 }
 
-/** Prints what is done, or returns the refusal. Throws if another attempt may succeed. */
+/** Prints `done` on success, or returns the error. Throws if the error is retriable. */
 export function settled(statuses: readonly ItemStatus[], done: string): string[] {
   const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) {
@@ -149,21 +153,21 @@ async function reshape(
   { partitions: count = partitions.length, replicationFactor }: WantedTopic,
 ): Promise<string[]> {
   const problems: string[] = []
-  // A partition has more replicas while it moves.
+  // A partition has extra replicas during a reassignment, so use the minimum.
   const copies = partitions.reduce(
     (least, each) => Math.min(least, each.replicaNodes.length),
     Infinity,
   )
   if (replicationFactor !== undefined && replicationFactor !== copies) {
     problems.push(
-      `it has ${copies} replicas, not ${replicationFactor}. Change them with trimaran reassign first, or leave replicationFactor out.`,
+      `it has ${copies} replicas, not ${replicationFactor}. Change the replication factor with trimaran reassign first, or omit replicationFactor.`,
     )
   }
   if (count < partitions.length)
-    problems.push(`it has ${partitions.length} partitions, and a topic cannot go down to ${count}.`)
+    problems.push(`it has ${partitions.length} partitions and cannot be reduced to ${count}.`)
   if (count <= partitions.length) return problems
   const grown = await createPartitions(client, [{ name, count, assignments: null }])
-  return [...problems, ...settled(grown, `Topic ${name} has ${count} partitions now.`)]
+  return [...problems, ...settled(grown, `Topic ${name} now has ${count} partitions.`)]
 }
 
 async function configure(
@@ -185,7 +189,10 @@ async function configure(
   )
 }
 
-/** Does all that the cluster takes, and returns what it has refused. A topic that has left the values stays as it is. */
+/**
+ * Applies every change that the cluster accepts and returns the errors. Topics removed from the
+ * values are not deleted.
+ */
 export async function reconcileTopics(
   client: ClusterClient,
   { topics }: Wanted,

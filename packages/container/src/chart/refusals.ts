@@ -1,23 +1,23 @@
-/** Says why an installation or an upgrade over existing data must not go on. */
+/** Checks whether an installation or upgrade over existing data is safe. */
 import type { Listed } from './kubernetes.ts'
 import type { Plan, State } from './plan.ts'
 
 export function refusalOf(plan: Plan, state: State, pods: readonly Listed[]): string | null {
-  const anew = `For a new cluster, uninstall this one and delete its claims (data-${plan.name}-…) first.`
+  const anew = `For a new cluster, first uninstall this one and delete its PVCs (data-${plan.name}-…).`
   if (plan.controllers !== state.controllers)
-    return `controllers.replicas is fixed at installation: set it to ${state.controllers} again. ${anew}`
+    return `controllers.replicas cannot change after installation: set it back to ${state.controllers}. ${anew}`
   if (plan.voters !== state.voters)
-    return `The voters are fixed at installation, since another list could found a second quorum: set voters=${state.voters}, and keep at least as many replicas. ${anew}`
+    return `The voters cannot change after installation, since a different list could bootstrap a second quorum: set voters=${state.voters}, and keep at least as many replicas. ${anew}`
   if (plan.clusterId !== state.clusterId)
     return `The volumes belong to another cluster id: set clusterId=${state.clusterId}. ${anew}`
   if (plan.volumeBytes < state.volumeBytes)
-    return `persistence.size is less than the ${state.volumeBytes / 2 ** 20}Mi that the volumes have. They cannot shrink, and the shorter retention would delete records.`
+    return `persistence.size is less than the current volume size of ${state.volumeBytes / 2 ** 20}Mi. Volumes cannot shrink, and the lower retention limit would delete records.`
   if (pods.length === 0) {
     if (plan.replicas >= state.replicas) return null
-    return `The volumes are those of ${state.replicas} brokers, and the last ones may hold the only copies of records. Install with replicas=${state.replicas}, and then upgrade to ${plan.replicas}.`
+    return `The volumes belong to ${state.replicas} brokers, and the highest-numbered ones may hold the only copies of records. Install with replicas=${state.replicas}, and then upgrade to ${plan.replicas}.`
   }
   if (plan.protocol !== state.protocol)
-    return `The nodes speak ${state.protocol}, and could not work with nodes that speak ${plan.protocol}. To change tls.enabled or auth.enabled, uninstall and install again; the data stay.`
+    return `The nodes use ${state.protocol} and cannot communicate with nodes that use ${plan.protocol}. To change tls.enabled or auth.enabled, uninstall and reinstall; the data is kept.`
   return null
 }
 
@@ -25,8 +25,9 @@ const poolOf = ({ name }: Listed): string => name.replace(/-\d+$/, '')
 const ordinalOf = ({ name }: Listed): number => Number(/\d+$/.exec(name)?.[0])
 
 /**
- * A StatefulSet replaces its pods from the last one down, and does not look at those further down. Returns the pods
- * that would be missing while it stops a ready one. After a bad upgrade that is none, so the upgrade can be undone.
+ * Returns the unready pods that would still be down when a rollout stops a ready pod. A StatefulSet
+ * replaces pods from the highest ordinal down and ignores the readiness of lower ones. After a
+ * failed upgrade the result is empty, so a rollback is allowed.
  */
 export const missingInRollout = (pods: readonly Listed[]): Listed[] =>
   pods.filter(

@@ -1,4 +1,4 @@
-/** Makes the secrets of a release. A key or a password that exists is never drawn again. */
+/** Creates the secrets of a release. Existing keys and passwords are never regenerated. */
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { forJava, propertiesOf, type Login } from '@trimaran/local-cluster/secure/credentials'
@@ -12,7 +12,7 @@ import { printLine } from '@trimaran/terminal/output'
 import type { Namespace, Texts } from './kubernetes.ts'
 import type { Plan } from './plan.ts'
 
-/** Nothing renews the chart's own certificates. */
+/** The chart's self-signed certificates are not renewed automatically. */
 const validityMs = 10 * 365 * 24 * 3_600_000
 
 export class ReleaseSecrets {
@@ -28,14 +28,17 @@ export class ReleaseSecrets {
     return (await this.#namespace.read('secrets', name)) ?? {}
   }
 
-  /** Sets the keys that `wanted` returns for what the secret has, and returns all its keys. */
+  /**
+   * Updates the secret with the keys that `wanted` derives from its current contents, and returns
+   * all its keys.
+   */
   async #keep(suffix: string, wanted: (present: Texts) => Texts): Promise<Texts> {
     const name = `${this.#plan.name}-${suffix}`
     const present = await this.#read(name)
     const changed = Object.entries(wanted(present)).filter(([key, text]) => present[key] !== text)
     if (changed.length > 0) {
       await this.#namespace.write('secrets', name, Object.fromEntries(changed))
-      printLine(`Wrote ${changed.map(([key]) => key).join(', ')} of the secret ${name}.`)
+      printLine(`Wrote ${changed.map(([key]) => key).join(', ')} to the secret ${name}.`)
     }
     return { ...present, ...Object.fromEntries(changed) }
   }
@@ -46,7 +49,10 @@ export class ReleaseSecrets {
     await this.#keep('metrics', present => ({ token: randomPassword(), ...present }))
   }
 
-  /** A certificate that lacks a name is issued again by the same authority, so clients need no change. */
+  /**
+   * If a hostname is missing from the certificate, it is reissued by the same CA, so clients need
+   * no change.
+   */
   async keepCertificate(): Promise<void> {
     const { protocol, ownCertificateHosts: hosts, tlsSecret, name } = this.#plan
     if (!usesTls(protocol) || hosts === null) return
@@ -69,11 +75,11 @@ export class ReleaseSecrets {
     }))
   }
 
-  /** Returns the password that the values or the user's own secret give. */
+  /** Returns the user's password from `passwordSecret` or from the generated user secret. */
   async passwordOf(user: string): Promise<string | undefined> {
     const source = this.#plan.users[user]?.passwordSecret
     const { name, key = 'password' } = source ?? { name: `${this.#plan.name}-user-${user}` }
-    // `kubectl create secret --from-file` keeps the end of the line.
+    // `kubectl create secret --from-file` keeps the trailing newline.
     const password = (await this.#read(name))[key]?.replace(/[\r\n]+$/, '') || undefined
     if (password !== undefined || source === undefined) return password
     throw new CliError(
@@ -81,11 +87,15 @@ export class ReleaseSecrets {
     )
   }
 
-  /** Gives each user a secret with all that a client needs. The administrator's login comes first. */
+  /**
+   * Creates a secret with the client configuration for each user. The admin's credentials are
+   * returned first.
+   */
   async keepLogins(): Promise<[Login, ...Login[]]> {
     const { protocol, tlsSecret, users, bootstrapServer } = this.#plan
     if (protocol === 'PLAINTEXT') return [{ protocol }]
-    // cert-manager writes its secret only after the first hook, and a public authority is in none.
+    // The CA may be absent: cert-manager writes its secret only after the first hook, and public
+    // CAs are not included.
     const ca = usesTls(protocol) ? (await this.#read(tlsSecret))['ca.crt'] : undefined
     const keep = async (username: string): Promise<Login> => {
       const password = (await this.passwordOf(username)) ?? randomPassword()
@@ -108,12 +118,15 @@ export class ReleaseSecrets {
     return logins
   }
 
-  /** Returns the administrator's password as the cluster was last known to have it. */
+  /** Returns the admin password that the cluster was last known to accept. */
   async knownPassword(): Promise<string | undefined> {
     return (await this.#read(`${this.#plan.name}-nodes`))['admin-password']
   }
 
-  /** A new cluster begins with this password, and the hooks log in with it to set the next one. */
+  /**
+   * A new cluster is bootstrapped with this password, and the hooks authenticate with it to set the
+   * next one.
+   */
   async setKnownPassword(password: string): Promise<void> {
     if ((await this.knownPassword()) === password) return
     await this.#keep('nodes', () => ({

@@ -1,4 +1,4 @@
-/** `helm test`: every broker takes a record with acks=all and gives it back. */
+/** `helm test`: produces a record to every broker with acks=all and consumes it again. */
 import { randomUUID } from 'node:crypto'
 import { requireSuccess } from '@trimaran/admin/client'
 import { createTopics } from '@trimaran/admin/topics'
@@ -14,7 +14,7 @@ export async function roundTrip(client: ClusterClient, replicas: number): Promis
   const ids = Array.from({ length: replicas }, (_, id) => id)
   const missing = ids.filter(id => !serving.has(id))
   if (missing.length > 0)
-    throw new CliError(`These brokers do not serve: ${missing.join(', ')}. See: trimaran why`)
+    throw new CliError(`These brokers are not available: ${missing.join(', ')}. See: trimaran why`)
   const topic = `helm-test-${randomUUID()}`
   // Broker N leads partition N.
   const assignments = ids.map(id => ({
@@ -39,7 +39,7 @@ async function write(client: ClusterClient, topic: string, partitions: readonly 
     acks: -1,
     deliveryTimeoutMs: timeoutMs,
     onDelivery({ partition, error }) {
-      if (error !== null) failures.push(`Broker ${partition} took no record: ${error}`)
+      if (error !== null) failures.push(`Producing to broker ${partition} failed: ${error}`)
     },
   })
   await producer.open()
@@ -57,7 +57,9 @@ async function read(client: ClusterClient, topic: string, partitions: readonly n
   const unread = new Set(partitions)
   for (const deadlineMs = performance.now() + timeoutMs; unread.size > 0;) {
     if (performance.now() > deadlineMs)
-      throw new CliError(`These brokers did not give their record back: ${[...unread].join(', ')}.`)
+      throw new CliError(
+        `Timed out consuming the test record from these brokers: ${[...unread].join(', ')}.`,
+      )
     for (const { partition, value } of await reader.poll())
       if (Buffer.from(value ?? []).toString() === topic) unread.delete(partition)
   }

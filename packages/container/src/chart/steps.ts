@@ -1,4 +1,7 @@
-/** What the pods of the Helm chart run beside the nodes, as `chart STEP …` of the image. Only the chart calls these. */
+/**
+ * Implements the image's `chart STEP …` command, which only the Helm chart's hooks, init containers
+ * and tests call.
+ */
 import { writeFileSync } from 'node:fs'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { readText } from '@trimaran/terminal/read-text'
@@ -18,7 +21,9 @@ export async function runChartStep(
   if (step === 'test')
     return withClient(await cli.connection(), client => roundTrip(client, Number(first)))
   if (step !== 'prepare' && step !== 'provision')
-    throw new UsageError(`This image has no step "${step}"; use the chart of its own release.`)
+    throw new UsageError(
+      `Unknown chart step "${step}". Use the chart version that matches this image.`,
+    )
   const plan = JSON.parse(readText(first)) as Plan
   return { prepare, provision }[step](namespaceOf(plan.namespace, plan.name), plan, cli.run)
 }

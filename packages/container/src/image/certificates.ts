@@ -4,16 +4,19 @@ import type { ConfigNotice } from '@trimaran/config/notices'
 
 type Variables = Record<string, string | undefined>
 
-/** Bitnami's image copies the first of these over the second. */
+/** Bitnami's image copies the first directory over the second. */
 const bitnamiDirectories = ['/bitnami/kafka/config', '/opt/bitnami/kafka/config']
 
-/** Names the stores that are mounted where Bitnami's image looks for them. As there, they win over KAFKA_CFG_SSL_…. */
+/**
+ * Configures the keystores mounted at Bitnami's paths. As in that image, they override
+ * KAFKA_CFG_SSL_….
+ */
 export function findBitnamiStores(
   variables: Variables,
   textOf: (name: string, path: string) => string,
   directories: readonly string[] = bitnamiDirectories,
 ): void {
-  // That image leaves a mounted configuration as it is.
+  // Bitnami's image does not modify a mounted configuration.
   if (directories.some(directory => existsSync(join(directory, 'server.properties')))) return
   const places = [
     variables['KAFKA_CERTS_DIR'] ?? [],
@@ -42,14 +45,15 @@ export function findBitnamiStores(
         ? named
         : (find(basename(named)) ?? named)
   if (trusted !== undefined) variables['KAFKA_CFG_SSL_TRUSTSTORE_LOCATION'] = trusted
-  // Unlike Kafka, that image demands certificates of clients unless it is told otherwise.
+  // Unlike Kafka, Bitnami's image requires client certificates by default.
   if (!variables['KAFKA_CFG_SSL_CLIENT_AUTH'] && !variables['KAFKA_SSL_CLIENT_AUTH'])
     variables['KAFKA_TLS_CLIENT_AUTH'] ||= 'required'
 }
 
 /**
- * Runs `stopBeingRoot`, and keeps in memory the stores that the node's user cannot read afterwards. The other images
- * run as root or as user 1000, and a key file is mostly for its owner alone.
+ * Runs `dropPrivileges`, and caches the keystores that the node's user cannot read afterwards.
+ * Other Kafka images run as root or as user 1000, and key files are usually readable only by their
+ * owner.
  */
 export async function keepingStores(
   properties: ReadonlyMap<string, string>,
@@ -70,18 +74,18 @@ export async function keepingStores(
   for (const [path, bytes] of hidden) keepStoreFile(path, bytes)
   const fields = {
     files: hidden.map(([path]) => path),
-    hint: `let user ${process.getuid?.()} read them`,
+    hint: `make them readable by user ${process.getuid?.()}`,
   }
   return [
     {
       level: 'warn',
-      phrase: 'TLS stores were read as root, so a change of them needs a restart',
+      phrase: 'TLS stores were read as root, so changing them requires a restart',
       fields,
     },
   ]
 }
 
-/** Returns null after an error. The node itself reports a store that is missing, with its key. */
+/** Returns null on error. The node reports a missing keystore itself, with the config key. */
 function attempt<T>(action: () => T): T | null {
   try {
     return action()

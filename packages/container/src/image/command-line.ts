@@ -3,7 +3,9 @@ import type { ClientSecurity } from '@trimaran/client'
 /** Runs `trimaran ARGS…` in this process, and returns the exit code. */
 export type RunCommand = (args: readonly string[]) => Promise<number>
 
-/** The parts of the CLI that the image needs. The CLI passes them in, since it is a higher layer. */
+/**
+ * The parts of the CLI that the image needs. The CLI passes them in, since it is a higher layer.
+ */
 export interface CommandLine {
   readonly run: RunCommand
   hasCommand(name: string): boolean

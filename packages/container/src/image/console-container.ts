@@ -6,13 +6,18 @@ const ofCmak = /^(?:ZK_HOSTS|KAFKA_MANAGER_\w+)$/
 const ofNode =
   /^(?:CLUSTER_ID|KAFKA_(?:CFG_\w+|NODE_ID|BROKER_ID|PROCESS_ROLES|LISTENERS|ADVERTISED_\w+|ZOOKEEPER_CONNECT|LOG_DIRS))$/
 
-/** Returns true for the service of CMAK in a compose file. A file of variables that nodes share with it has theirs too. */
+/**
+ * Returns true if the environment is that of a CMAK service. Node variables take precedence,
+ * because nodes may share an env file with CMAK.
+ */
 export function standsForCmak(variables: Variables): boolean {
   const names = Object.keys(variables)
   return names.some(name => ofCmak.test(name)) && !names.some(name => ofNode.test(name))
 }
 
-/** Makes this process the console of its container, which needs none of root's rights. */
+/**
+ * Prepares this process to run as the container's standalone console, and drops root privileges.
+ */
 export function prepareImageConsole(given: Variables): void {
   Object.assign(process.env, given)
   markImageConsole()
@@ -22,6 +27,6 @@ export function prepareImageConsole(given: Variables): void {
     process.setgid?.(imageOwner.gid)
     process.setuid?.(imageOwner.uid)
   } catch {
-    // A root that may not do this has lost its other rights too.
+    // A root user that cannot change its ids has no capabilities left to drop.
   }
 }

@@ -4,14 +4,15 @@ import { readVariables, type Variables } from './environment.ts'
 import { findProgram, replaceBy } from './other-program.ts'
 import { redpandaArgumentsOf, translateRedpanda } from './redpanda.ts'
 
-/** Kafka's start script, which the `command` of published compose files names. */
+/** Kafka's start script, which many compose files use as their `command`. */
 const kafkaStart = /^(?:.*\/)?kafka-server-start(?:\.sh)?$/
 const variable = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
 
 /**
- * The entry point of the container image. It can be called like those of the usual Kafka images: with nothing, with
- * variables for the environment, with Kafka's start script and a file, or with any other program, which then replaces
- * this process. It also runs the commands of `trimaran`, the steps of the Helm chart, and the console in the place of CMAK.
+ * The entry point of the container image. Like common Kafka images, it accepts no arguments,
+ * environment assignments, Kafka's start script with a config file, or any other program, which
+ * then replaces this process. It also runs `trimaran` commands, the Helm chart's steps, and the
+ * console as a replacement for CMAK.
  */
 export async function runContainer(
   args: readonly string[],

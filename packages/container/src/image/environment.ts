@@ -5,7 +5,9 @@ import { textOfFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { findBitnamiStores } from './certificates.ts'
 
-/** A command that prints a value may take this long. The slowest ones ask a cloud for the name of the machine. */
+/**
+ * The timeout for `*_COMMAND` variables. The slowest ones query a cloud provider for the hostname.
+ */
 const commandTimeoutMs = 30_000
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -18,7 +20,7 @@ export const readVariables = (args: readonly string[], pattern: RegExp): Variabl
     }),
   )
 
-/** Changes variables as the scripts of the usual images do before Kafka reads them. */
+/** Preprocesses the environment as the entry scripts of common Kafka images do. */
 export function fillIn(given: Variables, secretsDirectory = '/etc/kafka/secrets'): Variables {
   const variables: Record<string, string | undefined> = { ...given }
   readFiles(variables)
@@ -49,7 +51,7 @@ export function findBitnamiJaasFile(
   variables['JAVA_TOOL_OPTIONS'] = `-Djava.security.auth.login.config=${path} ${others}`
 }
 
-/** Bitnami's image takes the value of NAME from the file that NAME_FILE names, as for secrets. */
+/** Bitnami's image reads the value of NAME from the file in NAME_FILE, typically for secrets. */
 const inFile = /^((?:KAFKA_CFG_\w+|KAFKA_\w*(?:PASSWORDS?|USERS?|CLUSTER_ID)|CLUSTER_ID))_FILE$/
 
 function readFiles(variables: Record<string, string | undefined>): void {
@@ -61,7 +63,10 @@ function readFiles(variables: Record<string, string | undefined>): void {
   }
 }
 
-/** Apache's and Confluent's images take names of files, of which Kafka wants the paths, or the passwords in them. */
+/**
+ * Apache's and Confluent's images take file names, which map to Kafka's keystore paths or to the
+ * passwords in those files.
+ */
 const credentials = [
   ['KEYSTORE_FILENAME', 'KEYSTORE_LOCATION'],
   ['TRUSTSTORE_FILENAME', 'TRUSTSTORE_LOCATION'],
@@ -80,7 +85,8 @@ function readCredentials(
     delete variables[name]
     if (file === '') continue
     const path = join(secretsDirectory, file)
-    // Those images look at these names only if a listener is called SSL, so files often have both forms.
+    // Those images use these variables only if a listener is named SSL, so compose files often set
+    // both forms.
     if (variables[`KAFKA_SSL_${to}`] && !existsSync(path)) continue
     variables[`KAFKA_SSL_${to}`] = to.endsWith('_LOCATION') ? path : textOf(name, path)
   }
@@ -90,7 +96,7 @@ function textOf(name: string, path: string): string {
   try {
     return textOfFile(readFileSync(path)).trim()
   } catch (error) {
-    throw new CliError(`${name} names a file that cannot be read: ${(error as Error).message}`)
+    throw new CliError(`The file in ${name} cannot be read: ${(error as Error).message}`)
   }
 }
 
@@ -102,7 +108,7 @@ const valueCommands = [
   ['KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND', 'KAFKA_CONTROLLER_QUORUM_VOTERS'],
 ] as const
 
-/** The images of Wurstmeister and Bitnami take what a command prints as a value. */
+/** Wurstmeister's and Bitnami's images use the output of a `*_COMMAND` variable as a value. */
 function runCommands(variables: Record<string, string | undefined>): void {
   for (const name of ['HOSTNAME_COMMAND', 'PORT_COMMAND']) {
     const command = variables[name] ?? ''
@@ -135,6 +141,6 @@ function outputOf(name: string, command: string, variables: Variables): string {
   if (value !== '') return value
   const said = (stderr ?? '').trim().split('\n', 1)[0] ?? ''
   throw new CliError(
-    `${name} printed nothing${said === '' ? '' : ` but "${said}"`}; write the value itself where it is used`,
+    `${name} produced no output${said === '' ? '' : ` (stderr: "${said}")`}; set the value directly instead`,
   )
 }

@@ -2,18 +2,24 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { isEveryInterface, type HostPort } from '@trimaran/common'
 import type { StartedNode } from '@trimaran/server/run-node'
 
-/** The image's health check reads the node's address here: it is a few lines of shell and knows no settings. */
+/**
+ * The image's health check is a short shell script that cannot parse the configuration, so it reads
+ * the node's address from this file.
+ */
 const addressFile = '/run/trimaran/health'
 
-/** `trimaran console` reads a second line, with the data directory of a node that serves a console. */
+/**
+ * The second line holds the node's data directory if it serves a console, for use by
+ * `trimaran console`.
+ */
 export function writeHealthAddress(address: HostPort, dataDirectory = ''): void {
   const host = isEveryInterface(address.host) ? '127.0.0.1' : address.host
   try {
-    // An earlier start of the container may have written it as another user.
+    // An earlier run of the container may have written the file as another user.
     rmSync(addressFile, { force: true })
     writeFileSync(addressFile, `${host} ${address.port}\n${dataDirectory}`)
   } catch {
-    // On a read-only root the check asks the usual port.
+    // On a read-only root filesystem, the health check falls back to the default port.
   }
 }
 
@@ -37,8 +43,9 @@ export const markImageConsole = (): void => void (isMarked = true)
 export const isImageConsole = (): boolean => isMarked
 
 /**
- * Testcontainers and scripts wait for words that Kafka logs once it serves. These are the words of a broker with
- * ZooKeeper, of a broker without it, and of the process. Testcontainers for Rust waits for two lines more.
+ * Logs the readiness lines that Testcontainers and scripts wait for: those of a ZooKeeper-mode
+ * broker, a KRaft broker and the Kafka process. Testcontainers for Rust waits for two additional
+ * lines.
  */
 export async function announceServing({
   config,

@@ -26,5 +26,6 @@ function runShell(name: string, args: readonly string[], variables: Variables): 
     env: variables,
     stdio: ['ignore', 'inherit', 'inherit'],
   })
-  if (status !== 0) throw new CliError(`${name} ended with ${status}, so the node does not start`)
+  if (status !== 0)
+    throw new CliError(`${name} exited with code ${status}, so the node was not started`)
 }

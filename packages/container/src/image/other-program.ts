@@ -20,13 +20,14 @@ function isProgram(file: string): boolean {
 }
 
 /**
- * Replaces this process by the program, which keeps the process id and gets the signals. Node ignores SIGPIPE, and the
- * program would inherit that. `env` restores the default, so that `… | head` ends as everywhere.
+ * Replaces this process with the program, which keeps the process id and receives signals. The
+ * program would inherit Node's ignored SIGPIPE, so `env` restores the default to make `… | head`
+ * work.
  */
 export function replaceBy(program: string, args: readonly string[], variables: Variables): never {
   const environment = Object.fromEntries(
     Object.entries(variables).filter((entry): entry is [string, string] => entry[1] !== undefined),
   )
   process.execve?.('/usr/bin/env', ['env', '--default-signal=PIPE', program, ...args], environment)
-  throw new Error(`${program} cannot be run in the place of Node here`)
+  throw new Error(`Cannot run ${program}: execve is not available on this platform`)
 }

@@ -17,10 +17,10 @@ export interface Owner {
   readonly gid: number
 }
 
-/** The image's user, which gets directories that belong to root. */
+/** The image's user, which takes ownership of root-owned directories. */
 export const imageOwner: Owner = { uid: 1001, gid: 1001 }
 
-/** Returns the directory itself, or the nearest one above it that exists. */
+/** Returns the directory or its nearest existing ancestor. */
 const existing = (directory: string): string =>
   existsSync(directory) ? directory : existing(dirname(directory))
 
@@ -30,9 +30,9 @@ const ownerOf = (directory: string): Owner => {
 }
 
 /**
- * Chooses the user that the node runs as if the container starts as root: the owner of the data directory, or the
- * image's user if that is root. Directories of root, as the engine makes them for new volumes, are given to this user,
- * with the data of this node in them.
+ * Chooses the node's user if the container starts as root: the owner of the data directory, or the
+ * image's user if that owner is root. Root-owned directories, such as new volumes, are chowned to
+ * this user, together with any node data in them.
  */
 export function takeOver(directories: readonly string[]): Owner {
   const [data = '/'] = directories
@@ -44,7 +44,7 @@ export function takeOver(directories: readonly string[]): Owner {
 
 function give(directory: string, owner: Owner): void {
   const above = existing(directory)
-  // Leave directories of other users alone: a link there could lead anywhere.
+  // Skip directories owned by other users, because a symlink there could point anywhere.
   if (statSync(above).uid !== 0 || realpathSync(above) !== above) return
   if (above !== directory) {
     const first = mkdirSync(directory, { recursive: true }) ?? directory
@@ -60,7 +60,7 @@ function give(directory: string, owner: Owner): void {
   chownSync(directory, owner.uid, owner.gid)
 }
 
-/** Gives the directories to the node's user, and becomes that user for good: this process cannot be root again. */
+/** Chowns the directories to the node's user and permanently drops root privileges. */
 export function stopBeingRoot(directories: readonly string[]): void {
   try {
     const { uid, gid } = takeOver(directories)
@@ -70,8 +70,8 @@ export function stopBeingRoot(directories: readonly string[]): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') throw error
     throw new CliError(
-      `this container is root without the right to become the node's user (${(error as Error).message}); ` +
-        `add \`user: "${imageOwner.uid}"\`, or take \`cap_drop:\` away`,
+      `the container runs as root but lacks the capability to switch to the node's user (${(error as Error).message}); ` +
+        `add \`user: "${imageOwner.uid}"\`, or remove \`cap_drop:\``,
     )
   }
 }
@@ -92,12 +92,12 @@ export function requireRights(
       const isReadOnly = (error as NodeJS.ErrnoException).code === 'EROFS'
       const advice = isPod
         ? `set \`fsGroup: ${imageOwner.gid}\` in the pod's securityContext`
-        : 'leave `user:` out, and the container gives its volume to itself'
+        : 'omit `user:` so that the container can take ownership of its volume'
       throw new CliError(
         isReadOnly
-          ? `${directory} is read-only here; mount a volume there that can be written`
+          ? `${directory} is read-only; mount a writable volume there`
           : `user ${own} cannot write to ${above}, which belongs to ${uid}:${gid} with mode ${(mode & 0o777).toString(8)}; ` +
-              `${advice}, or say \`chown -R ${own}\` where the volume is`,
+              `${advice}, or run \`chown -R ${own}\` on the volume`,
       )
     }
   }

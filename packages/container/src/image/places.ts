@@ -6,7 +6,10 @@ import { sampleFiles } from '@trimaran/kafka-scripts/samples'
 
 export interface SettingsPlace {
   readonly file: string
-  /** This is true if the file wins over the environment, as in Bitnami's image. In the others the environment wins. */
+  /**
+   * True if the file overrides the environment, as in Bitnami's image. In other images the
+   * environment wins.
+   */
   readonly isAbove: boolean
 }
 
@@ -20,13 +23,16 @@ const settingsPlaces: readonly SettingsPlace[] = [
   { file: '/etc/kafka/kafka.properties', isAbove: false },
 ]
 
-/** Returns null if there is no such file, or only the sample that the image has beside Kafka's scripts. */
+/**
+ * Returns null if no config file is mounted. The sample shipped with the Kafka scripts does not
+ * count.
+ */
 export const mountedSettings = (root = '/'): SettingsPlace | null => {
   const places = settingsPlaces.map(place => ({ ...place, file: join(root, place.file) }))
   const found = places.find(({ file }) => existsSync(file) && !isSample(file)) ?? null
   if (found !== null && statSync(found.file).isDirectory()) {
     throw new CliError(
-      `${found.file} is a directory: the engine makes one where the file to be mounted does not exist; check its path in \`volumes:\``,
+      `${found.file} is a directory, which Docker creates when the file to mount does not exist; check its path in \`volumes:\``,
     )
   }
   return found
@@ -43,7 +49,7 @@ interface DataPlace {
 /** The image declares a volume here. */
 const ownDirectory = '/var/lib/trimaran/data'
 
-/** The usual images keep their data here, so compose files mount volumes here. */
+/** The data directories of common Kafka images, where existing compose files mount volumes. */
 const dataPlaces = (machine: string): readonly DataPlace[] => [
   {
     mounts: ['/bitnami', '/bitnami/kafka', '/bitnami/kafka/data'],
@@ -53,15 +59,16 @@ const dataPlaces = (machine: string): readonly DataPlace[] => [
   { mounts: ['/var/lib/redpanda', '/var/lib/redpanda/data'], directory: '/var/lib/redpanda/data' },
   { mounts: ['/tmp/kraft-combined-logs'], directory: '/tmp/kraft-combined-logs' },
   { mounts: ['/tmp/kafka-logs'], directory: '/tmp/kafka-logs' },
-  // Wurstmeister's image names its directory after the machine. A volume at /kafka gets a fixed name here: Compose
-  // gives each new container another machine name, and the data would be lost.
+  // Wurstmeister's image names its directory after the hostname. A volume at /kafka gets a fixed
+  // name instead, because Compose gives each new container a new hostname and the data would be
+  // lost.
   { mounts: [`/kafka/kafka-logs-${machine}`], directory: `/kafka/kafka-logs-${machine}` },
   { mounts: ['/kafka'], directory: '/kafka/data' },
 ]
 
 /**
- * Returns the data directory if no setting names one: the volume that a compose file mounts for the data of another
- * image. Data that an earlier container left in this image's own volume stays in use.
+ * Returns the default data directory: a volume mounted at another Kafka image's data path, or this
+ * image's own. A directory that already holds data takes precedence.
  */
 export function dataDirectory(
   mountPoints: ReadonlySet<string>,
@@ -80,7 +87,9 @@ interface PlaceOptions {
 
 const holdsData = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
 
-/** Returns this process's mount points: the fifth word of each line, with octal escapes for blanks and the like. */
+/**
+ * Returns this process's mount points: the fifth field of each line, with octal escapes decoded.
+ */
 export function readMountPoints(list = '/proc/self/mountinfo'): ReadonlySet<string> {
   const lines = readFileSync(list, 'utf8').split('\n')
   return new Set(

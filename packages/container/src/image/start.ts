@@ -12,13 +12,19 @@ import { requireRights, stopBeingRoot } from './owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
 import type { TranslatedCommand } from './redpanda.ts'
 
-/** An option of `kafka-server-start` for the JVM, which has no effect here. */
+/** A JVM option of `kafka-server-start`, which is ignored. */
 const forJvm = '-loggc'
 const daemon = /^--?daemon$/
-/** Another port is used if this one is taken: a compose file written for Kafka may give it to another service. */
+/**
+ * Falls back to another port if this one is in use, because a compose file written for Kafka may
+ * assign it to another service.
+ */
 const httpDefault = '0.0.0.0:8080'
 
-/** Runs the node of this container until it is told to stop, or starts it in the background with -daemon. */
+/**
+ * Runs the container's node until it receives a shutdown signal, or starts it in the background
+ * with -daemon.
+ */
 export async function startContainer(
   args: readonly string[],
   given: Variables,
@@ -76,7 +82,10 @@ interface Arguments {
   readonly defaults?: Readonly<Record<string, string>>
 }
 
-/** Reads the options of `trimaran start` and those of `kafka-server-start`, which takes the file without an option. */
+/**
+ * Parses the options of both `trimaran start` and `kafka-server-start`, which takes the config file
+ * as a positional argument.
+ */
 function readArguments(args: readonly string[]): Arguments {
   try {
     const { values, positionals } = parseArgs({
@@ -94,7 +103,7 @@ function readArguments(args: readonly string[]): Arguments {
   }
 }
 
-/** Returns the configuration, and the file that it is from. */
+/** Returns the configuration and its source: a file path or `environment`. */
 export async function configure(
   { configFile, overrides, defaults }: Arguments,
   environment: Variables,
