@@ -3,17 +3,17 @@
 #
 #   docker-compose up                  # or: docker compose up
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3
-#   npx trimaran chaos run             # kills the leader again and again, and checks every record
-#   docker-compose down                # the data stays; -v removes it
+#   npx trimaran chaos run             # repeatedly kills the leader and checks every record
+#   docker-compose down                # keeps the data; add -v to delete it
 
 services:
   trimaran-1:
     extends:
       file: deploy/docker-compose.yml
       service: trimaran-1
-    # The image is built here, and is in no registry.
+    # The image is built locally and is not published.
     pull_policy: never
-    # A person reads this log in the terminal.
+    # Use the human-readable log format for the terminal.
     environment: &environment
       KAFKA_LOG_FORMAT: text
   trimaran-2:

@@ -1,10 +1,10 @@
-# One node of a Trimaran cluster, in the place of apache/kafka, bitnami/kafka, confluentinc/cp-kafka or wurstmeister/kafka: what
-# these images do with variables, files and volumes is done here, too (docs/deploy/migration.md).
+# One Trimaran node, as a drop-in replacement for apache/kafka, bitnami/kafka, confluentinc/cp-kafka
+# or wurstmeister/kafka. It supports their variables, files and volumes (docs/deploy/migration.md).
 # Build from the repository's root: docker build -f deploy/Dockerfile -t trimaran .
 FROM node:24-bookworm-slim AS system
 
-# Health checks and HOSTNAME_COMMAND of published compose files call nc, curl, ps, netstat or route. What only installs or
-# documents programs is left out, but for their licenses.
+# Existing compose files call nc, curl, ps, netstat or route in health checks and HOSTNAME_COMMAND.
+# Node package managers and documentation are removed, except for licenses.
 RUN apt-get update \
     && apt-get install -y --no-install-recommends curl net-tools netcat-openbsd procps \
     && apt-get clean \
@@ -16,11 +16,11 @@ RUN apt-get update \
     && find / -xdev -type f -perm /6000 -exec chmod a-s {} + \
     && groupadd --gid 1001 trimaran \
     && useradd --uid 1001 --gid trimaran --home-dir /var/lib/trimaran trimaran \
-    # New volumes take over the rights of these directories, so that a container with another `user:` can write to them.
+    # New volumes inherit these permissions, so a container with another `user:` can write to them.
     && for directory in /var/lib/trimaran /bitnami/kafka /var/lib/kafka/data /kafka /tmp/kraft-combined-logs /run/trimaran; \
       do install --directory --owner trimaran --group trimaran --mode 777 "$directory"; done
 
-# What decides about the libraries comes first, so that a change of sources does not install again.
+# Copy the manifests first, so that source changes do not invalidate the dependency layer.
 FROM node:24-bookworm-slim AS manifest
 WORKDIR /opt/trimaran
 COPY package.json pnpm-workspace.yaml pnpm-lock.yaml ./
@@ -29,7 +29,7 @@ RUN npm install --global "pnpm@$(node -p 'require("./package.json").config.pnpm'
 FROM manifest AS libraries
 RUN pnpm install --frozen-lockfile --ignore-scripts --filter . --prod
 
-# The package that npm installs, built with the versions of the lockfile.
+# Build the npm package with the dependency versions in the lockfile.
 FROM libraries AS build
 RUN pnpm install --frozen-lockfile --ignore-scripts --filter .
 COPY scripts/package scripts/package
@@ -51,7 +51,8 @@ COPY --from=libraries /opt/trimaran /opt/trimaran
 COPY --from=build /opt/trimaran/generated /opt/trimaran/generated
 COPY deploy/run.sh deploy/health.sh deploy/cub.sh deploy/zookeeper.sh /opt/trimaran/
 
-# Kafka's scripts, where the other images have them, and one that starts a node as this container does.
+# Install Kafka's scripts at the paths that other images use. kafka-server-start runs this image's
+# entry point.
 RUN ln -s /opt/trimaran/generated/bin/trimaran /usr/local/bin/trimaran \
     && trimaran scripts /opt/kafka/bin \
     && printf '#!/bin/sh\nexec trimaran container kafka-server-start "$@"\n' \
@@ -65,16 +66,17 @@ RUN ln -s /opt/trimaran/generated/bin/trimaran /usr/local/bin/trimaran \
       kafka-consumer-groups.sh; \
       do "$script" --version && "/usr/bin/${script%.sh}" --version && "/opt/bitnami/kafka/bin/$script" --version || exit 1; done
 
-# The start scripts of the other images, each a file of its own: some commands write to one before they call the next.
+# Install the other images' start scripts as separate copies, because some compose commands modify
+# one before calling the next.
 RUN mkdir -p /etc/confluent/docker /etc/kafka/docker /opt/bitnami/scripts/kafka \
     && for script in /etc/confluent/docker/run /etc/confluent/docker/launch /etc/kafka/docker/run /etc/kafka/docker/launch \
       /opt/bitnami/scripts/kafka/entrypoint.sh /opt/bitnami/scripts/kafka/run.sh /entrypoint.sh /run.sh /usr/bin/start-kafka.sh; \
       do cp /opt/trimaran/run.sh "$script"; done \
     && for script in /etc/confluent/docker/configure /etc/confluent/docker/ensure /etc/confluent/docker/bash-config \
       /etc/kafka/docker/configure /etc/kafka/docker/bash-config /opt/bitnami/scripts/kafka/setup.sh; \
-      do printf '#!/bin/sh\n# The start script does all of it.\n' >"$script" && chmod +x "$script"; done
+      do printf '#!/bin/sh\n# The start script performs this step.\n' >"$script" && chmod +x "$script"; done
 
-# A node that has run once leaves its code compiled, and the first start of each container is as fast as the second.
+# Run a node once to fill the compile cache, which speeds up each container's first start.
 RUN install --directory --owner trimaran "$NODE_COMPILE_CACHE" \
     && { trimaran container start -o log.dirs=/tmp/once & } \
     && until /opt/trimaran/health.sh /healthz 2>/dev/null; do kill -0 $! && sleep 0.1 || exit 1; done \
@@ -86,7 +88,7 @@ EXPOSE 9092 9093 8080
 
 HEALTHCHECK --interval=2s --timeout=2s --start-period=20s --retries=5 CMD ["/opt/trimaran/health.sh"]
 
-# SIGTERM is a controlled shutdown: leaders move first, then the node stops.
+# SIGTERM triggers a controlled shutdown, which transfers leadership before the node stops.
 STOPSIGNAL SIGTERM
-# As root, to take over the volume; the node itself runs as the owner of its data.
+# Start as root to take ownership of the volume. The node then runs as the owner of its data.
 ENTRYPOINT ["node", "/opt/trimaran/generated/main.js", "container"]

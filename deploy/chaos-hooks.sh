@@ -1,14 +1,15 @@
 #!/bin/sh
-# A hooks file to copy for a cluster of your own: "can" prints the faults, then comes a fault or its remedy with the id of a node.
-# It strikes the containers trimaran-1, trimaran-2, … by name, and needs only docker. `trimaran chaos run` does not need it for
-# the compose cluster of its own directory.
+# An example hooks file to adapt for your own cluster. It is called with "can" to list the supported
+# faults, and then with a fault or remedy and a node id. It targets the containers trimaran-1,
+# trimaran-2, … by name and needs only docker. `trimaran chaos run` needs no hooks for the compose
+# cluster in its working directory.
 #
 #   TRIMARAN_TEST_FAULTS=true docker-compose -f deploy/docker-compose.yml up -d
 #   trimaran chaos run --scenario partition -b localhost:9092,localhost:9093,localhost:9094 --hooks deploy/chaos-hooks.sh
 #
-# `kill` is kill -9: the process dies, what it wrote is still in the page cache of the host. To cut power means that what was
-# not synced is gone; no container can do that to its host, so the node does it to its own files, if it was started with
-# KAFKA_TEST_FAULTS=true. The same goes for a disk that is slow or full.
+# `kill` is kill -9, so unsynced writes survive in the host's page cache. A power cut loses them. A
+# container cannot do that to its host, so the node simulates it on its own files if it was started
+# with KAFKA_TEST_FAULTS=true. Slow and full disks are simulated in the same way.
 set -eu
 
 action="$1"
@@ -25,7 +26,7 @@ until_gone() {
     [ "$(docker inspect --format '{{.State.Running}}' "$container")" = false ] && return 0
     sleep 0.2
   done
-  echo "$container is still there after $action" >&2
+  echo "$container is still running after $action" >&2
   return 1
 }
 
@@ -49,7 +50,7 @@ case "$action" in
   slow-disk) fault 'slow-disk?ms=300' ;;
   repair-disk) fault repaired-disk ;;
   fill-disk) fault full-disk ;;
-  # It dies in the middle of the answer.
+  # The node dies before it completes the response.
   cut-power) fault power-cut || true; until_gone ;;
-  *) echo "$0 does not know $action" >&2; exit 2 ;;
+  *) echo "$0: unknown action $action" >&2; exit 2 ;;
 esac

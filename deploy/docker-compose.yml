@@ -1,23 +1,25 @@
-# Three combined nodes. From the host: localhost:9092,localhost:9093,localhost:9094 (other ports: TRIMARAN_PORT_1 … _3).
+# Three combined nodes. From the host: localhost:9092,localhost:9093,localhost:9094 (override the
+# ports with TRIMARAN_PORT_1 … _3).
 # From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092.
-# The console is at http://localhost:19001 to 19003, for this machine only (other ports: TRIMARAN_CONSOLE_PORT_1 … _3).
+# The console is at http://localhost:19001 to 19003, on this machine only (override the ports with
+# TRIMARAN_CONSOLE_PORT_1 … _3).
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
 #   docker-compose -f deploy/docker-compose.yml up -d
-#   docker-compose -f deploy/docker-compose.yml down          # the data stays; -v removes it
+#   docker-compose -f deploy/docker-compose.yml down          # keeps the data; -v deletes it
 #
-# The docker-compose.yml of the repository's root extends these services.
+# The docker-compose.yml in the repository root extends these services.
 
-# docker-compose before 1.27 wants to know it.
+# Required by docker-compose before 1.27.
 version: '3.7'
 
 x-node: &node
   image: trimaran:latest
   restart: 'no'
   stop_grace_period: 20s
-  # Healthy is a node that serves clients. The image's own check only asks whether the process lives, for engines that restart
-  # whoever is not healthy.
+  # A readiness check: healthy means that the node serves clients. The image's own check tests only
+  # liveness, because some engines restart unhealthy containers.
   healthcheck:
     test: ['CMD', '/opt/trimaran/health.sh', '/healthz']
     interval: 1s
@@ -37,23 +39,26 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-  # The console needs no login: whoever reaches it also reaches the unauthenticated Kafka ports.
+  # The console needs no login, because anyone who can reach it can also reach the unauthenticated
+  # Kafka ports.
   KAFKA_CONSOLE_ANONYMOUS_WRITE: 'true'
-  # true: nodes can be made to lose data on command, from inside their container (docs/testing/chaos.md). For tests only.
+  # If true, data-loss faults can be injected from inside the container (docs/testing/chaos.md). For
+  # tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
-  # For `docker exec trimaran-1 trimaran …`: the addresses that the host uses do not work inside a container.
+  # For `docker exec trimaran-1 trimaran …`: the host's addresses do not work inside a container.
   TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092
 
 services:
   trimaran-1:
     <<: *node
-    # One service builds the image for all three: builds of the same tag at the same time get in each other's way.
+    # Only one service builds the image, because concurrent builds of the same tag conflict.
     build:
       context: ..
       dockerfile: deploy/Dockerfile
     container_name: trimaran-1
     hostname: trimaran-1
-    # `trimaran cluster` and `trimaran chaos` touch only containers with this label. Its value is the node's id.
+    # `trimaran cluster` and `trimaran chaos` act only on containers with this label. Its value is
+    # the node id.
     labels:
       trimaran.node.id: '1'
     environment:

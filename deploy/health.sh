@@ -1,6 +1,7 @@
 #!/bin/bash
-# Asks the node of this container whether it lives (/livez), or what else is named: /healthz or /readyz. By
-# the shell itself: a Node of its own for each question costs more than the idle broker, and on a busy machine they pile up.
+# Probes this container's node at /livez, or at the given path (/healthz or /readyz). It uses only
+# the shell: a Node process per probe would cost more than the idle broker, and such processes pile
+# up on a busy machine.
 read -r host port 2>/dev/null </run/trimaran/health || { host=127.0.0.1 port=8080; }
 exec 3<>"/dev/tcp/$host/$port" || exit 1
 printf 'GET %s HTTP/1.0\r\n\r\n' "${1:-/livez}" >&3

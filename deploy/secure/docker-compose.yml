@@ -1,25 +1,29 @@
-# Three nodes with SASL_SSL for clients, TLS between nodes, and ACLs, at localhost:9092, 9093 and 9094 (other ports: TRIMARAN_PORT_1 … _3).
-# From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092, with the same logins.
-# The console is at http://localhost:19001 to 19003, for this machine only (other ports: TRIMARAN_CONSOLE_PORT_1 … _3).
+# Three nodes with SASL_SSL for clients, TLS between nodes, and ACLs, at localhost:9092, 9093 and
+# 9094 (override the ports with TRIMARAN_PORT_1 … _3).
+# From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092, with
+# the same credentials.
+# The console is at http://localhost:19001 to 19003, on this machine only (override the ports with
+# TRIMARAN_CONSOLE_PORT_1 … _3).
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
-#   docker-compose -f deploy/secure/docker-compose.yml up -d    # or: docker compose; it needs 1.29 or newer
+#   docker-compose -f deploy/secure/docker-compose.yml up -d    # 1.29 or newer, or docker compose
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3                # as admin
 #   npx trimaran produce orders --command-config deploy/secure/secrets/alice.properties
-#   docker-compose -f deploy/secure/docker-compose.yml down     # data, certificates and passwords stay; -v removes them
+#   docker-compose -f deploy/secure/docker-compose.yml down     # -v also deletes data and secrets
 #
-# The first start makes the certificates and the passwords. Clients find theirs in secrets/, beside this file.
+# The first start generates certificates and passwords. Client files are written to secrets/, next
+# to this file.
 
 x-image: &image
   image: trimaran:latest
-  # The image is built here, and is in no registry.
+  # The image is built locally and is not published.
   pull_policy: never
   restart: 'no'
 
 x-node: &node
   <<: *image
-  # This file has the first users, with keys in the place of their passwords.
+  # This file defines the initial users, with SCRAM keys instead of passwords.
   command: start --config /etc/trimaran/secrets/server.properties
   depends_on:
     secrets:
@@ -32,7 +36,7 @@ x-node: &node
     start_period: 20s
     retries: 5
 
-# `trimaran` on the host logs in with this file.
+# `trimaran` on the host authenticates with this file.
 x-labels: &labels
   trimaran.client.properties: secrets/admin.properties
 
@@ -44,7 +48,7 @@ x-environment: &environment
   KAFKA_LISTENERS: EXTERNAL://:9092,INTERNAL://:29092,CONTROLLER://:19093
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: EXTERNAL:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SSL
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
-  # Nodes know each other by this certificate, which they share.
+  # Nodes authenticate each other with this shared certificate.
   KAFKA_SSL_KEYSTORE_TYPE: PEM
   KAFKA_SSL_KEYSTORE_LOCATION: /etc/trimaran/secrets/node.pem
   KAFKA_SSL_TRUSTSTORE_TYPE: PEM
@@ -53,7 +57,7 @@ x-environment: &environment
   KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-512
   KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
   KAFKA_SUPER_USERS: User:admin
-  # These are recorded at the first start. Later, change them with kafka-acls.sh or trimaran.
+  # Applied only at the first start. Change them later with kafka-acls.sh or trimaran.
   KAFKA_INITIAL_ACLS: |
     ALLOW User:alice ALL Topic:*
     ALLOW User:alice ALL Group:*
@@ -64,9 +68,11 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-  # true: nodes can be made to lose data on command, from inside their container (docs/testing/chaos.md). For tests only.
+  # If true, data-loss faults can be injected from inside the container (docs/testing/chaos.md). For
+  # tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
-  # For `docker exec trimaran-secure-1 trimaran … --command-config /etc/trimaran/secrets/admin.properties`.
+  # For `docker exec trimaran-secure-1 trimaran … --command-config
+  # /etc/trimaran/secrets/admin.properties`.
   TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092
 
 services:

@@ -1,35 +1,38 @@
-# docs/deploy/kubernetes.md in Trimaran's repository is the manual.
+# See docs/deploy/kubernetes.md in the Trimaran repository.
 
 image:
-  # The image is in no public registry: build deploy/Dockerfile, and push it to yours.
+  # The image is not published. Build deploy/Dockerfile and push it to your own registry.
   repository: trimaran
   tag: latest
   pullPolicy: IfNotPresent
-  # Names of secrets.
+  # Names of image pull secrets.
   pullSecrets: []
 
-# Brokers. Pod N is broker N.
+# Number of brokers. Pod N is broker N.
 replicas: 3
-# The first pods also vote in the quorum: 3 of them, or 1 if there are fewer. Fixed at installation.
+# How many of the first brokers are also quorum voters. Defaults to 3, or 1 with fewer than 3
+# replicas. Cannot change after installation.
 voters: null
-# What an upgrade to fewer replicas does: `drain` moves the partitions off the brokers that go, and `refuse` fails while they have any.
+# Behavior when `replicas` is reduced: `drain` reassigns partitions away from the removed brokers,
+# and `refuse` fails the upgrade while they still hold partitions.
 scaleDown: drain
-# An upgrade that would stop a ready pod while another one is down is refused, unless this is true.
+# Allow an upgrade that would stop a ready pod while another pod is down.
 restartWhileUnready: false
-# By default it follows from the namespace and the name. Fixed at installation.
+# Derived from the namespace and name by default. Cannot change after installation.
 clusterId: ''
 clusterDomain: cluster.local
-# The objects are named after the release, unless this gives another name.
+# Name prefix for Kubernetes objects. Defaults to the release name.
 fullnameOverride: ''
 
-# Kafka's keys for every node, as in `log.retention.hours: 48`. A change restarts the pods, one after the other.
+# Kafka broker configs for every node, such as `log.retention.hours: 48`. Changes trigger a rolling
+# restart.
 config: {}
 
 auth:
-  # SCRAM-SHA-512 and ACLs. The super user `admin` is always there.
+  # Enable SCRAM-SHA-512 authentication and ACLs. The super user `admin` is always created.
   enabled: true
 
-# Each user gets the secret NAME-user-USER, with `password` and `client.properties`.
+# SCRAM users. Each gets a secret NAME-user-USER with the keys `password` and `client.properties`.
 users: {}
 #  shop:
 #    acls:
@@ -38,7 +41,7 @@ users: {}
 #    passwordSecret: { name: shop-login, key: password }
 #    superUser: false
 
-# Topics are created and changed, and never deleted.
+# Topics to create or update. Removing a topic from this list does not delete it.
 topics: {}
 #  orders:
 #    partitions: 6
@@ -46,51 +49,55 @@ topics: {}
 #    config: { retention.ms: 86400000 }
 
 tls:
-  # Without one of the next two, the first installation makes an authority and a certificate.
+  # Enable TLS. Unless `existingSecret` or `certManager` is set, the first installation generates a
+  # CA and a certificate.
   enabled: true
-  # A secret with tls.crt, tls.key and ca.crt. Public authorities do not certify cluster.local names.
+  # A secret with tls.crt, tls.key and ca.crt. Public CAs do not issue certificates for
+  # cluster.local names.
   existingSecret: ''
   certManager:
-    # As in { name: company-ca, kind: ClusterIssuer }.
+    # The cert-manager issuer, such as { name: company-ca, kind: ClusterIssuer }.
     issuerRef: {}
-  # Further names and addresses for the certificate.
+  # Additional hostnames and IP addresses for the certificate.
   extraHosts: []
 
 external:
-  # Gives each broker a service for clients outside of Kubernetes.
+  # Create one service per broker for clients outside Kubernetes.
   enabled: false
-  # NodePort, LoadBalancer, or ClusterIP behind a proxy of your own.
+  # NodePort, LoadBalancer, or ClusterIP if you run your own proxy.
   type: NodePort
-  # The name under which clients reach a broker. {ordinal} stands for the number of its pod.
+  # The hostname that brokers advertise to external clients. {ordinal} is replaced by the pod's
+  # ordinal.
   host: ''
-  # In the place of `host`: one name or address for each broker.
+  # Alternative to `host`: one hostname or IP address per broker.
   hosts: []
-  # With NodePort, broker N has this port plus N.
+  # With NodePort, broker N uses this port plus N.
   firstNodePort: 30090
-  # With the other types, every broker has this port.
+  # With LoadBalancer or ClusterIP, every broker uses this port.
   port: 9094
-  # For each service. {ordinal} and {host} are filled in.
+  # Annotations for each service. {ordinal} and {host} are substituted.
   annotations: {}
   loadBalancerSourceRanges: []
 
 persistence:
-  # For each broker. As in Kafka, records are kept for 7 days by default, with no size limit.
+  # Volume size per broker. As in Kafka, the default retention is 7 days with no size limit.
   size: 10Gi
   storageClass: ''
 
 resources:
   requests: { cpu: 250m, memory: 1Gi }
-  # A node sizes its buffers by this limit. The least is 512Mi.
+  # A node sizes its buffers according to the memory limit. The minimum is 512Mi.
   limits: { memory: 1Gi }
 
 nodeSelector: {}
 tolerations: []
 affinity: {}
-# By default, pods spread over machines and zones as far as there are any.
+# By default, pods are spread across Kubernetes nodes and zones where possible.
 topologySpreadConstraints: []
 
 controllers:
-  # 1, 3 or 5 pods that only vote, with ids from 9000 on. With 0, the first brokers vote. Fixed at installation.
+  # Number of dedicated controllers (1, 3 or 5), with ids starting at 9000. With 0, the first
+  # brokers are the voters. Cannot change after installation.
   replicas: 0
   persistence:
     size: 2Gi
@@ -104,7 +111,8 @@ controllers:
   topologySpreadConstraints: []
 
 rack:
-  # A broker's rack is this label of its machine. It takes a ClusterRole that may read nodes.
+  # Set each broker's rack from the `nodeLabel` of its Kubernetes node. Requires a ClusterRole that
+  # can read nodes.
   enabled: false
   nodeLabel: topology.kubernetes.io/zone
 
@@ -115,23 +123,24 @@ console:
     enabled: false
     className: ''
     host: ''
-    # The console takes passwords only over HTTPS.
+    # TLS secret for the ingress. The console accepts passwords only over HTTPS.
     tlsSecret: ''
     annotations: {}
 
 metrics:
   serviceMonitor:
-    # For the Prometheus Operator.
+    # Create a ServiceMonitor for the Prometheus Operator.
     enabled: false
     interval: 30s
     labels: {}
 
 networkPolicy:
-  # Only nodes reach the port of nodes.
+  # Restrict the inter-node port to this release's pods.
   enabled: true
-  # Peers of a NetworkPolicy that may reach port 9092. By default, all.
+  # NetworkPolicy peers that may connect to port 9092. Defaults to all.
   clients: []
-  # The same for the console and the metrics. By default all, or without TLS and logins the pods of this namespace.
+  # NetworkPolicy peers that may connect to the console and metrics. Defaults to all, or to pods in
+  # this namespace if TLS and authentication are disabled.
   http: []
 
 podDisruptionBudget:
@@ -157,7 +166,7 @@ extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# The pods that run before and after an installation or upgrade, and that of `helm test`.
+# Settings for the install and upgrade hook pods and the `helm test` pod.
 hooks:
   resources:
     requests: { cpu: 50m, memory: 128Mi }

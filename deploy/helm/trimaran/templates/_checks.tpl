@@ -1,20 +1,20 @@
-{{/* Refuses values that fit the schema, but not each other. What depends on the running cluster is checked by a hook. */}}
+{{/* Rejects inconsistent values. A hook runs the checks that depend on the cluster. */}}
 {{- define "trimaran.checks" -}}
 {{- $name := include "trimaran.name" . -}}
 {{- $replicas := int .Values.replicas -}}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" $name) -}}
-  {{- fail (printf "%q cannot begin the names of services; set fullnameOverride to at most 40 small letters, digits and dashes, with a letter first" $name) -}}
+  {{- fail (printf "%q is not a valid service name prefix; set fullnameOverride to at most 40 lowercase letters, digits and dashes, starting with a letter" $name) -}}
 {{- end -}}
 {{- if and .Values.controllers.replicas .Values.voters -}}
-  {{- fail "voters and controllers.replicas each say how many nodes vote; keep one" -}}
+  {{- fail "set only one of voters and controllers.replicas" -}}
 {{- end -}}
 {{- if gt (int .Values.voters) $replicas -}}
-  {{- fail (printf "replicas is %d, but the first %d pods are voters and must stay" $replicas (int .Values.voters)) -}}
+  {{- fail (printf "replicas is %d, but the first %d pods are voters and cannot be removed" $replicas (int .Values.voters)) -}}
 {{- end -}}
 {{- range include "trimaran.pools" . | fromJsonArray -}}
   {{- $limit := dig "resources" "limits" "memory" "512Mi" . -}}
   {{- if lt (include "trimaran.bytes" $limit | int64) 536870912 -}}
-    {{- fail (printf "resources.limits.memory of a %s is %v; give it 512Mi or more" .component $limit) -}}
+    {{- fail (printf "resources.limits.memory of a %s is %v; it must be 512Mi or more" .component $limit) -}}
   {{- end -}}
 {{- end -}}
 {{- if and .Values.users (not .Values.auth.enabled) -}}
@@ -25,7 +25,7 @@
     {{- fail "tls.existingSecret, tls.certManager and tls.extraHosts need tls.enabled=true" -}}
   {{- end -}}
   {{- if and .existingSecret (or .certManager.issuerRef .extraHosts) -}}
-    {{- fail "tls.existingSecret is taken as it is; leave out tls.certManager and tls.extraHosts" -}}
+    {{- fail "tls.existingSecret cannot be combined with tls.certManager or tls.extraHosts" -}}
   {{- end -}}
 {{- end -}}
 {{- with .Values.external -}}
@@ -34,11 +34,11 @@
       {{- fail "external.host and external.hosts need external.enabled=true" -}}
     {{- end -}}
   {{- else if eq (empty .host) (empty .hosts) -}}
-    {{- fail "say where clients reach the brokers, with either external.host or external.hosts" -}}
+    {{- fail "external.enabled requires exactly one of external.host and external.hosts" -}}
   {{- else if and .hosts (lt (len .hosts) $replicas) -}}
     {{- fail (printf "external.hosts has %d items for %d replicas; each broker needs one" (len .hosts) $replicas) -}}
   {{- else if and (ne .type "NodePort") .host (not (contains "{ordinal}" .host)) (gt $replicas 1) -}}
-    {{- fail (printf "with external.type=%s each broker needs its own name; write external.host as kafka-{ordinal}.example.com" .type) -}}
+    {{- fail (printf "with external.type=%s each broker needs its own hostname; use {ordinal} in external.host, as in kafka-{ordinal}.example.com" .type) -}}
   {{- else if and .loadBalancerSourceRanges (ne .type "LoadBalancer") -}}
     {{- fail "external.loadBalancerSourceRanges needs external.type=LoadBalancer" -}}
   {{- end -}}
@@ -54,7 +54,7 @@
 {{- range $topic, $wanted := .Values.topics -}}
   {{- $factor := int (get ($wanted | default dict) "replicationFactor") -}}
   {{- if gt $factor $replicas -}}
-    {{- fail (printf "topics.%s.replicationFactor is %d, and there are only %d replicas" $topic $factor $replicas) -}}
+    {{- fail (printf "topics.%s.replicationFactor is %d, but there are only %d replicas" $topic $factor $replicas) -}}
   {{- end -}}
 {{- end -}}
 {{- end }}

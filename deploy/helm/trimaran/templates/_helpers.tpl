@@ -14,7 +14,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{/* Takes the root and a name. */}}
+{{/* Arguments: the root context and a name. */}}
 {{- define "trimaran.metadata" -}}
 {{- $ := first . -}}
 name: {{ last . | quote }}
@@ -43,7 +43,7 @@ labels:
 {{ .Values.tls.existingSecret | default (printf "%s-tls" (include "trimaran.name" .)) }}
 {{- end }}
 
-{{/* The last letter makes it the base64 of 16 bytes, as Kafka's ids are. */}}
+{{/* The last character makes this valid base64 for 16 bytes, like a Kafka UUID. */}}
 {{- define "trimaran.clusterId" -}}
 {{- $derived := printf "%s/%s" .Release.Namespace (include "trimaran.name" .) | sha256sum | trunc 21 -}}
 {{ .Values.clusterId | default (printf "%sA" $derived) }}
@@ -53,7 +53,7 @@ labels:
 {{ int .Values.controllers.replicas | default (int .Values.voters) | default (ternary 3 1 (ge (int .Values.replicas) 3)) }}
 {{- end }}
 
-{{/* The StatefulSets as JSON. The last one has the voters. */}}
+{{/* The StatefulSets as JSON. The last one contains the voters. */}}
 {{- define "trimaran.pools" -}}
 {{- $name := include "trimaran.name" . -}}
 {{- $keys := list "replicas" "persistence" "resources" "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" -}}
@@ -66,19 +66,19 @@ labels:
 {{ ternary (list $brokers $controllers) (list $brokers) (gt (int .Values.controllers.replicas) 0) | toJson }}
 {{- end }}
 
-{{/* The bytes of a quantity, such as 10Gi. */}}
+{{/* Converts a quantity such as 10Gi to bytes. */}}
 {{- define "trimaran.bytes" -}}
 {{- $text := include "trimaran.text" . -}}
 {{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
 {{ mulf (regexFind "^[0-9.]+" $text) (get $units (regexFind "[A-Za-z]*$" $text)) | int64 }}
 {{- end }}
 
-{{/* A value of Kafka's as text. Helm would print 604800000 as 6.048e+08. */}}
+{{/* Formats a Kafka config value. Helm would print 604800000 as 6.048e+08. */}}
 {{- define "trimaran.text" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
 
-{{/* Takes the root and an ordinal. */}}
+{{/* Arguments: the root context and an ordinal. */}}
 {{- define "trimaran.externalHost" -}}
 {{- $external := (first .).Values.external -}}
 {{ if $external.hosts }}{{ index $external.hosts (last .) }}{{ else }}{{ replace "{ordinal}" (toString (last .)) $external.host }}{{ end }}
@@ -89,7 +89,7 @@ labels:
 {{ ternary (add $external.firstNodePort (last .)) (int $external.port) (eq $external.type "NodePort") }}
 {{- end }}
 
-{{/* What a certificate needs beside the names of the pods' own services, as JSON. */}}
+{{/* The certificate's hostnames other than the per-pod services, as JSON. */}}
 {{- define "trimaran.hosts" -}}
 {{- $name := include "trimaran.name" . -}}
 {{- $hosts := list $name (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc" $name .Release.Namespace) (printf "%s.%s" $name (include "trimaran.domain" .)) -}}
@@ -101,7 +101,7 @@ labels:
 {{ concat $hosts .Values.tls.extraHosts | uniq | toJson }}
 {{- end }}
 
-{{/* What every pod of the chart has. */}}
+{{/* The pod settings shared by all pods of the chart. */}}
 {{- define "trimaran.podBasics" -}}
 enableServiceLinks: false
 securityContext:
@@ -125,7 +125,7 @@ securityContext:
   {{- toYaml .Values.securityContext | nindent 2 }}
 {{- end }}
 
-{{/* With these, `trimaran` in a pod finds the cluster and logs in. */}}
+{{/* The variables that let `trimaran` in a pod connect and authenticate. */}}
 {{- define "trimaran.clientEnv" -}}
 - name: TRIMARAN_BOOTSTRAP_SERVER
   value: {{ include "trimaran.bootstrap" . | quote }}
@@ -142,7 +142,7 @@ securityContext:
     defaultMode: 0440
 {{- end }}
 
-{{/* The pods of hooks run where brokers may run. */}}
+{{/* Hook pods use the same scheduling constraints as brokers. */}}
 {{- define "trimaran.hookPodBasics" -}}
 {{ include "trimaran.podBasics" . }}
 restartPolicy: Never

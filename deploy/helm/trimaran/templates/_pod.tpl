@@ -1,4 +1,4 @@
-{{/* The pod template of a pool. It takes the root and the pool. */}}
+{{/* The pod template of a pool. Arguments: the root context and the pool. */}}
 {{- define "trimaran.pod" -}}
 {{- $ := first . -}}
 {{- $pool := last . -}}
@@ -13,7 +13,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
   annotations:
-    {{- /* In a config map, a bad setting would also reach the old pods, when their containers restart. */}}
+    {{- /* Not a ConfigMap: old pods would pick up a bad setting on a container restart. */}}
     server.properties: |
       {{- include "trimaran.properties" . | trim | nindent 6 }}
     kubectl.kubernetes.io/default-container: trimaran
@@ -134,7 +134,7 @@ spec:
     {{- end }}
     {{- if $hasRack }}
     - { name: rack, emptyDir: {} }
-    {{- /* Only the init container gets a token for Kubernetes. */}}
+    {{- /* Only the init container gets a Kubernetes API token. */}}
     - name: api
       projected:
         sources:

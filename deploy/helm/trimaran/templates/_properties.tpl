@@ -2,7 +2,7 @@
 {{- ternary 2 1 (ge (int .Values.replicas) 3) -}}
 {{- end }}
 
-{{/* The server.properties of a pool. They do not name the number of its pods, so scaling restarts none. */}}
+{{/* The server.properties of a pool. It omits the pod count, so scaling restarts no pods. */}}
 {{- define "trimaran.properties" -}}
 {{- $ := first . -}}
 {{- $pool := last . -}}
@@ -77,7 +77,7 @@
 {{- end -}}
 {{- if $.Values.tls.enabled -}}
   {{- $_ := set $own "ssl.keystore.location" "/etc/trimaran/tls" -}}
-  {{- /* The names in a renewed certificate follow the replicas and the values. */ -}}
+  {{- /* A renewed certificate's names change with the replica count and the values. */ -}}
   {{- $_ := set $defaults "ssl.allow.san.changes" true -}}
   {{- $_ := set $defaults "ssl.allow.dn.changes" true -}}
 {{- end -}}
@@ -97,7 +97,7 @@
 {{- range $key, $value := $defaults }}{{ $_ := set $all $key $value }}{{ end -}}
 {{- range $key, $value := $.Values.config -}}
   {{- if or (hasKey $own $key) (has $key (list "node.id" "broker.id" "node.ordinal" "log.dir" "metadata.log.dir" "initial.scram.credentials")) -}}
-    {{- fail (printf "config: the chart sets %s by itself, from its other values; leave it out" $key) -}}
+    {{- fail (printf "config: the chart sets %s from its other values; remove it from config" $key) -}}
   {{- end -}}
   {{- if not (kindIs "invalid" $value) }}{{ $_ := set $all $key $value }}{{ end -}}
 {{- end -}}

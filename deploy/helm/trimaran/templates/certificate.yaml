@@ -17,7 +17,7 @@ spec:
   secretName: {{ include "trimaran.tlsSecret" . }}
   issuerRef: {{ toJson .Values.tls.certManager.issuerRef }}
   commonName: {{ include "trimaran.name" . | quote }}
-  # Handshakes with such a key cost a node far less than those with RSA.
+  # Handshakes with this key type cost far less CPU than with RSA.
   privateKey: { algorithm: ECDSA, size: 256 }
   usages: [digital signature, server auth, client auth]
   dnsNames:

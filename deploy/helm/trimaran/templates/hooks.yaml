@@ -1,6 +1,7 @@
 {{- /*
-Nothing in this chart is random or looked up, so it renders the same each time, also for Argo CD. What depends on the cluster
-is done there by two jobs: packages/container/src/chart/ has their code. Their account exists only while they run.
+The chart uses no random values or lookups, so it renders deterministically, as Argo CD requires.
+Two hook jobs perform the steps that depend on the cluster (see packages/container/src/chart/).
+Their service account exists only while they run.
 */}}
 {{- $name := include "trimaran.name" . }}
 {{- $hook := printf "%s-hook" $name }}
@@ -70,7 +71,7 @@ metadata:
   annotations: {{- toYaml $annotations | nindent 4 }}
 rules:
   - { apiGroups: [''], resources: [pods, persistentvolumeclaims], verbs: [list] }
-  # Kubernetes cannot limit `create` to names.
+  # Kubernetes cannot restrict `create` by resource name.
   - { apiGroups: [''], resources: [secrets, configmaps], verbs: [create] }
   - { apiGroups: [''], resources: [configmaps], verbs: [get, patch], resourceNames: [{{ $name }}-state] }
   - { apiGroups: [''], resources: [secrets], verbs: [get, patch], resourceNames: {{ uniq $written | toJson }} }

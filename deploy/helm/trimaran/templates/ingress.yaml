@@ -18,7 +18,7 @@ spec:
     - host: {{ quote .host }}
       http:
         paths:
-          # A session belongs to one node, and any node shows the whole cluster.
+          # Sessions are local to a node, and any node can show the whole cluster.
           - path: /
             pathType: Prefix
             backend:

@@ -9,7 +9,7 @@ spec:
       {{- include "trimaran.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # The nodes and the hooks of this release reach every port.
+    # This release's nodes and hooks may connect to every port.
     - from:
         - podSelector:
             matchLabels:

@@ -9,7 +9,7 @@ metadata:
 spec:
   replicas: {{ int $pool.replicas }}
   serviceName: {{ $name }}-pods
-  # No pod is ready before a majority of the voters runs. Updates still go pod by pod.
+  # No pod becomes ready until a majority of the voters is running. Updates are still rolling.
   podManagementPolicy: Parallel
   selector:
     matchLabels:

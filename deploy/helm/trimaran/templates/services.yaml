@@ -1,5 +1,5 @@
 {{- $name := include "trimaran.name" . }}
-# Clients begin here, at a broker that is ready.
+# The bootstrap service, which routes to a ready broker.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,7 +11,7 @@ spec:
   ports:
     - { name: tcp-kafka, port: 9092, targetPort: tcp-kafka }
 ---
-# Monitors find every node here.
+# Lets monitoring systems discover every node.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,7 +29,7 @@ spec:
 {{- $pod := printf "%s-%d" $pool.name $ordinal }}
 {{- $isBroker := eq $pool.component "broker" }}
 ---
-# This address outlives the pod, so no cache of DNS can hold an old one.
+# The service address outlives the pod, so DNS caches never hold a stale one.
 apiVersion: v1
 kind: Service
 metadata:

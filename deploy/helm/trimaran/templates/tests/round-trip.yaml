@@ -8,7 +8,7 @@ metadata:
     {{- end }}
   annotations:
     helm.sh/hook: test
-    # The pod stays, for `helm test --logs`.
+    # Keep the pod for `helm test --logs`.
     helm.sh/hook-delete-policy: before-hook-creation
     {{- with .Values.hooks.podAnnotations }}
     {{- toYaml . | nindent 4 }}
