@@ -19,7 +19,7 @@ test('a change of settings prints the old values and a command that restores the
   const change = 'configs alter topic tuned --set retention.ms=2000 --set segment.ms=5000'
   const { stderr } = await trimaran(change)
   expect(stderr).toContain('  retention.ms: 1000 → 2000\n  segment.ms: 604800000 → 5000\n')
-  const back = /^Back: trimaran (.*)$/m.exec(stderr)?.[1] ?? ''
+  const back = /^To revert: trimaran (.*)$/m.exec(stderr)?.[1] ?? ''
   expect(back).toBe('configs alter topic tuned --set retention.ms=1000 --delete segment.ms')
   expect((await trimaran(back)).code).toBe(0)
   const now = JSON.parse((await trimaran('configs describe topic tuned --json')).stdout)
@@ -29,18 +29,18 @@ test('a change of settings prints the old values and a command that restores the
   expect(same).toMatchObject({ stdout: 'Altered topic tuned.\n', stderr: '' })
 })
 
-test('a topic that one lost node would stop is created with a note', async () => {
+test('creating a topic that cannot tolerate one node failure prints a note', async () => {
   const fragile = await trimaran(
     'topics create fragile --replication-factor 2 --config min.insync.replicas=2',
   )
   expect(fragile).toMatchObject({ code: 0, stdout: 'Created topic fragile.\n' })
-  expect(fragile.stderr).toContain('fragile has 2 copies and takes records while 2 are in sync')
+  expect(fragile.stderr).toContain('fragile has replication factor 2 and min.insync.replicas=2')
   expect((await trimaran('topics create sound --replication-factor 3')).stderr).toBe('')
 })
 
-test('a filter without a hit says so', async () => {
+test('a filter with no matches prints a message', async () => {
   const { stdout } = await trimaran('topics describe --under-replicated-partitions')
-  expect(stdout).toBe('There is no such partition.\n')
+  expect(stdout).toBe('No matching partitions.\n')
 })
 
 test('topics list --size shows the size of each topic and the free disk space', async () => {
@@ -76,7 +76,7 @@ test('the user is warned when a request waits for a quorum', async () => {
     environment: { TRIMARAN_BOOTSTRAP_SERVER: first },
   })
   const said = await new Promise(resolve => waiting.child.stderr?.once('data', resolve))
-  expect(String(said)).toContain('No answer to CreateTopics yet.')
+  expect(String(said)).toContain('No response to CreateTopics yet.')
   waiting.child.kill('SIGKILL')
   await waiting.ended
 })
@@ -103,7 +103,7 @@ test('lag is an upper bound without commits, and offsets are reset by time, by n
   expect(await reset('--all-topics --by -1')).toEqual([at('first', 3, 2), at('second', 1, 0)])
   expect(await reset('--topic first --by 100')).toEqual([at('first', 3, 4)])
   expect((await trimaran('groups reset work --topic first --to 9')).stderr).toContain(
-    'first-0 ends at 4, so it gets that offset and not 9.',
+    'first-0 ends at 4, so that offset is used instead of 9.',
   )
   expect(await reset('--topic first --to 2000-01-01')).toEqual([at('first', 3, 0)])
   expect(await reset('--topic first --to 2999-01-01T00:00')).toEqual([at('first', 3, 4)])

@@ -6,7 +6,7 @@ const bin = join(import.meta.dirname, '../bin/trimaran.mjs')
 const asNode = (version: string): string =>
   `data:text/javascript,Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`
 
-test('an older Node is told what is needed, in one line', () => {
+test('an old Node version gets a one-line error that names the required version', () => {
   const { status, stderr } = spawnSync(
     process.execPath,
     ['--import', asNode('20.20.2'), bin, '--version'],

@@ -11,10 +11,11 @@ import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 const { cluster, client } = await sharedCluster(1)
 const path = join(scratchDirectory(), 'history.jsonl')
 
-test('the groups of a load read to the end, are judged, and leave nothing behind', async () => {
+test('the groups of a chaos load consume everything, pass the checks and are cleaned up', async () => {
   const topic = 'chaos-test'
   await cluster.createTopic({ name: topic, partitions: 2 })
-  // Classic members take seconds to notice each other. test-cluster/chaos/group-types.test.ts has all three types.
+  // Classic groups take seconds to rebalance. test-cluster/chaos/group-types.test.ts covers all
+  // three types.
   const groups = (await prepareGroups(client, topic)).filter(type => type !== 'classic')
   const file = new HistoryFile(path)
   const load = new Load({

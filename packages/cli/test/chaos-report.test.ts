@@ -38,11 +38,11 @@ test('a loss with acks=1 is reported only on request', () => {
   const history = historyOf([send(1, [1], 1, 1), ok(1, 0, 2), readToEnd])
   const uncounted = judge(history, all)
   expect(uncounted).toMatchObject({ kept: true, lost: 0, records: { leaderOnly: 1 } })
-  const hint = '1 record acknowledged by a leader alone not looked at; --count-acks-1 counts those'
+  const hint = '1 record acknowledged with acks=1 not checked; use --count-acks-1 to include them'
   const lines = verdictLines(uncounted, 'x', all)
   expect(lines.join(' ').replaceAll(/ +/g, ' ')).toContain(hint)
   expect(lines.filter(line => line.length > 80)).toEqual([])
-  // Those records may be lost, so the headline does not say that nothing was.
+  // Those records may have been lost, so the headline must not claim otherwise.
   expect(lines[0]).toBe('Every promise was kept.')
   const counting = { countLeaderAcks: true }
   const counted = judge(history, counting)
@@ -50,7 +50,7 @@ test('a loss with acks=1 is reported only on request', () => {
   expect(verdictLines(counted, 'x', counting).join('\n')).not.toContain('--count-acks-1')
 })
 
-test('silences are reported by kind of fault if there are several kinds', () => {
+test('unavailability is reported per fault type if there are several types', () => {
   const fault = (at: number, what: string): object => ({
     f: 'fault',
     time: at,
@@ -69,18 +69,18 @@ test('silences are reported by kind of fault if there are several kinds', () => 
     readToEnd,
   ])
   const text = verdictLines(judge(history, all), 'x', all).join('\n')
-  expect(text).toMatch(/kill +1.00 s median, 1.00 s at most, in 1\n +unplug +4.00 s median/)
+  expect(text).toMatch(/kill +1.00 s median, 1.00 s at most, 1 fault\n +unplug +4.00 s median/)
 })
 
 test.each([
-  [1, '1 old record cleaned away'],
+  [1, '1 old record removed'],
   [0, 'no segment was cleaned'],
 ])('the report says that compaction has cleaned %i records', (cleaned, text) => {
   const verdict = { ...judge(historyOf([]), all), compaction: { topics: 1, keys: 2, cleaned } }
   expect(verdictLines(verdict, 'x', all).join('\n')).toContain(`1 topic, 2 keys checked; ${text}`)
 })
 
-test('a history with transactions gets their outcomes, and one line for each way to break them', () => {
+test('a history with transactions reports their outcomes and one line per transaction anomaly', () => {
   const history = historyOf([
     { f: 'txn', type: 'invoke', op: 1, time: 1, process: 'producer' },
     { ...send(2, [1], 2), transaction: 1 },

@@ -14,16 +14,16 @@ function written(output: Omit<Output, 'write'>): string {
   return text.replaceAll('\r\u001b[K', '<erase>')
 }
 
-test('a terminal has one line for the state, and a pipe gets every line without an escape', () => {
+test('a terminal gets one updating status line, and a pipe gets every line without escape codes', () => {
   expect(written({ isTTY: true })).toBe('<erase>1 s waiting<erase>2 s waiting<erase>kill\n')
   expect(written({})).toBe('1 s waiting\n2 s waiting\nkill\n')
 })
 
-test('a narrow terminal keeps the end of the state, which says what is waited for', () => {
+test('a narrow terminal keeps the end of the status line', () => {
   expect(written({ isTTY: true, columns: 7 })).toBe('<erase>waiting<erase>waiting<erase>kill\n')
 })
 
-test('a long line goes on below its text, and neither colours nor long words confuse that', () => {
+test('long lines wrap with a hanging indent, even with colours and long words', () => {
   expect(wrap('  no progress   one two three', 24)).toEqual([
     '  no progress   one two',
     '                three',

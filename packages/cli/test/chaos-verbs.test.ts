@@ -12,7 +12,7 @@ afterEach(() => {
 
 const gone = `127.0.0.1:${await closedPort()}`
 
-test('chaos check ends with 1 for a loss, with 0 without it, and with 2 for a file that is not a history', async () => {
+test('chaos check exits with 1 for a loss, 0 without one, and 2 for an invalid history', async () => {
   const outcome = async (name: string, lines: readonly unknown[]): Promise<number> => {
     const path = join(scratch, name)
     writeFileSync(path, `${lines.map(line => JSON.stringify(line)).join('\n')}\n`)
@@ -63,5 +63,5 @@ test.each([
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   onTestFinished(() => stderr.mockRestore())
   expect(await run(['node', 'trimaran', 'chaos', 'run', '--scenario', 'operator', ...args])).toBe(2)
-  expect(stderr.mock.calls.join()).toContain('operator destroys files of nodes')
+  expect(stderr.mock.calls.join()).toContain('operator destroys data files')
 })

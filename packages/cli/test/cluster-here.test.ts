@@ -1,4 +1,7 @@
-/** `cluster kill --leader-of` and `chaos run` against the cluster of `cluster up`, which no option names. */
+/**
+ * Tests `cluster kill --leader-of` and `chaos run` against an automatically discovered `cluster up`
+ * cluster.
+ */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterView } from '@trimaran/local-cluster/processes/cluster-view'
@@ -35,12 +38,12 @@ beforeAll(async () => {
 afterAll(() => trimaran('cluster down'))
 
 test.each([
-  ['', 2, 'by its id, or with --leader-of'],
-  [' 1 --leader-of orders', 2, 'each name a node; give one'],
-  [' --leader-of orders:x', 2, 'as in orders:0'],
+  ['', 2, 'by id or with --leader-of'],
+  [' 1 --leader-of orders', 2, 'either a node id or --leader-of, not both'],
+  [' --leader-of orders:x', 2, 'such as orders:0'],
   [' --leader-of ordres', 1, 'There is no topic "ordres"'],
   [' --leader-of orders:3', 1, 'orders has partitions 0 to 2'],
-])('cluster kill%s is refused', async (args, code, words) => {
+])('cluster kill%s is rejected', async (args, code, words) => {
   expect(await trimaran(`cluster kill${args}`)).toEqual({
     code,
     stdout: '',
@@ -48,19 +51,19 @@ test.each([
   })
 })
 
-test('a topic alone names the leader of the partition with most records', async () => {
+test('a topic without a partition selects the leader of its largest partition', async () => {
   const before = await leaderOf(2)
   const { stdout } = await trimaran('cluster kill --leader-of orders')
   expect(stdout.split('\n')).toEqual([
     `Killed node ${before}, the leader of orders-2 (2 records).`,
-    `Node ${await leaderOf(2)} leads it now, and has 2 records.`,
-    `Back again: trimaran cluster restart ${before}`,
+    `Node ${await leaderOf(2)} is the new leader and has 2 records.`,
+    `To restart the node: trimaran cluster restart ${before}`,
     '',
   ])
   await trimaran(`cluster restart ${before}`)
 })
 
-test('a partition that no node can take over says so, and then has no leader to kill', async () => {
+test('a partition that cannot fail over is reported, and then has no leader to kill', async () => {
   await trimaran('topics create single --replica-assignment 2')
   const { stdout } = await trimaran('cluster kill --leader-of single:0 --json')
   const led = { topic: 'single', partition: 0, records: 0, newLeader: null }
@@ -70,7 +73,7 @@ test('a partition that no node can take over says so, and then has no leader to 
   )
 })
 
-test('chaos run takes the cluster, and leaves it whole after a Ctrl-C that npm repeats', async () => {
+test('chaos run uses the local cluster, and restores it after a Ctrl-C that npm forwards', async () => {
   const running = start('chaos run --rate 100')
   await expect.poll(running.output, patience).toMatch(/kill node \d/)
   running.child.kill('SIGINT')
@@ -79,7 +82,7 @@ test('chaos run takes the cluster, and leaves it whole after a Ctrl-C that npm r
   const { code, stdout } = await running.ended
   expect(stdout).toMatch(/^Cluster +3 processes of "cluster up" in \.trimaran\/cluster\n/)
   expect(stdout).toContain('leader-kill for 20 s')
-  expect(stdout).toContain('Node 2 is down; it is brought back first.')
+  expect(stdout).toContain('Node 2 is down; restoring it before the run.')
   expect(stdout).toContain('Every promise was kept. Nothing was lost.')
   expect(stdout.split('\n').filter(line => line.length > 80)).toEqual([])
   expect(code).toBe(0)
@@ -93,7 +96,7 @@ test('a run without options kills the leader three times at least', async () => 
   expect(progress.faults).toBeGreaterThanOrEqual(3)
 })
 
-test('a run that is ended at once still starts the node that it has killed', async () => {
+test('a run that is terminated immediately still restarts the node that it killed', async () => {
   const running = start('chaos run --rate 100')
   await expect.poll(running.output, { ...patience, interval: 5 }).toMatch(/kill node \d/)
   running.child.kill('SIGINT')
@@ -102,11 +105,11 @@ test('a run that is ended at once still starts the node that it has killed', asy
   await expect.poll(states, patience).toEqual(whole)
 })
 
-test('a run that names only its scenario has a temporary cluster for 60 s, and says how to get this one', async () => {
+test('a run with only --scenario uses a temporary cluster for 60 s, and suggests --here', async () => {
   const running = start('chaos run --scenario leader-kill --rate 100')
   await expect.poll(running.output, patience).toContain('leader-kill for 60 s')
   running.child.kill('SIGINT')
-  expect((await running.ended).stdout).toMatch(/^Cluster +a temporary one[^]*--here would strike/)
+  expect((await running.ended).stdout).toMatch(/^Cluster +temporary, [^]*Use --here to test/)
 })
 
 test('where no cluster runs, chaos run starts a temporary one and says so', async () => {
@@ -115,5 +118,5 @@ test('where no cluster runs, chaos run starts a temporary one and says so', asyn
   const running = startTrimaran(['chaos', 'run'], { cwd: empty })
   await expect.poll(running.output, patience).toContain('Scenario')
   running.child.kill('SIGINT')
-  expect((await running.ended).stdout).toMatch(/a temporary one[^]*No cluster was found running/)
+  expect((await running.ended).stdout).toMatch(/temporary, [^]*No cluster was found running/)
 })

@@ -46,7 +46,7 @@ test('--follow prints what a node logs later', async () => {
   await expect.poll(output, { timeout: 20_000 }).toMatch(/INFO  d\n.*INFO  later\n$/)
 })
 
-test('a log is followed through half a line and a rotation', async () => {
+test('following a log handles partial lines and rotation', async () => {
   const path = logFile(directory, 3)
   const long = 'x'.repeat(100_000)
   writeFileSync(path, `first\n${long}\nha`)
@@ -62,7 +62,7 @@ test('a log is followed through half a line and a rotation', async () => {
   expect(await fileLog(directory, 3, 2)()).toEqual(['old', 'new'])
 })
 
-test('the log of a container has both its streams, and each line once', async () => {
+test("a container's log includes stdout and stderr without duplicates", async () => {
   const docker = `#!/bin/sh
 case "$*" in
   *'--tail 5 id') echo 'T1 a'; echo 'T3 c d'; echo 'T2 b' >&2 ;;

@@ -14,7 +14,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, trimaran, type Outcome } from './support/local-cli.ts'
 
-/** These tests cover what an operator does with a local cluster, and what it says while parts of it are down. */
+/** Tests operations on a local cluster, and their output while nodes are down. */
 
 const port = await allocatePorts()
 const server = `127.0.0.1:${port + 2}`
@@ -33,8 +33,8 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true })
 })
 
-test('each loss is announced, and status and health say what does not work', async () => {
-  expect((await up()).stdout).toContain('A new cluster, without topics yet.')
+test('stopping nodes warns of the impact, and status and health report it', async () => {
+  expect((await up()).stdout).toContain('Created a new cluster with no topics.')
   await trimaran(
     'topics',
     'create',
@@ -53,7 +53,7 @@ test('each loss is announced, and status and health say what does not work', asy
 
   const first = await cluster('stop', '1')
   expect(first).toMatchObject({ code: 0, stdout: 'Node 1 is down.\n' })
-  expect(first.stderr).toContain('below min.insync.replicas: writes are refused')
+  expect(first.stderr).toContain('below min.insync.replicas: writes are rejected')
   const refusing = await cluster('status', '--check')
   expect(refusing.code).toBe(4)
   expect(refusing.stdout).toMatch(/^WRITES REFUSED: \d of 2 partitions \(logs-\d/)
@@ -76,12 +76,12 @@ test('each loss is announced, and status and health say what does not work', asy
   expect((await fetch(`http://127.0.0.1:${port + 2002}/livez`)).status).toBe(200)
 
   expect((await cluster('restart', '1')).code).toBe(0)
-  // `restart` has waited until node 1 has every record again, so node 2 may stop.
+  // `restart` waited for node 1 to catch up, so node 2 can be stopped.
   expect((await cluster('restart', '2')).code).toBe(0)
   expect((await cluster('status', '--check')).code).toBe(0)
 }, 90_000)
 
-test('all nodes are restarted in turn, and none while another one is away', async () => {
+test('a rolling restart covers all nodes, and is rejected while a node is down', async () => {
   await up()
   await trimaran(
     'topics',
@@ -106,7 +106,7 @@ test('all nodes are restarted in turn, and none while another one is away', asyn
   expect(refused.stderr).toContain('trimaran cluster restart 2')
 }, 90_000)
 
-test('a file that a node cannot use is refused before the node is stopped', async () => {
+test('an invalid config file is rejected before the node is stopped', async () => {
   await up('-n', '1')
   const file = join(directory, 'node-1/server.properties')
   const before = readFileSync(file, 'utf8')
@@ -118,14 +118,14 @@ test('a file that a node cannot use is refused before the node is stopped', asyn
   writeFileSync(file, before)
 })
 
-test("what somebody writes into a node's file stays, until it is taken out again", async () => {
+test("manual edits to a node's server.properties persist until they are removed", async () => {
   await up('-n', '1')
   const file = join(directory, 'node-1/server.properties')
   appendFileSync(file, 'log.retention.hours=5\n')
   await cluster('down')
   const again = await up()
   expect(again.stderr).toContain('node 1: log.retention.hours=5')
-  expect(again.stdout).toContain('Started again with 0 topics.')
+  expect(again.stdout).toContain('Restarted with 0 topics.')
   expect(readFileSync(file, 'utf8')).toContain('\nlog.retention.hours=5\n')
   await cluster('down')
   expect((await up()).stderr).toBe('')
@@ -143,7 +143,7 @@ test('a terminal stops the cluster that it started, and no other', async () => {
   await cluster('down')
   await up()
   terminal.child.kill('SIGHUP')
-  expect((await terminal.ended).stdout).toContain('this terminal leaves it alone')
+  expect((await terminal.ended).stdout).toContain('Exiting without stopping any nodes')
   expect((await cluster('status', '--json')).stdout).toContain('"state": "running"')
 
   await cluster('down')
@@ -154,7 +154,7 @@ test('a terminal stops the cluster that it started, and no other', async () => {
   expect((await cluster('status', '--json')).stdout).toContain('"state": "down"')
 }, 60_000)
 
-test('a node is added and taken out again, with all that it had', async () => {
+test('a node is added and then decommissioned with its data', async () => {
   await up('-n', '2')
   expect((await cluster('add')).stdout).toContain('trimaran rebalance')
   const node3 = `127.0.0.1:${port + 2}`
@@ -206,7 +206,7 @@ test('a node warns of overridden settings, and the command that it names fixes o
   expect((await cluster('status', '--json')).stdout).not.toContain(remedy)
 }, 120_000)
 
-test('a node that ended by itself says why in the status, and a large log makes room for a new one', async () => {
+test('the status shows why a node exited, and a large log file is rotated', async () => {
   await up('-n', '1', '-o', 'test.faults=true')
   const log = join(directory, 'node-1', 'node.log')
   await cluster('kill', '1')
@@ -225,7 +225,7 @@ test('a node that ended by itself says why in the status, and a large log makes 
 
   appendFileSync(join(directory, 'node-1', 'server.properties'), 'ssl.key.password=secret\n')
   const file = join(directory, 'report.tar.gz')
-  expect((await cluster('bundle', file)).stdout).toContain('no records, no secrets')
+  expect((await cluster('bundle', file)).stdout).toContain('no records or secrets')
   const packed = execFileSync('tar', ['-xzOf', file], { encoding: 'utf8' })
   expect(packed).toContain('"ssl.key.password": "[hidden]"')
   expect(packed).not.toContain('secret\n')

@@ -1,4 +1,7 @@
-/** The files of `cluster secrets` and `cluster up --secure`. test-cluster/security/ starts such clusters. */
+/**
+ * The files of `cluster secrets` and `cluster up --secure`. test-cluster/security/ starts such
+ * clusters.
+ */
 import { X509Certificate } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +18,7 @@ const contentOf = (directory: string): Record<string, string> =>
     readdirSync(directory).map(name => [name, readFileSync(join(directory, name), 'utf8')]),
   )
 
-test('secrets are made once, for their owner alone, and the nodes get no password', async () => {
+test('secrets are generated once, readable only by their owner, and nodes get no plaintext password', async () => {
   const directory = join(scratch, 'new', 'secrets')
   await trimaran('cluster', 'secrets', directory, '--host', 'kafka-1', '--user', 'shop')
   const files = contentOf(directory)
@@ -28,31 +31,31 @@ test('secrets are made once, for their owner alone, and the nodes get no passwor
   const [, password] = /password=(\w{32})\n/.exec(files['shop.kcat'])
   expect(files['server.properties']).not.toContain(password)
   const again = await trimaran('cluster', 'secrets', directory, '--host', 'kafka-2')
-  expect(again.stderr).toContain('was made without admin, alice, bob, kafka-2')
+  expect(again.stderr).toContain('was created without admin, alice, bob, kafka-2')
   expect(contentOf(directory)).toEqual(files)
 })
 
-test("files of the user are not replaced, and a user's name is no path", async () => {
+test('existing files are not overwritten, and a user name cannot be a path', async () => {
   const directory = join(scratch, 'own')
   mkdirSync(directory)
   writeFileSync(join(directory, 'client.properties'), 'mine')
-  expect((await trimaran('cluster', 'secrets', directory)).stderr).toContain('it has other files')
+  expect((await trimaran('cluster', 'secrets', directory)).stderr).toContain('it is not empty')
   expect((await trimaran('cluster', 'secrets', directory, '--user', '../a')).code).toBe(2)
   expect(() => requireRoomForSecrets(directory)).toThrow('client.properties, which exists')
   expect(contentOf(directory)).toEqual({ 'client.properties': 'mine' })
 })
 
-test('a cluster that has lost its secrets gets no new ones, which it would not know', () => {
+test('secrets are not regenerated for a cluster that has lost them', () => {
   const directory = join(scratch, 'lost')
   mkdirSync(join(directory, 'node-1', 'data'), { recursive: true })
   expect(() => prepareSecurity(directory, newCluster(1, 9092))).toThrow('Put it back')
 })
 
-test('--secure does not start a cluster that was made without it', async () => {
+test('--secure does not start a cluster that was created without it', async () => {
   const directory = join(scratch, 'plain')
   writeState(directory, newCluster(1, 16_400))
   expect(await trimaran('cluster', 'up', '-d', '--secure', '--dir', directory)).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('was made without --secure'),
+    stderr: expect.stringContaining('was created without --secure'),
   })
 })

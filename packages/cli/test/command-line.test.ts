@@ -1,4 +1,4 @@
-/** The order of words, the first help, contexts, and options that have no effect. */
+/** Tests option order, the top-level help, contexts, and warnings about ignored options. */
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { commitOffsets, TransactionalProducer } from '@trimaran/client'
@@ -24,7 +24,7 @@ beforeEach(() => {
   vi.stubEnv('XDG_CONFIG_HOME', scratch)
   for (const name of ['CONTEXT', 'CONTEXTS_FILE', 'BOOTSTRAP_SERVER', 'CLUSTER_DIR'])
     vi.stubEnv(`TRIMARAN_${name}`, undefined)
-  // Away from the compose file of this repository, no command asks Docker.
+  // Run away from the repository's compose file, so that no command queries Docker.
   vi.spyOn(process, 'cwd').mockReturnValue(scratch)
 })
 afterEach(() => {
@@ -35,7 +35,7 @@ afterEach(() => {
 const listed = { code: 0, stdout: expect.stringContaining('orders') }
 const refused = (text: string) => ({ code: 2, stderr: expect.stringContaining(text) })
 
-test('the first help fits 80 × 24 with the prompt, and names every verb', async () => {
+test('the top-level help fits 80 × 24 with the prompt, and lists every command', async () => {
   const { code, stdout } = await command('--help')
   const lines = stdout.split('\n')
   expect(code).toBe(0)
@@ -49,16 +49,16 @@ test.each([
   `-b ${live} topics list`,
   `-b${live} topic ls`,
   `--json topics --bootstrap-server=${live} ls`,
-])('options may stand before the verb: %#', async line => {
+])('options may precede the command: %#', async line => {
   expect(await command(line)).toMatchObject({ ...listed, stderr: '' })
 })
 
-test('an option before a verb that does not take it is refused', async () => {
+test('a leading option that the command does not support is rejected', async () => {
   expect(await command(`-b ${live} cluster down`)).toMatchObject(refused("unknown option '-b'"))
   expect(await command(`-b ${live} topcs list`)).toMatchObject(refused('Did you mean'))
 })
 
-test('brokers list shows the brokers of the cluster that is asked', async () => {
+test('brokers list shows the brokers of the selected cluster', async () => {
   const [host, port] = live.split(':')
   const { stdout } = await command(`brokers ls -b ${live} --json`)
   expect(JSON.parse(stdout)).toMatchObject({
@@ -95,7 +95,7 @@ test('a name with control characters is shown as text by every command about it'
 })
 
 describe('contexts', () => {
-  test('a context is created, asked, changed and deleted', async () => {
+  test('a context is created, used, changed and deleted', async () => {
     await command(`contexts create a -b ${dead} --use`)
     await command(`context add b -b ${live}`)
     expect(statSync(file).mode & 0o777).toBe(0o600)
@@ -114,7 +114,7 @@ describe('contexts', () => {
     expect(await command('contexts use toString')).toMatchObject(refused('no context "toString"'))
   })
 
-  test('an option counts before a variable, and that before the current context', async () => {
+  test('an option overrides a variable, which overrides the current context', async () => {
     await command(`contexts create dead -b ${dead} --use`)
     await command(`contexts create live -b ${live}`)
     expect(await command(`topics ls -b ${live}`)).toMatchObject(listed)
@@ -123,7 +123,9 @@ describe('contexts', () => {
     vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', dead)
     expect((await command('topics ls')).stderr).toContain(dead)
     expect(await command('topics ls --context live')).toMatchObject(listed)
-    expect(await command(`topics ls --context live -b ${live}`)).toMatchObject(refused('give one'))
+    expect(await command(`topics ls --context live -b ${live}`)).toMatchObject(
+      refused('Specify only one of'),
+    )
   })
 
   test('a command says so if the current context hides the cluster of its directory', async () => {
@@ -132,10 +134,10 @@ describe('contexts', () => {
     writeFileSync(join(project, 'compose.yml'), '\uFEFFimage: trimaran', 'utf16le')
     vi.spyOn(process, 'cwd').mockReturnValue(project)
     await command(`contexts create live -b ${live} --use`)
-    expect((await command('topics ls')).stderr).toContain('This asks the context "live", not')
+    expect((await command('topics ls')).stderr).toContain('Using context "live" instead of')
   })
 
-  test('a file loads as it was saved; unknown keys are kept, and never ignored', async () => {
+  test('the contexts file loads in any encoding; unknown keys are preserved and never ignored', async () => {
     const secure = { bootstrapServer: live, tls: true }
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, `\uFEFF${JSON.stringify({ contexts: { secure } })}\r\n`, 'utf16le')
@@ -153,7 +155,7 @@ describe('a local cluster', () => {
   test('--dir of a stopped cluster never falls back on another', async () => {
     vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', live)
     const outcome = await command(`topics delete orders --dir ${scratch}`)
-    expect(outcome).toMatchObject(refused(`No node of a cluster in ${scratch} runs`))
+    expect(outcome).toMatchObject(refused(`No cluster is running in ${scratch}`))
   })
 
   test('git ignores a directory that was made for a cluster, and no other', () => {
@@ -168,8 +170,11 @@ describe('a local cluster', () => {
 })
 
 test.each([
-  ['groups reset g -t orders --to latest --by 1', '--to has no effect beside --by'],
-  ['groups reset g -t other -t orders', '--topic takes one value; only the last, "orders", counts'],
+  ['groups reset g -t orders --to latest --by 1', '--to has no effect with --by'],
+  [
+    'groups reset g -t other -t orders',
+    '--topic was given more than once; using the last value, "orders"',
+  ],
   ['consume orders -p 0 -o 0 --from-beginning --timeout-ms 1', '--from-beginning has no effect'],
   ['reassign --list --partition 0', '--partition has no effect with --list'],
   ['reassign --list --no-wait', '--no-wait has no effect with --list'],
@@ -188,16 +193,16 @@ test.each([
     '--no-wait has no effect with --rolling',
   ],
   [`cluster status --watch --check --dir ${scratch}`, '--check has no effect with --watch'],
-  [`strays list ${scratch} --dir ${scratch}`, '--dir has no effect beside a path'],
+  [`strays list ${scratch} --dir ${scratch}`, '--dir has no effect with a path'],
   [`dump-log ${dumps}/orders-0 --skip-record-metadata`, 'no effect without --print-data'],
   [`dump-log ${dumps} --print-data`, 'is only checked, one line a partition'],
-])('an option of a local verb that has no effect gets a warning: %#', async (line, text) => {
+])('an ignored option of a local command gets a warning: %#', async (line, text) => {
   expect((await command(line)).stderr).toContain(text)
 })
 
-test('a topic that was left alone is not reported as created or deleted', async () => {
+test('an unchanged topic is not reported as created or deleted', async () => {
   expect((await command(`topics create orders --if-not-exists -b ${live}`)).stdout).toBe(
-    'orders exists already; nothing was changed.\n',
+    'orders already exists; nothing was changed.\n',
   )
   expect((await command(`topics rm gone --if-exists -b ${live}`)).stdout).toBe(
     'gone does not exist; nothing was changed.\n',

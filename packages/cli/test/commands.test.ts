@@ -25,7 +25,7 @@ test('a closed output pipe ends a command quietly', async () => {
   expect((await ended).stderr).toBe('')
 })
 
-test('without -b every node of the local cluster is asked, whichever of them is down', async () => {
+test('without -b, all nodes of the local cluster are bootstrap servers', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-cli-'))
   const environment = { TRIMARAN_CLUSTER_DIR: directory }
   const ports = [
@@ -53,7 +53,7 @@ test('without -b every node of the local cluster is asked, whichever of them is 
   }
 })
 
-test('a client that has had an answer waits for a cluster that is away for a moment', async () => {
+test('a client that has connected once retries through a brief outage', async () => {
   await using alone = await startCluster({ nodes: 1 })
   const client = new ClusterClient({ bootstrapServers: alone.bootstrapServers })
   await client.metadata([])
@@ -66,7 +66,7 @@ test('a client that has had an answer waits for a cluster that is away for a mom
   await client.close()
 })
 
-test('a broker that takes connections and says nothing is asked once, and the others are asked from then on', async () => {
+test('an unresponsive broker is tried once, and the other brokers are used afterwards', async () => {
   const sockets: Socket[] = []
   const hung = createServer(socket => sockets.push(socket))
   await new Promise<void>(settle => hung.listen(0, '127.0.0.1', settle))
@@ -120,7 +120,7 @@ test('lines go in as records and come out as lines, with keys, offsets and forma
   expect(outside.stderr).toContain('Offset 9999 of lines-0 is not in its log')
 })
 
-test('a line that cannot be read is named, and those before it are stored', async () => {
+test('an invalid line is reported, and the lines before it are produced', async () => {
   const { code, stderr } = await trimaran('produce pairs --key-separator :', 'a:1\nb:2\n\nc:3\n')
   expect(code).toBe(1)
   expect(stderr).toContain('The line "" has no key separator ":"')
@@ -128,7 +128,7 @@ test('a line that cannot be read is named, and those before it are stored', asyn
   expect(stored.stdout).toBe('1\n2\n')
 })
 
-test('acks=0 sends everything before it ends', { timeout: 60_000 }, async () => {
+test('acks=0 sends everything before exiting', { timeout: 60_000 }, async () => {
   const line = 'x'.repeat(1000)
   const lineCount = 20_000
   await trimaran('topics create unanswered --partitions 1')
@@ -149,7 +149,7 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'])(
   },
 )
 
-test('a group goes on where it stopped, shows its lag, is reset and deleted', async () => {
+test('a group resumes from its offsets, shows its lag, is reset and deleted', async () => {
   await trimaran('topics create work --partitions 2')
   await trimaran('produce work --partition 0', 'a\nb\nc\n')
   const first = await trimaran('consume work --group g --from-beginning -n 2 --timeout-ms 15000')
@@ -197,7 +197,7 @@ test('a group that does not consume is described without partitions', async () =
   await client.close()
 })
 
-test('quorum add fails at once for a node that is down', async () => {
+test('quorum add fails immediately for a node that is down', async () => {
   await using own = await startCluster({ nodes: 3 })
   const environment = { TRIMARAN_BOOTSTRAP_SERVER: own.bootstrapServers }
   const quorum = (...args: readonly string[]): Promise<Outcome> =>
@@ -211,7 +211,7 @@ test('quorum add fails at once for a node that is down', async () => {
   expect([code, stderr]).toEqual([1, expect.stringContaining(`Node ${id} is down`)])
 })
 
-test('settings are shown and changed, bad ones are refused with the reason', async () => {
+test('configs are shown and changed, and invalid ones are rejected with the reason', async () => {
   await trimaran('topics create tuned --config retention.ms=5000')
   const altered = await trimaran('configs alter topic tuned --set retention.ms=6000')
   expect(altered).toMatchObject({ code: 0, stdout: 'Altered topic tuned.\n' })
@@ -231,7 +231,7 @@ test('quorum status names the leader, and elect reports that no election was nee
   expect((await trimaran('elect')).code).toBe(0)
 })
 
-test('voters of the quorum are removed and added, and a refused change says why', async () => {
+test('quorum voters are removed and added, and a rejected change reports the reason', async () => {
   const { leaderId, clusterId, replicas } = JSON.parse(
     (await trimaran('quorum status --json')).stdout,
   )
@@ -248,24 +248,24 @@ test('voters of the quorum are removed and added, and a refused change says why'
   expect(again.stderr).toContain(`Node ${id} is not a voter; the voters are ${left.join(', ')}.`)
   const brief = '--timeout 300'
   const strange = await trimaran(`quorum add --id ${id} ${wrong} ${brief}`)
-  expect(strange.stderr).toContain(`Node ${id} runs with directory ${directoryId}, not `)
+  expect(strange.stderr).toContain(`Node ${id} has directory id ${directoryId}, not `)
   const absent = await trimaran(`quorum add --id 9 ${brief}`)
-  expect(absent.stderr).toContain('Node 9 does not fetch the metadata log.')
+  expect(absent.stderr).toContain('Node 9 is not fetching the metadata log.')
   const added = await trimaran(`quorum add --id ${id}`)
   expect(added.stdout).toBe(
-    `Node ${id} is a voter now; the voters are 1, 2, 3.\n3 voters bear the loss of 1.\n`,
+    `Node ${id} is now a voter; the voters are 1, 2, 3.\n3 voters can tolerate 1 failure.\n`,
   )
   const twice = await trimaran(`quorum add --id ${id}`)
-  expect(twice).toMatchObject({ code: 1, stderr: expect.stringContaining('is a voter already') })
+  expect(twice).toMatchObject({ code: 1, stderr: expect.stringContaining('is already a voter') })
   expect((await trimaran('quorum add')).code).toBe(2)
 })
 
-test('wrong usage and a cluster that is not there have their own exit codes and say what to do', async () => {
+test('usage errors and unreachable clusters have distinct exit codes and suggest a fix', async () => {
   expect((await trimaran('topics create')).code).toBe(2)
   expect((await trimaran('nonsense')).code).toBe(2)
   const unreachable = await trimaran(`topics list -b 127.0.0.1:${await closedPort()}`)
   expect(unreachable.code).toBe(3)
-  expect(unreachable.stderr).toContain('Is the cluster up')
+  expect(unreachable.stderr).toContain('Check that the cluster is running')
   expect((await trimaran('topics --help')).code).toBe(0)
   const noCluster = await trimaran('cluster status --dir /nonexistent-directory')
   expect(noCluster).toMatchObject({ code: 2 })

@@ -14,7 +14,7 @@ const program = buildProgram()
 const scratch = scratchDirectory()
 const { cluster } = await sharedCluster(1)
 
-/** The names that the look-up gives say what it was asked for. */
+/** The stub lookup returns names that reveal which kind was requested. */
 async function completed(line: string): Promise<string> {
   const found = await candidatesFor(program, line.split(' '), async (kind, typed) => [
     [kind, typed['bootstrapServer'], typed['context']].filter(Boolean).join('@'),
@@ -49,7 +49,7 @@ test.each([
   expect(await completed(line)).toBe(words)
 })
 
-test('every verb and every option is offered', async () => {
+test('every command and option is offered', async () => {
   async function check(verb: Command, path: string): Promise<void> {
     const offered = `${await completed(path)} ${await completed(`${path}-`)}`.split(' ')
     const names = [

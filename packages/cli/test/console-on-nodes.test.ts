@@ -25,7 +25,7 @@ async function logIn(url: string, body: object) {
 const codeOf = (link: string) => ({ code: link.split('#code=')[1] })
 
 describe('an open cluster', () => {
-  test('a stranger looks, and the link lets a visitor change', async () => {
+  test('an anonymous user can view, and the login link allows changes', async () => {
     const stranger = apiOf(open.consoleUrl, null)
     expect(await stranger.ask('session')).toMatchObject({
       nodeId: 1,
@@ -39,7 +39,7 @@ describe('an open cluster', () => {
     expect(JSON.stringify(await stranger.ask('users'))).toContain('carol')
   })
 
-  test('the other nodes are asked over the links, so one that is cut off is silent', async () => {
+  test('other nodes are queried over inter-node links, so a partitioned node is reported as unresponsive', async () => {
     const stranger = apiOf(open.consoleUrl, null)
     expect(await stranger.ask('groups')).toMatchObject({ silent: [] })
     open.partition([1], [2])
@@ -63,7 +63,7 @@ describe('an open cluster', () => {
 describe('a secured cluster', () => {
   const passwordOf = (user: string) => ({ user, password: secured.credentials(user).password })
 
-  test('a visitor needs a Kafka user, and has its rights', async () => {
+  test('a console user logs in as a Kafka user and has its permissions', async () => {
     const url = secured.consoleUrl
     expect(secured.consoleLink()).toBe(`${url}/`)
     expect((await apiOf(url, null).ask('groups')).status).toBe(401)
@@ -103,7 +103,7 @@ describe('a secured cluster', () => {
     )
   }
 
-  test('the other node decides on a relayed request, by its principal and its ceiling', async () => {
+  test('the target node authorizes a relayed request by its principal and permission ceiling', async () => {
     const topics = [
       { name: 'relayed', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ]
@@ -145,7 +145,7 @@ describe('a secured cluster', () => {
   })
 })
 
-test('the worker starts with a visit, ends when nobody looks or it fails, and the sessions stay', async () => {
+test('the worker starts on the first visit and exits when idle or on failure, and sessions survive', async () => {
   const lines = []
   const door = new ConsoleDoor({
     config: { nodeId: 1, roles: {} },

@@ -50,7 +50,7 @@ test('with --config it prints the link of that node, and never the key', async (
   expect(stdout).not.toContain(key)
 })
 
-test('a port that is taken gives a sentence', async () => {
+test('a port that is in use gives a clear error', async () => {
   const { bootstrapServers } = cluster
   const { url } = await testConsole({ bootstrapServers })
   const port = Number(new URL(url).port)
@@ -59,7 +59,7 @@ test('a port that is taken gives a sentence', async () => {
   )
 })
 
-test("apart from a secured cluster, a visitor has its own rights or needs the console's key", async () => {
+test("a standalone console for a secured cluster uses the user's permissions or requires the console key", async () => {
   await using secured = await startCluster({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT' } })
   const { bootstrapServers } = secured
   const { password } = secured.credentials('bob')

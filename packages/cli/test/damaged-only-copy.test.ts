@@ -13,7 +13,7 @@ const directory = scratchDirectory()
 const segment = (baseOffset: number): string =>
   join(directory, 'node-1', 'orders-0', `${String(baseOffset).padStart(20, '0')}.log`)
 
-test('an unclean election says what the only copy keeps and loses, and returns when it serves', async () => {
+test('an unclean election reports what the only replica keeps and loses, and returns once it serves', async () => {
   const config = { 'log.segment.bytes': '1048576' }
   await using cluster = await startCluster({ nodes: 1, inMemory: false, directory, config })
   const run = (...args: string[]) => trimaran(...args, '-b', cluster.bootstrapServers)
@@ -36,7 +36,7 @@ test('an unclean election says what the only copy keeps and loses, and returns w
     code: 0,
     stderr:
       'orders-0 has no leader. Node 1 has lost at least 2 offsets to missing or damaged files.\n' +
-      '  It goes on with what is whole on node 1, and without the lost offsets.\n',
+      '  This command will go on with what is whole on node 1, and without the lost offsets.\n',
     stdout: 'Elected a leader for orders-0.\n',
   })
   expect((await read(2)).values[0]?.[0]).toBe('4')

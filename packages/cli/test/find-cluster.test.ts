@@ -1,4 +1,4 @@
-/** Which containers the commands take for their cluster, and what they do where Docker does not help. */
+/** Tests container discovery, and the fallbacks when Docker is unavailable. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startCluster } from '@trimaran/testkit'
@@ -36,7 +36,7 @@ test.each(['.', 'deploy'])(
 )
 
 test.each(['cluster kill 1', 'chaos run --here'])(
-  '%s touches no container of anybody else',
+  '%s does not touch unrelated containers',
   async line => {
     const docker = dockerWith(...strangers)
     const { code, stderr } = await docker.trimaran(line)
@@ -52,18 +52,20 @@ test('of two projects that run in one directory, neither is guessed', async () =
   expect(killsOf(docker)).toEqual([])
 })
 
-test('containers that run come before a stopped local cluster, unless that is named', async () => {
+test('running containers take precedence over a stopped local cluster, unless --dir selects it', async () => {
   const docker = dockerWith({ name: 'own' })
   writeState(join(docker.directory, '.trimaran/cluster'), newCluster(1, await closedPort()))
   const named = await docker.trimaran('cluster kill 1 --dir .trimaran/cluster')
   expect(named.stderr).toBe('error: Node 1 is not running.\n')
   expect(docker.calls).toEqual([])
-  expect((await docker.trimaran('cluster down')).stderr).toContain('The containers run on.')
+  expect((await docker.trimaran('cluster down')).stderr).toContain(
+    'The containers are still running.',
+  )
   await docker.trimaran('cluster kill 1')
   expect(killsOf(docker)).toEqual(['kill id-of-own'])
 })
 
-test('Docker is not asked beside the compose file of another product, or for brokers that are named', async () => {
+test('Docker is not queried for an unrelated compose file or explicit brokers', async () => {
   const docker = dockerWith({ name: 'own' })
   await docker.trimaran(`topics list -b ${cluster.bootstrapServers}`)
   await docker.trimaran('topics list', { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers })
@@ -72,7 +74,7 @@ test('Docker is not asked beside the compose file of another product, or for bro
   expect(docker.calls).toEqual([])
 })
 
-test("a client asks all nodes on their containers' ports, so the first may be dead", async () => {
+test('a client bootstraps from all container ports, so the first node may be down', async () => {
   const docker = dockerWith(
     { name: 'dead', port: await closedPort() },
     { name: 'alive', nodeId: 2, port },
@@ -88,7 +90,7 @@ test.each([
     'docker-compose -f deploy/docker-compose.yml down',
   ],
   ['cluster bundle', { name: 'own', project: 'second' }, 'docker-compose -p second logs'],
-  ['cluster add', { name: 'own' }, 'a service of the compose file'],
+  ['cluster add', { name: 'own' }, 'a service to the compose file'],
   [
     'chaos run --here -s power-loss',
     { name: 'own' },
@@ -104,10 +106,10 @@ test('cluster up names the container that holds its port', async () => {
   const { stderr } = await dockerWith({ name: 'own', port }).trimaran(
     `cluster up -d -n 1 -p ${port}`,
   )
-  expect(stderr).toContain(`Port ${port} belongs to the container own`)
+  expect(stderr).toContain(`Port ${port} is in use by the container own`)
 })
 
-test('without a client or an engine there are no containers, and no word of an error', async () => {
+test('without a Docker client or engine, no containers are found and no error is printed', async () => {
   const noEngine = `console.error('Cannot connect to the Docker daemon'); process.exit(1)`
   for (const docker of [new FakeDocker(scratch), new FakeDocker(scratch).does(noEngine)]) {
     const { code, stderr } = await docker.trimaran('cluster status')
@@ -118,7 +120,7 @@ test('without a client or an engine there are no containers, and no word of an e
   }
 })
 
-test('an engine that hangs is given up, and a client then takes the ports of the environment', async () => {
+test('a hanging Docker engine times out, and a client falls back to the ports in the environment', async () => {
   const docker = new FakeDocker(scratch).does('setTimeout(() => {}, 120_000)')
   const ports = {
     TRIMARAN_PORT_1: String(port),
@@ -129,9 +131,7 @@ test('an engine that hangs is given up, and a client then takes the ports of the
     docker.trimaran('cluster status'),
     docker.trimaran('topics list', ports),
   ])
-  expect(status.stderr).toContain(
-    'Containers could not be looked for: docker ps did not answer within 5 s.',
-  )
+  expect(status.stderr).toContain('Could not list containers: docker ps did not answer within 5 s.')
   expect(list).toMatchObject({
     code: 0,
     stdout: 'orders\n',
@@ -139,7 +139,7 @@ test('an engine that hangs is given up, and a client then takes the ports of the
   })
 })
 
-test('a client logs in to secured containers with the file that their label names', async () => {
+test('a client authenticates to secured containers with the file in their label', async () => {
   await using secured = await startCluster({ nodes: 1, security: true })
   await secured.createTopic({ name: 'invoices' })
   const docker = dockerWith({

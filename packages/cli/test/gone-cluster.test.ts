@@ -3,7 +3,9 @@ import { expect, test } from 'vitest'
 import { startTrimaran, trimaran, type Running } from './support/local-cli.ts'
 import { closedPort } from './support/fixtures.ts'
 
-/** This is longer than a person waits after Ctrl-C, and far shorter than clients wait for a cluster. */
+/**
+ * This is longer than a person waits after Ctrl-C, and far shorter than clients wait for a cluster.
+ */
 const endedWithinMs = 5000
 const nobody = `127.0.0.1:${await closedPort()}`
 

@@ -13,7 +13,7 @@ const fromStart = (group: string) =>
 const typeOf = (group: string) => cluster.node(1).broker.groups.summaryOf(group).type
 
 describe('the consumer protocol', () => {
-  test('trimaran consume goes on where its group was, and waits for its partitions before it ends', async () => {
+  test('trimaran consume resumes from committed offsets, and waits for its assignment before exiting', async () => {
     const line = '-g own --group-protocol consumer --from-beginning'
     expect((await consume(`${line} -n 1`)).stdout).toBe('record 0\n')
     expect(await consume(`${line} -e`)).toMatchObject({ stdout: 'record 1\nrecord 2\n', code: 0 })
@@ -23,7 +23,7 @@ describe('the consumer protocol', () => {
   const line =
     '--topic jobs --from-beginning --max-messages 3 --command-property group.protocol=consumer'
 
-  test('kafka-console-consumer speaks it, and names the settings that it leaves aside', async () => {
+  test('kafka-console-consumer supports it, and lists the settings that it ignores', async () => {
     const more = '--group kafka --command-property session.timeout.ms=9000'
     const { stdout, stderr } = await script('kafka-console-consumer', `${line} ${more}`)
     expect(stdout).toBe('record 0\nrecord 1\nrecord 2\n')
@@ -39,7 +39,7 @@ describe('the consumer protocol', () => {
     })
   })
 
-  test('where it is off, the script warns and joins as a classic member', async () => {
+  test('if it is disabled, the script warns and joins as a classic member', async () => {
     cluster.failNext({ api: 'consumerGroupHeartbeat', error: 'UNSUPPORTED_VERSION' })
     const { stderr } = await script('kafka-console-consumer', `${line} --group older`)
     expect(stderr).toMatch(/The member is a classic one\.\nProcessed a total of 3 messages/)
@@ -81,10 +81,13 @@ describe('queues', () => {
     [() => share('--command-property auto.offset.reset=earliest'), 'share.auto.offset.reset=earl'],
     [() => share('--group own'), /Group own: .*GROUP_ID_NOT_FOUND/],
     [() => consume('-g q --group-protocol share --from-beginning'), 'share.auto.offset.reset'],
-    [() => consume('-g q --group-protocol share -e'), 'use --timeout-ms'],
-  ])('what a queue cannot do is refused with a reason: %#', async (run, words) => {
-    const { code, stderr } = await run()
-    expect(code).toBeGreaterThan(0)
-    expect(stderr).toMatch(words)
-  })
+    [() => consume('-g q --group-protocol share -e'), 'Use --timeout-ms'],
+  ])(
+    'options that share groups do not support are rejected with a reason: %#',
+    async (run, words) => {
+      const { code, stderr } = await run()
+      expect(code).toBeGreaterThan(0)
+      expect(stderr).toMatch(words)
+    },
+  )
 })

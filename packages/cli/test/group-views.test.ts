@@ -27,7 +27,7 @@ beforeAll(async () => {
   await handOver(client, 'billing', 'jobs')
 })
 
-test('a consumer group shows what each member owns, gives up and waits for, and why', async () => {
+test("a consumer group shows each member's owned, revoking and pending partitions, and the rebalance reason", async () => {
   const lines = words((await trimaran('groups describe billing')).stdout)
   expect(lines[0]).toBe(
     'billing: Reconciling, 2 members, ≤10 records behind (consumer group, epoch 3)',
@@ -41,7 +41,7 @@ test('a consumer group shows what each member owns, gives up and waits for, and 
   )
 })
 
-test('explain() tells the same', () => {
+test('explain() reports the same', () => {
   const lines = words(String(cluster.explain()))
   expect(lines).toContain('billing consumer Reconciling old jobs:0,1 jobs:1 -')
   expect(lines).toContain('billing consumer Reconciling new - - jobs:1')
@@ -61,7 +61,7 @@ test('a share group has a lag, and is reset like any other', async () => {
   await trimaran('groups reset idle --all-topics --execute')
 })
 
-// The tests below have what the tools of Apache Kafka 4.3.1 print for such groups.
+// The tests below expect the output of the Apache Kafka 4.3.1 tools for these groups.
 
 test('kafka-consumer-groups shows epochs and targets, and no share group', async () => {
   expect(

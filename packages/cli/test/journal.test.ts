@@ -30,7 +30,7 @@ async function told(cluster, nodeId, kind) {
   return find()
 }
 
-test('the survivors tell of a killed node, and the files of the stopped cluster tell the same', async () => {
+test("surviving nodes report a killed node, and the stopped cluster's files report the same", async () => {
   const cluster = await start({ directory, inMemory: false })
   await cluster.kill(3)
   const gone = await told(cluster, 1, 'peer.gone')
@@ -48,7 +48,7 @@ test('the survivors tell of a killed node, and the files of the stopped cluster 
   expect(stopped).toMatchObject({ kind: 'node.stopped', cause: stopping.id })
 })
 
-test('refused writes are one event that counts them, and it ends when they are taken again', async () => {
+test('rejected writes are counted in one event, which ends when writes are accepted again', async () => {
   const cluster = await start({ nodes: 3 })
   await cluster.createTopic({ name: 'audit', configs: { 'min.insync.replicas': 3 } })
   const leader = cluster.leaderOf('audit', 0)
@@ -76,7 +76,7 @@ test('refused writes are one event that counts them, and it ends when they are t
   ])
 })
 
-test('a group that commits no progress and a transaction that stays open are told once each', async () => {
+test('a stalled group and a long-open transaction are each reported once', async () => {
   const config = { ...few, ...allowsHanging, 'journal.stalled.after.ms': 400 }
   const cluster = await start({ nodes: 1, config })
   for (const name of ['orders', 'former']) {

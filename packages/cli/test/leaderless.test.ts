@@ -13,7 +13,7 @@ class OldCluster extends ClusterClient {
   }
 }
 
-test('a cluster that tells no more than Metadata does gets shorter sentences', async () => {
+test('a cluster that supports only Metadata gets a shorter explanation', async () => {
   await using cluster = await startCluster({ nodes: 2 })
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 2 })
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })

@@ -37,14 +37,14 @@ const settingOf = (key: string, node = 1): string | undefined =>
     .find(line => line.startsWith(`${key}=`))
     ?.slice(key.length + 1)
 
-test('a cluster that starts again has the settings that it was made with, until they are changed', async () => {
+test('a restarted cluster keeps its settings until they are changed', async () => {
   await up('-o', 'log.cleaner.backoff.ms=1000', '-o', 'num.io.threads=5')
   await cluster('down')
   const again = await up()
   expect(settingOf('log.cleaner.backoff.ms')).toBe('1000')
   expect(again.stdout).toContain('log.cleaner.backoff.ms=1000')
   await cluster('down')
-  // A new value replaces the old one, key by key, and a key without a value takes its setting back.
+  // New values replace old ones per key, and a key without a value resets the setting.
   const changed = await up('--json', '-o', 'log.cleaner.backoff.ms=2000', '-o', 'num.io.threads')
   expect(settingOf('log.cleaner.backoff.ms')).toBe('2000')
   expect(settingOf('num.io.threads')).toBeUndefined()
@@ -57,7 +57,7 @@ test('a cluster that starts again has the settings that it was made with, until 
   expect(settingOf('num.io.threads')).toBeUndefined()
 })
 
-test('settings with which no node starts are not remembered', async () => {
+test('settings that prevent startup are not saved', async () => {
   await up('-o', 'num.io.threads=5')
   await cluster('down')
   const refused = await cluster('up', '-d', '-o', 'num.io.threads=none')
@@ -67,14 +67,14 @@ test('settings with which no node starts are not remembered', async () => {
   expect(settingOf('num.io.threads')).toBe('5')
 })
 
-test('a setting that the cluster does not have cannot be taken back', async () => {
+test('a setting that was never set cannot be reset', async () => {
   const { code, stderr } = await cluster('up', '-d', '-p', String(port), '-o', 'num.io.threads')
   expect(code).toBe(2)
   expect(stderr).toContain('key=value')
   expect(stderr).toContain('num.io.threads')
 })
 
-test('a cluster of an earlier version, which has no settings written down, starts as it did', async () => {
+test('a cluster from an earlier version, with no saved settings, still starts', async () => {
   await up('-o', 'num.io.threads=5')
   await cluster('down')
   const file = join(directory, 'cluster.json')
@@ -94,7 +94,7 @@ test('a node that is added has the settings of the cluster, and keeps its own', 
   expect(settingOf('log.cleaner.backoff.ms', 2)).toBe('1000')
 })
 
-test("the shell's settings of some other Kafka reach no node, and that is said", async () => {
+test('Kafka variables in the shell are not passed to nodes, and a notice is printed', async () => {
   const environment = {
     KAFKA_NODE_ID: '7',
     KAFKA_CFG_LOG_DIRS: directory,
@@ -110,7 +110,7 @@ test("the shell's settings of some other Kafka reach no node, and that is said",
   expect(await response.json()).toMatchObject({ nodeId: 1 })
 })
 
-test('a cluster that exists keeps its shape, and says so', async () => {
+test('an existing cluster keeps its size and ports, with a warning', async () => {
   await up()
   const { stderr } = await cluster('up', '-d', '-n', '2', '-p', String(port + 10))
   expect(stderr).toMatch(

@@ -26,7 +26,7 @@ function trimaran(
 const rate = String.raw`[\d.]+ records/sec \([\d.]+ MB/sec\)`
 const latencies = String.raw`[\d.]+ ms avg latency, [\d.]+ ms max latency, [\d.]+ ms 50th, [\d.]+ ms 95th, [\d.]+ ms 99th, [\d.]+ ms 99\.9th\.`
 
-test('perf produce prints a line each second and a closing line, in the words of Kafka', async () => {
+test("perf produce prints a line per second and a summary, in Kafka's format", async () => {
   const args = ['perf', 'produce', 'loaded', '--throughput', '500', '--num-records', '1200']
   const { code, stdout, stderr } = await trimaran([...args, '--record-size', '100'])
   expect([code, stderr]).toEqual([0, ''])
@@ -63,7 +63,7 @@ test('perf e2e reports both latencies', async () => {
   expect(json.acknowledged.p99Ms).toBeGreaterThan(0)
 })
 
-test('--json prints one document, and Ctrl-C ends a load with what it has measured', async () => {
+test('--json prints one document, and Ctrl-C stops a load with partial results', async () => {
   const args = ['perf', 'produce', 'loaded', '--duration', '60', '--json']
   const { code, stdout } = await trimaran([...args, '--throughput', '100'], { interruptMs: 3000 })
   expect(code).toBe(0)
@@ -142,7 +142,7 @@ test('--profile leaves CPU profiles of the nodes of a local cluster', async () =
     const ours = /packages\/(server|broker|log|protocol|common)\/src\/(?!profile)/
     expect(urls.some((url: string) => ours.test(url))).toBe(true)
     const elsewhere = await trimaran([...load, ...local])
-    expect(elsewhere.stderr).toContain('the one there is not at')
+    expect(elsewhere.stderr).toContain('contains a cluster that is not at')
   } finally {
     await trimaran(['cluster', 'down', '--wipe', ...local])
   }

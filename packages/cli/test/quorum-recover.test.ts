@@ -25,16 +25,16 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true })
 })
 
-test('a quorum that works is left alone, and one without a majority goes on from its survivor', async () => {
+test('a working quorum is left alone, and one without a majority is recovered from a surviving node', async () => {
   await local('cluster', 'up', '-d', '-p', String(port))
   await produce('a\nb\n')
   expect(await local('quorum', 'recover')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('is in a quorum that has a leader'),
+    stderr: expect.stringContaining('is in a working quorum led by'),
   })
   expect(await trimaran('quorum', 'recover', dataOf(1), '--force')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('Node 1 runs. Stop it first'),
+    stderr: expect.stringContaining('Node 1 is running. Stop it first'),
   })
   for (const id of [1, 3]) {
     await local('cluster', 'kill', String(id))
@@ -48,7 +48,7 @@ test('a quorum that works is left alone, and one without a majority goes on from
   expect(await consume()).toBe('a\nb\nc\n')
 }, 120_000)
 
-test('a survivor that runs, as in a pod, founds the quorum anew without a restart', async () => {
+test('a running node, as in a pod, recovers the quorum without a restart', async () => {
   await local('cluster', 'up', '-d', '-p', String(port))
   await produce('a\nb\n')
   const status = async () => JSON.parse((await local('cluster', 'status', '--json')).stdout)
@@ -72,7 +72,7 @@ test('a survivor that runs, as in a pod, founds the quorum anew without a restar
   expect(await consume()).toBe('a\nb\n')
 }, 120_000)
 
-test('a single node whose metadata log is destroyed goes on with the topics of its folders', async () => {
+test('a single node with a destroyed metadata log rebuilds its topics from their directories', async () => {
   await local('cluster', 'up', '-d', '-n', '1', '-p', String(port))
   await produce('a\nb\n')
   expect(await consume('--group', 'g')).toBe('a\nb\n')

@@ -31,7 +31,7 @@ const replicasOf = async (topic: string): Promise<unknown> =>
     ({ replicas, leader }) => ({ replicas, leader }),
   )
 
-test('a partition moves with its records, and the command waits until it is there', async () => {
+test('a partition is reassigned with its records, and the command waits for completion', async () => {
   await trimaran('topics', 'create', 'orders', '--replica-assignment', '1:2:3')
   await trimaran('produce', 'orders')
   const moved = await trimaran('reassign', 'orders', '--partition', '0', '--replicas', '4,2')
@@ -46,17 +46,17 @@ test('a partition moves with its records, and the command waits until it is ther
   expect((await trimaran('reassign', '--list')).stdout).toBe('Nothing is being reassigned.\n')
 })
 
-test('a throttled move waits for its rate, and ends with a higher one, which removes the throttle', async () => {
+test('a throttled reassignment respects its rate, completes with a higher one, and removes the throttle', async () => {
   await trimaran('topics', 'create', 'slow', '--replica-assignment', '1')
   for (const _batch of [1, 2]) await trimaran('produce', 'slow')
   const move = ['reassign', 'slow', '--partition', '0', '--replicas', '2']
   await trimaran(...move, '--throttle', '1', '--no-wait')
   expect(await trimaran(...move, '--verify')).toMatchObject({
     code: 4,
-    stderr: expect.stringContaining('The throttle stays'),
+    stderr: expect.stringContaining('The throttle remains'),
   })
   const moved = await trimaran(...move, '--throttle', '1000000')
-  expect(moved).toMatchObject({ code: 0, stderr: 'The throttle is removed.\n' })
+  expect(moved).toMatchObject({ code: 0, stderr: 'The throttle was removed.\n' })
   expect((await trimaran('configs', 'describe', 'topic', 'slow')).stdout).not.toContain('throttled')
   await trimaran('topics', 'delete', 'slow')
 })
@@ -92,11 +92,13 @@ test('a plan is generated, executed and verified; one that waits for a dead brok
   waiting.child.kill('SIGINT')
   expect(await waiting.ended).toMatchObject({
     code: 130,
-    stderr: expect.stringContaining('The partitions go on moving'),
+    stderr: expect.stringContaining('The reassignments continue'),
   })
   const begun = await trimaran('reassign', ...one, '--no-wait')
   expect(begun).toMatchObject({ code: 0 })
-  expect(begun.stdout).toContain('wide-0 moves to 1,3: see --verify, --cancel.')
+  expect(begun.stdout).toContain(
+    'wide-0 is moving to 1,3. Use --verify to check progress, or --cancel.',
+  )
   expect(await json('reassign', '--list')).toEqual([
     { topic: 'wide', partition: 0, replicas: [1, 3, 2], adding: [3], removing: [2] },
   ])
@@ -114,7 +116,7 @@ test('a plan is generated, executed and verified; one that waits for a dead brok
   await cluster.restart(3)
 })
 
-test('an impossible reassignment is refused with the reason and advice', async () => {
+test('an impossible reassignment is rejected with the reason and advice', async () => {
   await trimaran('topics', 'create', 'strict', '--replica-assignment', '1:2')
   const move = (replicas: string, ...more: readonly string[]): Promise<Outcome> =>
     trimaran('reassign', 'strict', '--partition', '0', '--replicas', replicas, ...more)
@@ -159,13 +161,13 @@ test.each([
     '{"partitions":[{"topic":"a","partition":0,"replicas":[1]},{"topic":"a","partition":0,"replicas":[2]}]}',
     'a-0 is there twice',
   ],
-])('an invalid plan file is refused: %s', (text, why) => {
+])('an invalid plan file is rejected: %s', (text, why) => {
   const file = join(directory, 'bad.json')
   writeFileSync(file, text)
   expect(() => readPlan(file)).toThrow(why)
 })
 
-test('a plan without topics and brokers is for all of them', async () => {
+test('a plan covers all topics and brokers by default', async () => {
   const { partitions } = JSON.parse((await trimaran('reassign', '--generate')).stdout) as {
     readonly partitions: readonly { readonly topic: string; readonly replicas: number[] }[]
   }
@@ -174,7 +176,7 @@ test('a plan without topics and brokers is for all of them', async () => {
   expect(new Set(partitions.flatMap(({ replicas }) => replicas))).toEqual(new Set([1, 2, 3, 4]))
 })
 
-test('a proposal spreads leaders and followers evenly, over racks as far as that goes', () => {
+test('a proposal spreads leaders and followers evenly, across racks where possible', () => {
   const brokers = [1, 2, 3, 4].map(nodeId => ({
     nodeId,
     host: '',

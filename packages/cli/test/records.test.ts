@@ -1,4 +1,7 @@
-/** Keys, headers, bytes and starts of `produce` and `consume`, and the verb that empties a topic. */
+/**
+ * Tests keys, headers, encodings and start offsets of `produce` and `consume`, and
+ * `topics truncate`.
+ */
 import { TransactionalProducer } from '@trimaran/client'
 import { describe, expect, test } from 'vitest'
 import { formatter } from '../src/records/formats.ts'
@@ -86,8 +89,8 @@ describe('keys, headers and bytes', () => {
     ['--value-encoding hex', '00\n0g\n', 'Line 2: "0g" is not hex'],
     ['--value-encoding hex', '00\n123\n', 'Line 2: "123" is not hex'],
     ['--value-encoding base64', 'AA==\nAA==AA==\n', 'Line 2: "AA==AA==" is not base64'],
-    ['-f json', '{"value":"a"}\n{"key":"a"}\n', 'Line 2: It has no "value"'],
-    ['-f json', '{"value":"a"}\n{"vaule":"a"}\n', 'Line 2: There is no field "vaule"'],
+    ['-f json', '{"value":"a"}\n{"key":"a"}\n', 'Line 2: "value" is missing'],
+    ['-f json', '{"value":"a"}\n{"vaule":"a"}\n', 'Line 2: Unknown field "vaule"'],
     ['-f json', '{"value":"a"}\n{"value":1}\n', 'Line 2: "value" must be a string'],
     ['-f json', '{"value":"a"}\nhello\n', 'Line 2: "hello" is no JSON'],
     [
@@ -109,7 +112,7 @@ describe('keys, headers and bytes', () => {
       expect((await run(`produce ordres ${flags}`, 'a\n')).code).toBe(2)
     expect(await run('produce ordres', 'a\n')).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('There was no topic "ordres", so the cluster has created it'),
+      stderr: expect.stringContaining('Topic "ordres" did not exist and was auto-created'),
     })
   })
 })
@@ -139,7 +142,7 @@ describe('where consume starts', async () => {
     expect(await ok(`consume ${topic} ${flags} -f %v`)).toBe(values)
   })
 
-  test('--tail counts records and not offsets, and --follow goes on', async () => {
+  test('--tail counts records rather than offsets, and --follow continues', async () => {
     const name = await newTopic()
     const producer = await TransactionalProducer.open(client, { transactionalId: name })
     for (const value of ['a', 'b', 'aborted']) {
@@ -158,13 +161,13 @@ describe('where consume starts', async () => {
   })
 
   test.each([
-    ['--offset 1', '--offset needs --partition'],
+    ['--offset 1', '--offset requires --partition'],
     ['--offset last', 'not "last"'],
-    ['--since 15', 'a duration as in 90s'],
+    ['--since 15', 'a duration such as 90s'],
     ['--since 2026-02-31', 'not "2026-02-31"'],
-    ['--tail 1 --from-beginning', 'give one'],
+    ['--tail 1 --from-beginning', 'Specify only one of'],
     ['--tail 1 -g billing', 'trimaran groups reset'],
-  ])('%s is refused', async (flags, text) => {
+  ])('%s is rejected', async (flags, text) => {
     const outcome = await run(`consume ${topic} ${flags}`)
     expect(outcome).toMatchObject({ code: 2, stderr: expect.stringContaining(text) })
   })

@@ -14,7 +14,7 @@ async function told(cluster, nodeId, fits) {
   return replicated(cluster, nodeId).find(fits)
 }
 
-test('both survivors of a killed controller tell one story, which begins with its loss', async () => {
+test('both survivors of a killed controller report the same events, starting with its failure', async () => {
   const cluster = await start({ nodes: 3 })
   await cluster.createTopic({ name: 'orders', partitions: 9 })
   const former = cluster.node(1).raft.status.leaderId
@@ -34,7 +34,7 @@ test('both survivors of a killed controller tell one story, which begins with it
   expect(effectsOf(lost)[0].facts).toMatchObject({ former, reason: 'linkBroken', votes: survivors })
 })
 
-test('a change names its client on every node, whichever node was asked', async () => {
+test('every node attributes a change to its client, whichever node received the request', async () => {
   const cluster = await start({ nodes: 3 })
   await cluster.createTopic({ name: 'orders' })
   const client = new ClusterClient({
@@ -53,7 +53,7 @@ test('a change names its client on every node, whichever node was asked', async 
   }
 })
 
-test('a controller that stops says why it has resigned, and its successor names the shutdown', async () => {
+test('a stopping controller records why it resigned, and its successor cites the shutdown', async () => {
   const cluster = await start({ nodes: 3 })
   const former = cluster.node(1).raft.status.leaderId
   const { journal } = cluster.node(former)

@@ -106,11 +106,11 @@ test.each([
     'start.time',
   ],
   [`kafka-e2e-latency ${brokers} latency 2 all 9 ${admin}`, 'Avg latency'],
-])('%# gets in', async (line, text) => {
+])('%# authenticates', async (line, text) => {
   expect(await run(line)).toEqual(shows(text))
 })
 
-test('a script takes its login from the JAAS file of KAFKA_OPTS, and a trust store from beside its properties', async () => {
+test("a script reads credentials from the JAAS file in KAFKA_OPTS, and a truststore from its properties' directory", async () => {
   const module = `org.apache.kafka.common.security.scram.ScramLoginModule required username=admin password='${password}';`
   vi.stubEnv(
     'KAFKA_OPTS',
@@ -128,7 +128,7 @@ test('a script takes its login from the JAAS file of KAFKA_OPTS, and a trust sto
   ).toEqual({ code: 0, stdout: 'first\n', stderr: 'Processed a total of 1 messages\n' })
 })
 
-test('completion logs in, and so does the mirror maker on both sides', async () => {
+test('completion authenticates, and so does MirrorMaker on both sides', async () => {
   expect(await clusterNames('topic', { bootstrapServer: brokers, commandConfig: admin })).toContain(
     'orders',
   )
@@ -137,7 +137,7 @@ test('completion logs in, and so does the mirror maker on both sides', async () 
   expect((await run(line)).stderr).toContain('same cluster')
 })
 
-test('a delegation token logs in', async () => {
+test('a delegation token authenticates', async () => {
   const security = await clientSecurityOf(cluster.credentials('admin').librdkafka)
   const { tokenId, hmac } = await withClient({ bootstrapServer: brokers, security }, client =>
     client.request(apis.createDelegationToken, {
@@ -161,7 +161,7 @@ describe.each(['topics list @b', 'kafka-console-producer @b --topic orders'])('%
     [`security.protocol=SSL -X ssl.ca.location=${ca}`, 'wants a login'],
     [`${typed.slice(3)}x`, 'Check the password of "admin"'],
     [`${typed.slice(3)} -X sasl.mechanism=PLAIN`, 'does not take PLAIN'],
-  ])('ends at once with one line (%#)', async (properties, text) => {
+  ])('fails immediately with one line (%#)', async (properties, text) => {
     const { code, stderr } = await run(
       `${line} ${`-X ${properties}`.replaceAll('-X', '--command-property')}`,
     )
@@ -201,10 +201,10 @@ test('properties without effect are named, but not a line that may be part of a 
   const file = saved('odd', 'linger.ms=1\nsasl.mechanism=PLAIN\nMIIEvmarked\n')
   const { stderr } = await run(`topics list @b --command-config ${file}`)
   expect(stderr).toContain('not linger.ms, (no key).')
-  expect(stderr).toContain('Without effect while security.protocol is PLAINTEXT: sasl.mechanism.')
+  expect(stderr).toContain('Ignored because security.protocol is PLAINTEXT: sasl.mechanism.')
 })
 
-test('a context keeps a login for its own brokers, and shows it to nobody', async () => {
+test('a context uses its credentials only for its own brokers, and never prints them', async () => {
   expect((await run(`contexts create a @b ${trusting}`)).stderr).toContain(
     'needs a name and a password',
   )
@@ -231,12 +231,12 @@ const loadOf = async (user: string) => ({
   recordSizeBytes: 1000,
 })
 
-test('a load outlasts its sessions on the connections that it has', async () => {
+test('a load reauthenticates on its existing connections when sessions expire', async () => {
   const report = await runEndToEnd({ ...(await loadOf('admin')), throughput: 50, numRecords: 125 })
   expect([report.records, report.errors]).toEqual([125, {}])
 })
 
-test('a load that is throttled pauses and goes on', async () => {
+test('a throttled load pauses and resumes', async () => {
   const report = await runProduce({ ...(await loadOf('slow')), numRecords: 1500, maxInFlight: 1 })
   expect([report.records, report.errors]).toEqual([1500, {}])
   expect(report.throttledMs).toBeGreaterThan(0)

@@ -28,14 +28,14 @@ describe('acls', () => {
     }
   })
 
-  test('check says that an address may change the answer', async () => {
+  test('check warns that the client address may change the result', async () => {
     await run('acls allow bob read --topic inner --host 10.0.0.1')
     const without = await run('acls check bob read --topic inner')
     expect([without.code, without.stderr]).toEqual([1, expect.stringContaining('--host')])
     expect((await run('acls check bob read --topic inner --host 10.0.0.1')).code).toBe(0)
   })
 
-  test('list shows what applies to a name, and delete takes only what has that name', async () => {
+  test('list shows all ACLs that apply to a name, and delete removes only exact matches', async () => {
     await run('acls allow cat read --topic pay* --topic payments')
     const names = async () =>
       (await json('acls list --topic payments')).map(acl => acl.resourceName)
@@ -60,21 +60,21 @@ test.each([
   ['acls allow ann read,write --group g', 'None of these resources has the operation write'],
   ['acls allow ann eat --topic t', '"eat" is no operation'],
   ['acls allow ann read', 'Name a resource'],
-  ['acls deny ann read --topic t --host 10.0.0.0/8', 'one IP address'],
-  ['acls delete', 'Say which ACLs'],
+  ['acls deny ann read --topic t --host 10.0.0.0/8', 'a single IP address'],
+  ['acls delete', 'Specify the ACLs to delete'],
   ['users set ann --iterations 10', '4096 to 16384'],
   ['users set ann --password-file -', 'The password is empty'],
-  ['quotas set producer_byte_rate=1', 'Say whose'],
-  ['quotas set --user ann producer_byte_rate=fast', 'takes a number'],
-])('%s is refused', async (line, words) => {
+  ['quotas set producer_byte_rate=1', 'Specify the quota entity'],
+  ['quotas set --user ann producer_byte_rate=fast', 'must be a number'],
+])('%s is rejected', async (line, words) => {
   expect(await run(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(words) })
 })
 
-test('a user gets a random password once, and keeps it unless that is asked for', async () => {
+test('a user gets a random password once, and keeps it without --replace', async () => {
   expect((await run('users create shop')).stdout).toMatch(/^[\da-f]{32}\n$/)
   expect(await run('users create shop')).toMatchObject({ code: 1, stdout: '' })
   const changed = await run('users set shop --password-file - --mechanism SCRAM-SHA-512', 'new\r\n')
-  expect(changed.stderr).toContain('SCRAM-SHA-256 stays as it was')
+  expect(changed.stderr).toContain('SCRAM-SHA-256 is unchanged')
   expect((await json('users list')).map(user => user.credentials.length)).toEqual([2])
   await run('users delete shop')
   expect(await json('users list')).toEqual([])
@@ -96,7 +96,7 @@ test('quotas are set, listed and deleted', async () => {
   expect((await run('quotas delete --user ann')).code).toBe(1)
 })
 
-test('kafka-acls gives a role its operations, and removes nothing unasked', async () => {
+test('kafka-acls grants a role its operations, and removes nothing without confirmation', async () => {
   const acls = (line: string) => script('kafka-acls', `${line} --topic role`)
   await acls('--add --allow-principal User:dan --producer --transactional-id till')
   const ofDan = async () =>

@@ -1,4 +1,4 @@
-/** `trimaran strays` on folders that are written here, against a cluster in this process. */
+/** Tests `trimaran strays` with synthetic stray folders and an in-process cluster. */
 import {
   existsSync,
   mkdirSync,
@@ -50,7 +50,10 @@ const dataDirectory = (): string => mkdtempSync(join(scratch, 'data-'))
 
 let stamp = 0
 
-/** Writes a folder with one segment. Without a reason it has no note, as those of earlier releases. */
+/**
+ * Writes a stray folder with one segment. Without a reason it has no `stray.json`, as in earlier
+ * releases.
+ */
 function setAside(directory: string, name: string, batches: Uint8Array[], note = {}): string {
   const { firstOffset = 0, reason } = note
   let endOffset = firstOffset
@@ -72,7 +75,9 @@ function setAside(directory: string, name: string, batches: Uint8Array[], note =
   return path
 }
 
-/** Returns how folders of its partition 0 begin. */
+/**
+ * Creates a topic with records, and returns the name prefix of the stray folders of partition 0.
+ */
 async function topicWith(name: string, texts: string, configs = {}): Promise<string> {
   await createTopics(client, [{ name, partitions: 1, configs: Object.entries(configs) }])
   const producer = new Producer(client, { topic: name, acks: -1 })
@@ -95,7 +100,7 @@ const contentOf = async (topic: string, partition = 0): Promise<string> =>
 const restore = (...args: string[]) =>
   trimaran('strays', 'restore', ...args, '-b', cluster.bootstrapServers)
 
-test('cut tails of two nodes come back once, after what the partition has got since', async () => {
+test('truncated tails from two nodes are restored once, after newer records', async () => {
   // The producer has sent d=4 again. The record a=1 is twice in the tail, and once before it.
   const name = await topicWith('moved-on', 'a=1 b=2 x=9 d=4')
   const [one, two] = [dataDirectory(), dataDirectory()]
@@ -136,10 +141,10 @@ test('restore reports the tails that it skips, which may hold acknowledged recor
   expect((await restore(data)).stderr).toBe('')
 })
 
-test('aborted transactions are left out, and open ones keep their folder until they are asked for', async () => {
+test('aborted transactions are skipped, and open ones keep their folder until explicitly restored', async () => {
   const name = await topicWith('txn', 'a=1')
   const data = dataDirectory()
-  // The follower has cut twice, and the markers are in the folder of the first cut.
+  // The follower truncated twice, and the markers are in the folder of the first truncation.
   setAside(data, name, [marker(1, true), marker(2, false), batch('open=1', 2)], {
     reason: 'tail',
     firstOffset: 3,
@@ -162,7 +167,7 @@ test('in a compacted topic no old value overwrites a newer one', async () => {
   expect(await contentOf('table')).toBe('a=0 b=0 gone=0 b=new c=2 gone= a=2 d=')
 })
 
-test('a topic that the metadata do not know is created, and internal ones are left alone', async () => {
+test('an unknown topic is created, and internal topics are skipped', async () => {
   const data = dataDirectory()
   setAside(data, `lost-1.${otherId}`, [batch('a=1 b=2')], { reason: 'unknownTopic' })
   setAside(data, `__consumer_offsets-3.${otherId}`, [batch('a=1')], { reason: 'unknownTopic' })
@@ -173,7 +178,7 @@ test('a topic that the metadata do not know is created, and internal ones are le
   expect(await targetOf(client, 'lost')).toMatchObject({ retentionMs: -1 })
 })
 
-test('a damaged copy without a note or a topic id gives what is whole, but not what was deleted', async () => {
+test('a corrupt folder without stray.json or a topic id restores intact batches, but not deleted records', async () => {
   await topicWith('rotten', 'a=1 b=2')
   const partitions = [{ partitionIndex: 0, offset: 1 }]
   await client.request(apis.deleteRecords, {
@@ -189,9 +194,9 @@ test('a damaged copy without a note or a topic id gives what is whole, but not w
   const segment = join(folder, `${'0'.repeat(20)}.log`)
   const bytes = readFileSync(segment)
   writeFileSync(segment, bytes.fill(7, (bytes.length / 4) * 3 - 4, (bytes.length / 4) * 3))
-  expect((await restore(data)).stdout).toContain('No folder is known as a loss')
+  expect((await restore(data)).stdout).toContain('No folder is marked as data loss')
   expect((await restore(data, '--all')).stdout).toMatch(
-    /1 record below the log start[^]*1 damaged place/,
+    /1 record below the log start[^]*1 corrupt range/,
   )
   expect(await contentOf('rotten')).toBe('b=2 d=4')
   expect(existsSync(join(folder, 'stray.json')), 'it is marked as restored').toBe(false)
@@ -219,10 +224,10 @@ test('the folders of another cluster are not written to the default one', async 
   mkdirSync(join(local, 'node-1'))
   symlinkSync(data, join(local, 'node-1/data'))
   const { code, stderr } = await trimaran('strays', 'restore', '--dir', local)
-  expect([code, stderr]).toEqual([2, expect.stringContaining('is of cluster another')])
+  expect([code, stderr]).toEqual([2, expect.stringContaining('belongs to cluster another')])
 })
 
-test('delete takes only what is named', async () => {
+test('delete removes only the specified folders', async () => {
   const data = dataDirectory()
   const [one, two] = ['one', 'two'].map(topic =>
     setAside(data, `${topic}-0.${otherId}`, [batch('a=1')], { reason: 'cut' }),

@@ -35,7 +35,7 @@ describe('consumers', { timeout }, () => {
   const consoleConsumer =
     'script kafka-console-consumer --topic orders --max-messages 1 --isolation-level'
 
-  test('read_committed leaves out aborted records, and stops before open ones', async () => {
+  test('read_committed skips aborted records, and stops before open transactions', async () => {
     await (await begin(client, 'aborted', 'orders')).abort()
     await (await begin(client, 'committed', 'orders')).commit()
     await settled()
@@ -46,7 +46,7 @@ describe('consumers', { timeout }, () => {
     expect((await run(`${consoleConsumer} read_comitted`)).stderr).toContain('not "read_comitted"')
   })
 
-  test('a consumer that begins at the end gets the transaction that is open there', async () => {
+  test('a consumer that starts at the end receives the transaction that is open there', async () => {
     const producer = await begin(client, 'open', 'orders')
     const fetching = cluster.failNext({ api: 'fetch', delayMs: 1 })
     const reading = ok(`${consoleConsumer} read_committed --partition 0 --timeout-ms 5000`)
@@ -95,7 +95,7 @@ describe('trimaran transactions', { timeout }, () => {
     expect(await committed()).toBe('done\nagain\n')
   })
 
-  test('abort by partition ends a hanging transaction, and refuses a live one', async () => {
+  test('abort by partition aborts a hanging transaction, and rejects an active one', async () => {
     await hang(client, 'orders')
     const producer = await begin(client, 'shop', 'orders')
     expect(await json('transactions list --hanging')).toMatchObject([
@@ -107,7 +107,9 @@ describe('trimaran transactions', { timeout }, () => {
     expect(listed).toContain(abort)
     expect(await run(`${abort} --start-offset 1`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('To abort all of it: trimaran transactions abort shop'),
+      stderr: expect.stringContaining(
+        'To abort the whole transaction: trimaran transactions abort shop',
+      ),
     })
     expect(await ok(abort)).toBe(
       'Aborted the transaction of producer 4711 at offset 0 of orders-0.\n',
@@ -116,7 +118,7 @@ describe('trimaran transactions', { timeout }, () => {
     expect(await committed()).toBe('shop\n')
   })
 
-  test('a transaction that ends during the search is not taken for a hanging one', async () => {
+  test('a transaction that completes during the search is not reported as hanging', async () => {
     const producer = await begin(client, 'shop', 'orders')
     const times = 1_000_000
     const loading = cluster.failNext({
@@ -132,7 +134,7 @@ describe('trimaran transactions', { timeout }, () => {
     expect(await search).toEqual([])
   })
 
-  test('no transaction is taken for a hanging one while its coordinator is down', async () => {
+  test('no transaction is reported as hanging while its coordinator is down', async () => {
     const config = {
       'transaction.state.log.replication.factor': 1,
       'transaction.state.log.min.isr': 1,
@@ -147,17 +149,17 @@ describe('trimaran transactions', { timeout }, () => {
       code: 4,
     })
     await expect(openTransactions(hasty, { topic: 'orders' })).rejects.toThrow(
-      'coordinator is missing',
+      'coordinator is unavailable',
     )
   })
 
   test.each([
-    ['abort', 2, 'either a transactional id, or --topic and --partition'],
+    ['abort', 2, 'either a transactional id, or the --topic and --partition'],
     ['abort shop --topic orders -p 0', 2, 'either a transactional id'],
     ['abort nobody', 1, 'There is no transactional id "nobody"'],
     ['abort --topic orders -p 2', 1, 'orders has partitions 0 to 1, not 2'],
     ['abort --topic orders -p 1', 1, 'orders-1 has no open transaction'],
-  ])('%s ends with %i: %s', async (line, code, text) => {
+  ])('%s exits with %i: %s', async (line, code, text) => {
     expect(await run(`transactions ${line}`)).toMatchObject({
       code,
       stderr: expect.stringContaining(text),

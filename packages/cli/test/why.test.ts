@@ -17,7 +17,7 @@ async function up(options = {}) {
   return { cluster, why }
 }
 
-test('it tells of a topic, a partition, a node or one event, and --check says whether all is well', async () => {
+test('it explains a topic, a partition, a node or one event, and --check reports health', async () => {
   const { cluster, why } = await up()
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   await cluster.createTopic({ name: 'orders-1' })
@@ -46,7 +46,7 @@ test('it tells of a topic, a partition, a node or one event, and --check says wh
   await cluster.restart(victim)
   await expect.poll(async () => (await why('--check')).code, patience).toBe(0)
   expect((await why('--since', '2099-01-01')).stdout).toContain(
-    'The journal has no event in that time.',
+    'The journal has no event in that period.',
   )
 })
 
@@ -70,7 +70,7 @@ test('escape sequences in the names of groups and clients stay text, also in JSO
   expect(steps.map(({ event }) => event.about.group)).toContain(evil)
 })
 
-test('a user without rights gets no event and no name', async () => {
+test('a user without permissions sees no events or names', async () => {
   const users = { nobody: { acls: [] } }
   const { cluster, why } = await up({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT', users } })
   await cluster.createTopic({ name: 'payroll' })
@@ -98,7 +98,7 @@ test('--watch prints what happens, until it is stopped', async () => {
   expect((await watching).stdout.match(/All is well/g)).toHaveLength(1)
 })
 
-test('the files of one node tell the story, and name the journals that they lack', async () => {
+test("one node's files explain an incident, and list the missing journals", async () => {
   const own = join(directory, 'dead')
   const { cluster } = await up({ directory: own, inMemory: false })
   await cluster.stop()
@@ -108,7 +108,7 @@ test('the files of one node tell the story, and name the journals that they lack
   expect(code).toBe(4)
 })
 
-test('a wrong question gets a sentence and its exit code', async () => {
+test('an invalid query gets an error message and exit code', async () => {
   const { cluster, why } = await up({ nodes: 1 })
   await cluster.createTopic({ name: 'orders' })
   mkdirSync(join(directory, 'empty'))

@@ -26,7 +26,7 @@ test('a bootstrap list names hosts and ports, IPv6 in brackets', () => {
   expect(() => parseBootstrap('localhost')).toThrow('it is written host:port')
 })
 
-test('columns of numbers are aligned to the right, and colours take no room', () => {
+test('numeric columns are right-aligned, and colour codes have no width', () => {
   const drawn = table(
     ['TOPIC', 'HW'],
     [

@@ -1,4 +1,4 @@
-/** The hooks of the Helm chart, with a namespace in memory and a real cluster. */
+/** Tests the Helm hooks with an in-memory namespace and a real cluster. */
 import { X509Certificate } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -59,7 +59,7 @@ async function installed(plan = usual, readiness = [true, true, true], secrets =
 }
 
 describe('before an upgrade', () => {
-  test('no secret is drawn anew, and a new name is certified by the same authority', async () => {
+  test('secrets are not regenerated, and a new hostname is certified by the same CA', async () => {
     const namespace = await installed()
     const { 'k-tls': tls, ...others } = structuredClone(namespace.objects.secrets)
     await prepare(namespace, usual)
@@ -73,26 +73,28 @@ describe('before an upgrade', () => {
 
   test.each([
     [{ voters: 5, replicas: 5 }, 'set voters=3'],
-    [{ controllers: 3 }, 'controllers.replicas is fixed'],
+    [{ controllers: 3 }, 'controllers.replicas cannot change'],
     [{ clusterId: 'second' }, 'set clusterId=first'],
-    [{ volumeBytes: 2 ** 29 }, 'the 1024Mi that the volumes have'],
-    [{ protocol: 'SSL' }, 'The nodes speak SASL_SSL'],
-  ])('%j is refused while the claims exist', async (change, words) => {
+    [{ volumeBytes: 2 ** 29 }, 'the current volume size of 1024Mi'],
+    [{ protocol: 'SSL' }, 'The nodes use SASL_SSL'],
+  ])('%j is rejected while the PVCs exist', async (change, words) => {
     const namespace = await installed()
     await expect(prepare(namespace, { ...usual, ...change })).rejects.toThrow(words)
     namespace.objects.persistentvolumeclaims = [{ name: 'data-k-other-0' }]
     await prepare(namespace, { ...usual, ...change })
   })
 
-  test('an installation over kept claims needs all their brokers, and their password', async () => {
+  test('an installation over existing PVCs requires all their brokers and their password', async () => {
     const namespace = await installed({ ...usual, replicas: 5 }, [])
     await expect(prepare(namespace, usual)).rejects.toThrow('Install with replicas=5')
     namespace.objects.secrets = {}
-    await expect(prepare(namespace, { ...usual, replicas: 5 })).rejects.toThrow('secrets are gone')
+    await expect(prepare(namespace, { ...usual, replicas: 5 })).rejects.toThrow(
+      'secrets are missing',
+    )
     expect(namespace.objects.secrets).toEqual({})
   })
 
-  test('a restart is refused if it would stop a ready pod while another is down', async () => {
+  test('a restart is rejected if it would stop a ready pod while another is down', async () => {
     const restart = { ...usual, podsChecksum: 'b' }
     const namespace = await installed(usual, [false, true, true])
     await prepare(namespace, usual, 0)
@@ -104,7 +106,7 @@ describe('before an upgrade', () => {
   test.each([
     [{ passwordSecret: { name: 'none' } }, 'users.shop.passwordSecret: there is no secret none'],
     [{ acls: [{ allow: 'write', group: 'g' }] }, 'users.shop.acls: A group has the operations'],
-  ])('a user with %j is refused', async (shop, words) => {
+  ])('a user with %j is rejected', async (shop, words) => {
     await expect(prepare(emptyNamespace(), { ...usual, users: { shop } })).rejects.toThrow(words)
   })
 })
@@ -162,7 +164,7 @@ describe('after an upgrade', async () => {
   }
   const said = async line => (await as('admin', line)).stdout
 
-  test('what has left the values is taken out, and what was made by hand stays', async () => {
+  test('deletes resources removed from the Helm values, and keeps manually created ones', async () => {
     const shop = { acls: [{ allow: ['read', 'write'], topic: 'orders*' }] }
     await upgrade({
       users: { shop: { ...shop, quotas: { producer_byte_rate: 1234 } }, guest: shop },
@@ -184,14 +186,14 @@ describe('after an upgrade', async () => {
     ])
     expect(await said('acls list')).not.toContain('guest')
     expect((await said('users list')).match(/^[a-z]+/gm)).toEqual(['admin', 'alice', 'shop'])
-    expect(await said('quotas list')).toBe('There is no such quota.\n')
+    expect(await said('quotas list')).toBe('No matching quotas.\n')
     const settings = await said('configs describe topic orders')
     expect([/604800001/.test(settings), /7654321/.test(settings)]).toEqual([false, true])
     expect(await said('topics describe orders')).toContain('3 partitions')
     expect(await said('topics list')).toBe('old\norders\n')
   })
 
-  test('a topic that cannot be as the values say is named, and the others are made', async () => {
+  test('a topic that cannot be reconciled is reported, and the others are created', async () => {
     await said('topics create wide --partitions 2')
     const topics = { wide: { partitions: 1 }, odd: { config: { colour: 'red' } }, fine: {} }
     await expect(upgrade({ topics })).rejects.toThrow(/topics\.wide: it has 2 .*\ntopics\.odd: /)
@@ -209,11 +211,11 @@ describe('after an upgrade', async () => {
     }
   })
 
-  test('the login of the variable goes to no broker that -b names', async () => {
+  test('credentials from the environment are not sent to brokers given with -b', async () => {
     expect((await as('admin', `topics list -b ${bootstrapServer}`)).code).toBe(1)
   })
 
-  test('helm test names a broker that does not serve', async () => {
-    expect((await as('admin', 'container chart test 2')).stderr).toContain('do not serve: 0.')
+  test('helm test reports an unavailable broker', async () => {
+    expect((await as('admin', 'container chart test 2')).stderr).toContain('are not available: 0.')
   })
 })

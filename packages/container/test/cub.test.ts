@@ -24,7 +24,7 @@ test.each([
   '-bkafka:29092 2 5',
   '-c client.properties 2 5',
   '-s SASL_SSL -c client.properties 2 5',
-])('cub kafka-ready %s asks that broker', line => {
+])('cub kafka-ready %s queries that broker', line => {
   expect(cub(`kafka-ready ${line}`).status).toBe(0)
   expect(readFileSync(join(scratch, 'asked'), 'utf8')).toBe('kafka:29092\n')
 })

@@ -54,7 +54,7 @@ describe('the data directory', () => {
     expect(place(['/bitnami/kafka', '/var/lib/trimaran'], own)).toBe(own)
   })
 
-  test('is found by the list of mounts that Linux has', () => {
+  test("is detected from Linux's mount list", () => {
     const list = file(
       'mountinfo',
       '22 1 0:20 / / rw - overlay overlay rw\n23 22 8:1 /a /my\\040data rw shared:1 - ext4 /dev/sda1 rw\n',
@@ -63,8 +63,8 @@ describe('the data directory', () => {
   })
 })
 
-describe('a mounted file of settings', () => {
-  test('is found where each image has it, and the sample beside the scripts is ignored', () => {
+describe('a mounted config file', () => {
+  test("is found at each image's path, and the sample next to the scripts is ignored", () => {
     const root = join(scratch, 'root')
     expect(mountedSettings(root)).toBe(null)
     file('root/opt/kafka/config/server.properties', sampleFiles['server.properties'] ?? '')
@@ -73,7 +73,7 @@ describe('a mounted file of settings', () => {
     expect(mountedSettings(root)).toEqual({ file: bitnami, isAbove: true })
   })
 
-  test('that is a directory was not there to be mounted', () => {
+  test('that is a directory is reported as a missing mount source', () => {
     const root = join(scratch, 'mistyped')
     mkdirSync(join(root, 'mnt/shared/config/server.properties'), { recursive: true })
     expect(() => mountedSettings(root)).toThrow(/is a directory.*`volumes:`/)
@@ -81,7 +81,7 @@ describe('a mounted file of settings', () => {
 })
 
 describe('variables', () => {
-  test('may be what a command prints', () => {
+  test('may come from the output of a command', () => {
     const filled = fillIn({
       PATH: process.env['PATH'],
       HOSTNAME_COMMAND: 'echo outside',
@@ -100,9 +100,11 @@ describe('variables', () => {
     expect(alone['KAFKA_ADVERTISED_HOST_NAME']).toBe('outside')
   })
 
-  test('whose command prints nothing are named, with what it said', () => {
+  test('whose command prints nothing are reported with its stderr', () => {
     const variables = { PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo no engine >&2' }
-    expect(() => fillIn(variables)).toThrow('HOSTNAME_COMMAND printed nothing but "no engine"')
+    expect(() => fillIn(variables)).toThrow(
+      'HOSTNAME_COMMAND produced no output (stderr: "no engine")',
+    )
   })
 
   test('may be in files, as secrets are', () => {
@@ -124,7 +126,7 @@ describe('variables', () => {
   })
 })
 
-test("scripts of the file are run before the node, bitnami's once for each volume", () => {
+test("init scripts run before the node, Bitnami's once per volume", () => {
   const trace = join(scratch, 'trace')
   const variables = { PATH: process.env['PATH'], TRACE: trace }
   runCustomScript({ ...variables, CUSTOM_INIT_SCRIPT: 'echo custom >>$TRACE' })
@@ -141,14 +143,14 @@ test("scripts of the file are run before the node, bitnami's once for each volum
   )
 })
 
-test('a program is found on the path or by its own', () => {
+test('a program is found in PATH or by its path', () => {
   expect(findProgram('sh', '/nowhere:/bin')).toBe('/bin/sh')
   expect(findProgram('/bin/sh')).toBe('/bin/sh')
   expect(findProgram('no-such-program', '/bin')).toBe(null)
 })
 
-describe.runIf(isRoot)('root gives the data', () => {
-  test('of nobody to the user of the image, and keeps every other owner', () => {
+describe.runIf(isRoot)('when started as root, the container', () => {
+  test('chowns root-owned directories to the image user, and keeps other owners', () => {
     const fresh = join(scratch, 'fresh/data')
     expect(takeOver([fresh])).toEqual(imageOwner)
     expect(statSync(fresh).uid).toBe(imageOwner.uid)
@@ -159,7 +161,7 @@ describe.runIf(isRoot)('root gives the data', () => {
     expect(existsSync(join(owned, 'data'))).toBe(false)
   })
 
-  test('that a node has stored as root to the same user, file by file', () => {
+  test('recursively chowns data that a node wrote as root', () => {
     const stored = file('stored/t-0/0.log', 'records')
     file('stored/meta.properties', 'version=1')
     takeOver([join(scratch, 'stored')])
@@ -169,17 +171,18 @@ describe.runIf(isRoot)('root gives the data', () => {
 
 test.each([
   ['EACCES', true, /^user \d+ cannot write to .* set `fsGroup: 1001`/],
-  ['EACCES', false, /^user \d+ cannot write to .* leave `user:` out/],
-  ['EROFS', false, /data is read-only here; mount a volume/],
-])('without the right to write (%s, in a pod: %s), a node says what to do', (code, isPod, says) => {
-  // Tests may run as root, which may write everywhere. So this is what the system answers to another user.
+  ['EACCES', false, /^user \d+ cannot write to .* omit `user:`/],
+  ['EROFS', false, /data is read-only; mount a writable volume/],
+])('without write permission (%s, in a pod: %s), a node suggests a fix', (code, isPod, says) => {
+  // Tests may run as root, which can write everywhere, so simulate the error that another user
+  // gets.
   const refuse = () => {
     throw Object.assign(new Error(code), { code })
   }
   expect(() => requireRights([join(scratch, 'data')], refuse, isPod)).toThrow(says)
 })
 
-describe('stores for TLS', () => {
+describe('TLS keystores', () => {
   function keysOf(directory, variables) {
     findBitnamiStores(variables, (_name, path) => readFileSync(path, 'utf8'), [
       join(scratch, directory),
@@ -226,14 +229,14 @@ describe('stores for TLS', () => {
     })
   })
 
-  test('keep their location if the name beside it is not among the secrets', () => {
+  test('keep their configured location if the FILENAME variable names a missing secret', () => {
     const located = { KAFKA_SSL_KEYSTORE_LOCATION: '/certs/store.jks' }
     expect(fillIn({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch)).toEqual(
       located,
     )
   })
 
-  test.runIf(isRoot)('that only root may read still serve a node that is no longer root', () => {
+  test.runIf(isRoot)('that only root can read remain usable after privileges are dropped', () => {
     const path = file('own/store.pem', 'bytes')
     const program = `
       import { keepingStores } from '${new URL('../src/image/certificates.ts', import.meta.url)}'

@@ -19,7 +19,7 @@ async function read(bytes: Buffer, lengths = (): number => bytes.length): Promis
 const asLatin1 = (text: string): string => Buffer.from(text).toString('latin1')
 
 describe('the lines of a pipe', () => {
-  test('end as each system ends them, and only there', async () => {
+  test('are split at LF, CR LF and CR only', async () => {
     expect(await read(Buffer.from('a\nb\r\nc\rd'))).toEqual(['a', 'b', 'c', 'd'])
     expect(await read(Buffer.from('a\n\n b \n'))).toEqual(['a', '', ' b '])
     const separators = '{"text":"one\u2028two\u2029three\u0085\f"}'
@@ -27,7 +27,7 @@ describe('the lines of a pipe', () => {
     expect(await read(Buffer.alloc(0))).toEqual([])
   })
 
-  test('come without a byte-order mark, and from UTF-16 as UTF-8', async () => {
+  test('have no byte-order mark, and UTF-16 is converted to UTF-8', async () => {
     const text = 'clé:größe\nk2:v2\n'
     const expected = ['clé:größe', 'k2:v2'].map(asLatin1)
     expect(await read(Buffer.from(`\uFEFF${text}`))).toEqual(expected)
@@ -41,7 +41,7 @@ describe('the lines of a pipe', () => {
     expect(await read(bytes)).toEqual(['größe', 'zweite'])
   })
 
-  test('are the same in whatever pieces they come', async () => {
+  test('do not depend on chunk boundaries', async () => {
     const prng = new Prng(7)
     const parts = ['\n', '\r', '\r\n', 'a', 'bc', 'ü', '\uFEFF', '\u2028', '']
     for (let round = 0; round < 500; round++) {

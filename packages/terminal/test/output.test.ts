@@ -13,7 +13,7 @@ function printed(stream: NodeJS.WriteStream, print: () => void): string {
 }
 afterEach(() => vi.restoreAllMocks())
 
-test('a name shows its control characters, and keeps its letters', () => {
+test('control characters in a name are escaped, and letters are kept', () => {
   expect(printable(name)).toBe(shown)
 })
 
@@ -33,7 +33,7 @@ test('lines, notices and errors keep only their line breaks and tabs', () => {
   expect(messageOf(new Error(text))).toBe(expected)
 })
 
-test('JSON has no control character of a name, and means the same', () => {
+test('JSON output escapes control characters and parses to the same value', () => {
   const json = printed(process.stdout, () => printJson({ name }))
   expect(json).toContain('\\u009b\\u202e')
   expect(JSON.parse(json)).toEqual({ name })

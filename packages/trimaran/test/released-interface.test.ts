@@ -1,4 +1,4 @@
-/** The verbs, flags, routes and configuration keys of release 0.1.0 keep working. */
+/** The commands, flags, routes and configuration keys of release 0.1.0 keep working. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,14 +19,14 @@ function spellings(flag: string): string[][] {
     .flatMap(name => values?.split('|').map(value => [name, value]) ?? [[name]])
 }
 
-test.each(Object.entries(released.verbs))('%s takes its flags and has a help', (usage, text) => {
+test.each(Object.entries(released.verbs))('%s accepts its flags and has help', (usage, text) => {
   const words = usage.split(' ').filter(word => /^\w/.test(word))
   const program = buildProgram()
   const command = words.reduce(
     (parent, word) => parent.commands.find(each => each.name() === word)!,
     program,
   )
-  // The command line is only parsed: this action takes the place of the command.
+  // Replace the command's action, so that the command line is only parsed.
   let runs = 0
   command.action(() => void runs++)
   const flags = text.split(' ')
@@ -96,7 +96,7 @@ describe('a running node', () => {
     ['POST', '/faults/slow-disk?ms=1', 'done'],
     ['POST', '/faults/full-disk', 'done'],
     ['POST', '/faults/repaired-disk', 'done'],
-  ])('answers %s %s', async (method, path, text) => {
+  ])('serves %s %s', async (method, path, text) => {
     const response = await ask(method, path)
     expect([response.status, await response.text()]).toEqual([200, expect.stringContaining(text)])
   })

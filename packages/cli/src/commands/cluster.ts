@@ -235,7 +235,7 @@ function announce(
   printLine(
     options.detach === true
       ? dim(`trimaran cluster down${dir} stops it.`)
-      : dim('Press Ctrl-C to stop it. The data is kept.'),
+      : dim('Ctrl-C stops it. The data is kept.'),
   )
 }
 

@@ -194,7 +194,7 @@ function announce(
     return () => {}
   }
   const isAsking = process.stdin.isTTY && first.link.includes('#')
-  printLine(`The console for ${options.bootstrapServer} is at\n\n  ${bold(first.link)}\n`)
+  printLine(`The console of ${options.bootstrapServer} is at\n\n  ${bold(first.link)}\n`)
   printLine(
     dim(
       `${linkAdvice(first)}${isAsking ? ' Press Enter for a new link.' : ''} Ctrl-C stops the console.`,

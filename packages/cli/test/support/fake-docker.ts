@@ -7,13 +7,19 @@ export interface FakeContainer {
   readonly nodeId?: number
   readonly port?: number
   readonly project?: string
-  /** Compose ran in this directory, named from that of the compose file; null if compose did not start it. */
+  /**
+   * The compose working directory, relative to the compose file. Null if Compose did not start the
+   * container.
+   */
   readonly directory?: string | null
   readonly isOneOff?: boolean
   readonly labels?: Readonly<Record<string, string>>
 }
 
-/** Answers `ps` and `inspect` from a file of containers, marks those that are killed, and notes every call. */
+/**
+ * A fake `docker` that serves `ps` and `inspect` from a file, marks killed containers, and records
+ * every call.
+ */
 const client = (home: string): string => `#!${process.execPath}
 const fs = require('node:fs')
 const args = process.argv.slice(2)
@@ -28,7 +34,7 @@ else if (args[0] === 'kill') {
 } else process.exit(1)
 `
 
-/** A directory with a compose file, in which the CLI finds no other program than a stand-in for `docker`. */
+/** A directory with a compose file, whose PATH contains only a fake `docker`. */
 export class FakeDocker {
   readonly directory: string
   readonly #home: string
@@ -51,7 +57,7 @@ export class FakeDocker {
     return this.#install(client(this.#home))
   }
 
-  /** Every call of the client runs this JavaScript instead. */
+  /** Makes every `docker` call run this JavaScript instead. */
   does(code: string): this {
     return this.#install(`#!${process.execPath}\n${code}\n`)
   }

@@ -22,7 +22,7 @@ export async function sharedCluster(nodes: number, config: ConfigValues = {}) {
   return { cluster, client, script }
 }
 
-/** Makes a directory that is removed after the tests of the file. */
+/** Creates a directory that is removed after the file's tests. */
 export function scratchDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-cli-'))
   afterAll(() => rmSync(directory, { recursive: true, force: true }))

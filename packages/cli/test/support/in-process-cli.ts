@@ -4,7 +4,9 @@ import { vi } from 'vitest'
 import { run } from '../../src/program.ts'
 import type { Outcome } from './local-cli.ts'
 
-/** Runs a command within this process, which is quicker than a new one. Only one may run at a time. */
+/**
+ * Runs a command in this process, which is faster than spawning one. Only one may run at a time.
+ */
 export async function command(
   line: string | readonly string[],
   input: string | Uint8Array = '',

@@ -5,7 +5,10 @@ import { expect, vi } from 'vitest'
 const until = (ask: () => Promise<unknown>, wanted: unknown) =>
   vi.waitFor(async () => expect(await ask()).toEqual(wanted), { timeout: 10_000 })
 
-/** Leaves a consumer group in the middle of a hand-over: `old` still has both partitions, and `new` waits for the second. */
+/**
+ * Leaves a consumer group mid-reconciliation: `old` still owns both partitions, and `new` waits for
+ * the second.
+ */
 export async function handOver(client: ClusterClient, groupId: string, topic: string) {
   const epochs = new Map<string, number>()
   const beat = async (memberId: string) => {
