@@ -123,12 +123,12 @@ test('an invalid query gets an error message and exit code', async () => {
     await command(['why', '-b', `127.0.0.1:${await closedPort()}`]),
   ]
   expect(outcomes.map(({ code, stderr }) => `${code} ${stderr.slice(7, 37)}`)).toEqual([
-    '1 There is no topic "order" that',
+    '1 Topic "order" does not exist o',
     '1 orders has partitions 0 to 0, ',
-    '1 The journals that were read ha',
-    '2 Ask about one thing: a topic, ',
+    '1 Event "m99999.0" was not found',
+    '2 Specify one subject: TOPIC, TO',
     '2 the node id must be a whole nu',
-    '2 --since is a time as in 2026-1',
+    '2 --since must be a time such as',
     expect.stringMatching(/^1 There is no journal in /),
     expect.stringMatching(/^3 No broker can be reached/),
   ])

@@ -30,9 +30,9 @@ test.each([
 })
 
 test.each([
-  ['3 0 -b kafka:29092', 1, 'not 3 brokers within 0 s'],
+  ['3 0 -b kafka:29092', 1, 'fewer than 3 brokers were available within 0 s'],
   ['1 5 --broker x', 2, 'no option --broker'],
-  ['-s SSL 1 5', 2, 'in a file, with --config'],
+  ['-s SSL 1 5', 2, 'in a file with --config'],
   ['kafka:29092 5', 2, 'is not a number'],
 ])('cub kafka-ready %s fails and says why', (line, status, why) => {
   expect(cub(`kafka-ready ${line}`)).toMatchObject({ status, stderr: expect.stringContaining(why) })
