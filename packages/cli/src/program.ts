@@ -3,7 +3,7 @@ import { CliError, exitCodes, productVersion } from '@trimaran/common/tool'
 import { brokers, configs, elect, quorum } from './program/admin.ts'
 import { chaos } from './program/chaos.ts'
 import { cluster, start } from './program/cluster.ts'
-import { consoleVerb } from './program/console.ts'
+import { consoleCommand } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
@@ -17,16 +17,16 @@ import { acls, quotas, security, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
-import type { Verb } from './program/verb.ts'
+import type { CommandDefinition } from './program/verb.ts'
 import { why } from './program/why.ts'
-import { firstVerb, verbFirst } from './program/word-order.ts'
+import { firstCommand, moveCommandFirst } from './program/word-order.ts'
 import { bootstrapVariable, chooseBrokers } from './program/which-cluster.ts'
 import type { CommandLine } from '@trimaran/container/image/command-line'
 
 /** The help lists the commands in this order. */
-const verbs: readonly Verb[] = [
+const commands: readonly CommandDefinition[] = [
   cluster,
-  consoleVerb,
+  consoleCommand,
   why,
   topics,
   produce,
@@ -66,8 +66,8 @@ export function buildProgram(wanted = ''): Command {
     .exitOverride()
   program.helpInformation = () => firstHelp(program)
   if (wanted === '--version') return program
-  const named = verbs.find(({ names }) => names.includes(wanted))
-  for (const each of named === undefined ? verbs : [named]) each.addTo(program)
+  const named = commands.find(({ names }) => names.includes(wanted))
+  for (const each of named === undefined ? commands : [named]) each.addTo(program)
   return program
 }
 
@@ -97,8 +97,8 @@ export async function run(argv: readonly string[]): Promise<number> {
       return await complete(buildProgram(), argv.slice(3))
     }
     const words = argv.slice(2)
-    const program = buildProgram(firstVerb(words))
-    await program.parseAsync(verbFirst(program, words), { from: 'user' })
+    const program = buildProgram(firstCommand(words))
+    await program.parseAsync(moveCommandFirst(program, words), { from: 'user' })
     return typeof process.exitCode === 'number' ? process.exitCode : exitCodes.done
   } catch (error) {
     if (error instanceof CommanderError)

@@ -5,7 +5,7 @@ import { serveConsole } from '@trimaran/console/serve'
 import { keepKey } from '@trimaran/server/console/key-file'
 import { expect, onTestFinished, test } from 'vitest'
 import { apiOf, testConsole } from '../../console/test/support/console-api.ts'
-import { standsForCmak } from '../../container/src/image/console-container.ts'
+import { isCmakEnvironment } from '../../container/src/image/console-container.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { startTrimaran, trimaran } from './support/local-cli.ts'
 
@@ -36,9 +36,9 @@ test("with CMAK's variables the console has its login, its health check and its 
 })
 
 test("a container is the console only if it has CMAK's variables and none of a node", () => {
-  expect(standsForCmak(cmak)).toBe(true)
-  expect(standsForCmak({ ...cmak, KAFKA_BROKER_ID: '1' })).toBe(false)
-  expect(standsForCmak({ KAFKA_BROKERS: 'kafka:9092' })).toBe(false)
+  expect(isCmakEnvironment(cmak)).toBe(true)
+  expect(isCmakEnvironment({ ...cmak, KAFKA_BROKER_ID: '1' })).toBe(false)
+  expect(isCmakEnvironment({ KAFKA_BROKERS: 'kafka:9092' })).toBe(false)
 })
 
 test('with --config it prints the link of that node, and never the key', async () => {

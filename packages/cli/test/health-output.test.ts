@@ -3,7 +3,7 @@ import { createTopics } from '@trimaran/admin/topics'
 import { verdictOf } from '@trimaran/diagnostics/verdict'
 import { expect, test } from 'vitest'
 import { draw } from '../src/commands/cluster-status.ts'
-import { lookFromAfar } from '../src/commands/remote-view.ts'
+import { describeRemoteCluster } from '../src/commands/remote-view.ts'
 import { verdictLines } from '../src/why/lines.ts'
 import { sharedCluster } from './support/fixtures.ts'
 
@@ -59,7 +59,7 @@ test('a restored loss is reported for an hour by a collector that lacks the fold
 
 test('a remote status marks unknown end offsets, and suggests a restore', async () => {
   await createTopics(client, [{ name: 'wide', partitions: 41 }])
-  const look = () => lookFromAfar(client, cluster.bootstrapServers, () => true)
+  const look = () => describeRemoteCluster(client, cluster.bootstrapServers, () => true)
   await expect.poll(async () => (await look()).topics.length, { timeout: 20_000 }).toBe(1)
   const status = await look()
   status.topics[0].partitions[0].highWatermark = null

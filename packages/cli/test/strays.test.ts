@@ -13,7 +13,7 @@ import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, stampBatch } from '@
 import { expect, test } from 'vitest'
 import { createTopics } from '@trimaran/admin/topics'
 import { compare } from '../src/strays/comparison.ts'
-import { copiesOf } from '../src/strays/copy.ts'
+import { quarantinedLogsOf } from '../src/strays/copy.ts'
 import { findFolders } from '../src/strays/folders.ts'
 import { targetOf, TargetReader } from '../src/strays/target.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
@@ -245,7 +245,7 @@ test.each([false, true])(
     const texts = Array.from({ length: 200 }, (_, at) => `k${at % 70}=${at % 90}`)
     const data = dataDirectory()
     setAside(data, `many-0.${otherId}`, [batch(texts.join(' '))])
-    const copies = copiesOf((await findFolders([data], {})).folders)
+    const copies = quarantinedLogsOf((await findFolders([data], {})).folders)
     const lackingWith = async (recordsPerPass: number): Promise<string[]> => {
       const [verdict] = await compare(copies, {
         isCompacted,

@@ -16,7 +16,7 @@ import { findBitnamiStores } from '../src/image/certificates.ts'
 import { fillIn } from '../src/image/environment.ts'
 import { findProgram } from '../src/image/other-program.ts'
 import { runCustomScript, runFirstScripts } from '../src/image/init-scripts.ts'
-import { imageOwner, requireRights, takeOver } from '../src/image/owner.ts'
+import { imageOwner, requireWriteAccess, takeOver } from '../src/image/owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/places.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
@@ -179,7 +179,7 @@ test.each([
   const refuse = () => {
     throw Object.assign(new Error(code), { code })
   }
-  expect(() => requireRights([join(scratch, 'data')], refuse, isPod)).toThrow(says)
+  expect(() => requireWriteAccess([join(scratch, 'data')], refuse, isPod)).toThrow(says)
 })
 
 describe('TLS keystores', () => {

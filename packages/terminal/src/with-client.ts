@@ -1,7 +1,7 @@
 import { withClient as withQuietClient } from '@trimaran/client'
 
 /** Warns that a request is slow, and suggests where to look. */
-const printSilence = (request: string): void => {
+const warnOfSlowRequest = (request: string): void => {
   process.stderr.write(
     `No response to ${request} yet. The cluster may have lost its quorum; ` +
       'check trimaran cluster status, or GET /healthz on a node.\n',
@@ -10,4 +10,4 @@ const printSilence = (request: string): void => {
 
 /** Runs `work` with a client that warns about slow requests, then closes the client. */
 export const withClient: typeof withQuietClient = (options, work) =>
-  withQuietClient({ ...options, onSilence: printSilence }, work)
+  withQuietClient({ ...options, onSilence: warnOfSlowRequest }, work)

@@ -4,7 +4,7 @@ import { exitCodes } from '@trimaran/common/tool'
 import { Authorizer, patternTypes } from '@trimaran/protocol'
 import { green, printJson, printLine, printWarning, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import {
   aclJson,
   decisionText,
@@ -23,7 +23,7 @@ import {
 export async function check(
   user: string,
   operations: string,
-  options: ClientVerbOptions & ResourceOptions & { readonly host?: string },
+  options: ClientCommandOptions & ResourceOptions & { readonly host?: string },
 ): Promise<void> {
   const principal = principalOf(user)
   const resources = resourcesOf(options, false)

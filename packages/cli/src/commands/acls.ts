@@ -13,7 +13,7 @@ import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/pr
 import { confirmed } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import {
   aclJson,
   aclText,
@@ -25,7 +25,7 @@ import {
   resourceText,
 } from '@trimaran/admin/acl-words'
 
-interface PatternOptions extends ClientVerbOptions, ResourceOptions {
+interface PatternOptions extends ClientCommandOptions, ResourceOptions {
   readonly literal?: boolean
 }
 

@@ -1,10 +1,10 @@
 import { count } from '@trimaran/common/tool'
 import { green, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 
 /** Metadata lists only live brokers, so offline brokers are inferred from replica assignments. */
-export async function list(options: ClientVerbOptions): Promise<void> {
+export async function list(options: ClientCommandOptions): Promise<void> {
   const { clusterId, brokers, topics } = await withClient(options, client => client.metadata(null))
   const partitions = topics.flatMap(topic => topic.partitions)
   const ids = new Set([

@@ -14,7 +14,7 @@ import { capital, duration, figure, nodes } from '@trimaran/diagnostics/words'
 import { headlineOf } from './chaos-report.ts'
 import type { Stage } from './chaos-stage.ts'
 
-export interface PlayedRun {
+export interface CompletedRun {
   readonly scenario: Scenario
   readonly seed: number
   readonly stage: Stage
@@ -25,7 +25,7 @@ export interface PlayedRun {
 }
 
 /** The cluster must still be running, because the journals are fetched from its nodes. */
-export async function writeReport(path: string, run: PlayedRun): Promise<void> {
+export async function writeReport(path: string, run: CompletedRun): Promise<void> {
   const { scenario, seed, stage, verdict, sinceMs } = run
   const { events, notes } = await journalOf(run)
   const report = reportOf({
@@ -45,7 +45,7 @@ export async function writeReport(path: string, run: PlayedRun): Promise<void> {
 async function journalOf({
   stage,
   sinceMs,
-}: PlayedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
+}: CompletedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
   const { bootstrapServers: bootstrapServer, security } = stage
   try {
     const { events, silent, unable, isCut } = await withClient(

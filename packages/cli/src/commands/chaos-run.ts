@@ -20,10 +20,10 @@ import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
-import { type PlayedRun, writeReport } from './chaos-page.ts'
+import { type CompletedRun, writeReport } from './chaos-page.ts'
 import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
-import { stageOf, type Outcome, type Stage, type StageOptions } from './chaos-stage.ts'
+import { stageOf, type RunOutcome, type Stage, type StageOptions } from './chaos-stage.ts'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { Compression } from '@trimaran/protocol'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -47,7 +47,7 @@ export interface ChaosRunOptions extends StageOptions {
  * The history is checked in memory. Each record appears once when sent and once per consumer that
  * reads it. An entry takes 250 bytes, so this limit is about 1.5 GB.
  */
-const mentionsMax = 6_000_000
+const historyEntriesMax = 6_000_000
 
 /** Omits compacted topics, whose replicas take several times longer to rejoin the ISR. */
 const defaultScenario: Scenario = { ...leaderKill, compacts: false }
@@ -59,10 +59,10 @@ const demonstrationRoundsMin = 3
 const isDemonstration = ({ scenario, duration }: ChaosRunOptions): boolean =>
   scenario === undefined && duration === undefined
 
-export async function runVerb(options: ChaosRunOptions): Promise<void> {
+export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   const seconds =
     options.duration ?? defaultSeconds[isDemonstration(options) ? 'demonstration' : 'test']
-  requireJudgeable(options, seconds)
+  validateOptions(options, seconds)
   const scenario =
     options.scenario === undefined ? defaultScenario : await scenarioOf(options.scenario)
   const seed = options.seed ?? Math.floor(Math.random() * 1_000_000)
@@ -79,7 +79,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
     scenario.topicConfigs ?? {},
   )
   const names = topics.map(({ name }) => name)
-  let outcome: Outcome = 'unstarted'
+  let outcome: RunOutcome = 'unstarted'
   let stage: Stage | null = null
   let result: Result | null = null
   let notes: readonly string[] = []
@@ -121,14 +121,14 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
   }
 }
 
-function requireJudgeable(
+function validateOptions(
   { rate, groups, transactions, acks, report, history, ...options }: ChaosRunOptions,
   seconds: number,
 ): void {
   const consumers = options.consumers + (groups === true ? groupTypes.length : 0)
-  if (rate * seconds * (2 + consumers) > mentionsMax) {
+  if (rate * seconds * (2 + consumers) > historyEntriesMax) {
     throw new UsageError(
-      `${rate} records/s for ${seconds} s with ${count(consumers + 1, 'consumer')} produce a history too large to check. --rate times --duration must not exceed ${Math.floor(mentionsMax / (2 + consumers))}.`,
+      `${rate} records/s for ${seconds} s with ${count(consumers + 1, 'consumer')} produce a history too large to check. --rate times --duration must not exceed ${Math.floor(historyEntriesMax / (2 + consumers))}.`,
     )
   }
   if (report !== undefined && resolve(report) === resolve(history ?? ''))
@@ -169,7 +169,7 @@ function printVerdict(
   if (!verdict.kept) process.exitCode = exitCodes.failed
 }
 
-interface Performance {
+interface ChaosRun {
   readonly scenario: Scenario
   readonly seconds: number
   readonly seed: number
@@ -190,7 +190,7 @@ interface Result {
 async function performWithGroups(
   options: ChaosRunOptions,
   say: (line: string) => void,
-  performance: Performance,
+  performance: ChaosRun,
 ): Promise<Result> {
   if (options.groups !== true) return perform(options, [], performance)
   const { stage, topics, progress } = performance
@@ -213,7 +213,7 @@ async function performWithGroups(
 async function perform(
   options: ChaosRunOptions,
   groups: readonly GroupType[],
-  { scenario, seconds, seed, topics, stage, path, interrupt, progress }: Performance,
+  { scenario, seconds, seed, topics, stage, path, interrupt, progress }: ChaosRun,
 ): Promise<Result> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
   const { bootstrapServers, security, target } = stage
@@ -268,7 +268,7 @@ async function perform(
 /** A report that cannot be written does not change the verdict. */
 async function saveReport(
   { report, history }: ChaosRunOptions,
-  run: PlayedRun,
+  run: CompletedRun,
 ): Promise<string | null> {
   const base =
     history?.endsWith('.jsonl') === true

@@ -61,11 +61,11 @@ export interface Stage {
   /** Restores a node synchronously, for use when the process must exit immediately. */
   readonly rescue?: Rescue
   /** Deletes the run's data, or keeps it after a failure and returns lines that say where it is. */
-  readonly leave: (outcome: Outcome) => Promise<readonly string[]>
+  readonly leave: (outcome: RunOutcome) => Promise<readonly string[]>
 }
 
 /** A run is `unstarted` until it has created topics. */
-export type Outcome = 'unstarted' | 'kept' | 'evidence'
+export type RunOutcome = 'unstarted' | 'kept' | 'evidence'
 
 export interface StageContext {
   readonly scenario: Scenario
@@ -214,7 +214,7 @@ async function remoteStage(
     target,
     leave: async outcome => {
       await target.close()
-      return leaveTopics(bootstrapServers, security, outcome, context)
+      return cleanUpTopics(bootstrapServers, security, outcome, context)
     },
   }
 }
@@ -242,7 +242,7 @@ function localStage(nodes: LocalNodes, security: ClientSecurity, context: StageC
       cluster.signalAll('SIGCONT')
       if (isStruckDown) respawnSync(directory, state, node)
     },
-    leave: outcome => leaveTopics(bootstrapServers, security, outcome, context),
+    leave: outcome => cleanUpTopics(bootstrapServers, security, outcome, context),
   }
 }
 
@@ -306,10 +306,10 @@ async function temporaryStage(
   }
 }
 
-async function leaveTopics(
+async function cleanUpTopics(
   bootstrapServer: string,
   security: ClientSecurity,
-  outcome: Outcome,
+  outcome: RunOutcome,
   { topics, progress }: StageContext,
 ): Promise<readonly string[]> {
   if (outcome === 'evidence') {

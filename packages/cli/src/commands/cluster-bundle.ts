@@ -11,7 +11,7 @@ import { CliError } from '@trimaran/common/tool'
 import { journalFolderName } from '@trimaran/server/journal/read-files'
 import { requireLocalNodes } from '../find-cluster.ts'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000
 /**
@@ -23,7 +23,7 @@ const logBytesMax = 8 * 1024 * 1024
 /** Collects diagnostics for a bug report. The bundle contains no topic records and no secrets. */
 export async function bundle(
   file = 'trimaran-bundle.tar.gz',
-  options: ClusterVerbOptions,
+  options: ClusterCommandOptions,
 ): Promise<void> {
   const { directory: dir, state } = await requireLocalNodes(
     options.dir,

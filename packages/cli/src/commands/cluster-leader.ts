@@ -10,21 +10,21 @@ import type { ManagedCluster } from '@trimaran/local-cluster/processes/managed-c
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { dirOption, requireCluster } from '../find-cluster.ts'
 import { dim, printJson, printLine } from '@trimaran/terminal/output'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions } from '../program/options.ts'
 
-interface Wanted {
+interface PartitionSelector {
   readonly topic: string
   /** Null selects the partition with the most records. */
   readonly partition: number | null
 }
 
 /** Even if its connections are not refused, a dead node is fenced after the 9 s session timeout. */
-const takeoverTimeoutMs = 20_000
-const lookEveryMs = 100
+const failoverTimeoutMs = 20_000
+const pollIntervalMs = 100
 /** Print a progress message if the failover takes longer than this. */
 const quietMs = 2_000
 
-export async function killLeader(text: string, options: ClusterVerbOptions): Promise<void> {
+export async function killLeader(text: string, options: ClusterCommandOptions): Promise<void> {
   const wanted = parseWanted(text)
   const cluster = await requireCluster(options.dir)
   const before = choosePartition(await look(cluster), wanted)
@@ -36,7 +36,7 @@ export async function killLeader(text: string, options: ClusterVerbOptions): Pro
     const held = records === 0 ? 'no records yet' : count(records, 'record')
     printLine(`Killed node ${id}, the leader of ${name} (${held}).`)
   }
-  const next = await takeover(cluster, before)
+  const next = await waitForFailover(cluster, before)
   if (options.json === true) {
     const newLeader = typeof next === 'string' ? null : next.leader
     printJson({ id, ...(await cluster.stateOf(id)), led: { topic, partition, records, newLeader } })
@@ -50,7 +50,7 @@ export async function killLeader(text: string, options: ClusterVerbOptions): Pro
   printLine(dim(`To restart the node: trimaran cluster restart ${id}${dirOption(options.dir)}`))
 }
 
-function parseWanted(text: string): Wanted {
+function parseWanted(text: string): PartitionSelector {
   const [, topic, partition] = /^([^:]+)(?::(\d+))?$/.exec(text) ?? []
   if (topic === undefined)
     throw new UsageError(
@@ -63,7 +63,10 @@ function parseWanted(text: string): Wanted {
 const recordsOf = ({ logStartOffset, highWatermark }: PartitionView, end = highWatermark): number =>
   (end ?? 0) - (logStartOffset ?? 0)
 
-function choosePartition(view: ClusterView, { topic, partition }: Wanted): PartitionView {
+function choosePartition(
+  view: ClusterView,
+  { topic, partition }: PartitionSelector,
+): PartitionView {
   if (view.epoch < 0)
     throw new CliError(
       'No node is responding, so the leader is unknown. See: trimaran cluster status',
@@ -89,7 +92,7 @@ function choosePartition(view: ClusterView, { topic, partition }: Wanted): Parti
  * Waits for the failover. Returns the partition's new state, or the reason why no leader was
  * elected.
  */
-async function takeover(
+async function waitForFailover(
   cluster: ManagedCluster,
   { topic, partition, leader, isr }: PartitionView,
 ): Promise<PartitionView | string> {
@@ -106,13 +109,13 @@ async function takeover(
     if (alive.length * 2 <= quorum.voters.length)
       return `an election needs more than ${alive.length} of ${count(quorum.voters.length, 'voter')}`
     const waitedMs = performance.now() - startedMs
-    if (waitedMs > takeoverTimeoutMs) return `timed out after ${takeoverTimeoutMs / 1000} s`
+    if (waitedMs > failoverTimeoutMs) return `timed out after ${failoverTimeoutMs / 1000} s`
     if (waitedMs > quietMs && !isAnnounced) {
       isAnnounced = true
       process.stderr.write(
         'Waiting for the other nodes to detect the failure and elect a leader…\n',
       )
     }
-    await sleep(lookEveryMs)
+    await sleep(pollIntervalMs)
   }
 }

@@ -7,9 +7,9 @@ import { printableJson, printableLines } from '@trimaran/common/printable'
 import { logText } from '@trimaran/runtime/log-text'
 import { dim, red, writeOut, yellow } from '@trimaran/terminal/output'
 import { requireCluster } from '../find-cluster.ts'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions } from '../program/options.ts'
 
-interface LogsOptions extends ClusterVerbOptions {
+interface LogsOptions extends ClusterCommandOptions {
   readonly tail: number
   readonly follow?: boolean
 }
@@ -24,7 +24,7 @@ interface Line {
 }
 
 /** Containers are polled less often because each poll spawns a process. */
-const lookEveryMs = { files: 200, containers: 1000 }
+const pollIntervalMs = { files: 200, containers: 1000 }
 const levels = { warn: 40, error: 50 }
 
 /** Prints the nodes' logs, merged in timestamp order. */
@@ -44,7 +44,7 @@ export async function logs(named: readonly number[], options: LogsOptions): Prom
     const all = read.flat().toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
     const lines = isFirst ? all.slice(Math.max(0, all.length - options.tail)) : all
     if (!(await writeOut(lines.map(show).join(''))) || options.follow !== true) return
-    await sleep(isLocal ? lookEveryMs.files : lookEveryMs.containers)
+    await sleep(isLocal ? pollIntervalMs.files : pollIntervalMs.containers)
   }
 }
 

@@ -5,10 +5,10 @@ import type { ManagedCluster, NodeAction } from '@trimaran/local-cluster/process
 import { requireNode } from '@trimaran/local-cluster/processes/state'
 import { requireCluster } from '../find-cluster.ts'
 import { printJson, printLine } from '@trimaran/terminal/output'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions } from '../program/options.ts'
 import { killLeader } from './cluster-leader.ts'
 
-interface RestartOptions extends ClusterVerbOptions {
+interface RestartOptions extends ClusterCommandOptions {
   readonly rolling?: boolean
   /** False with `--no-wait`, which skips waiting for the node's replicas to catch up. */
   readonly wait?: boolean
@@ -16,7 +16,7 @@ interface RestartOptions extends ClusterVerbOptions {
 
 export function killNode(
   id: number | undefined,
-  options: ClusterVerbOptions & { readonly leaderOf?: string },
+  options: ClusterCommandOptions & { readonly leaderOf?: string },
 ): Promise<void> {
   const { leaderOf } = options
   if (id !== undefined && leaderOf !== undefined)
@@ -29,12 +29,12 @@ export function killNode(
 export async function actOnNode(
   action: NodeAction,
   id: number,
-  options: ClusterVerbOptions,
+  options: ClusterCommandOptions,
 ): Promise<void> {
   const cluster: ManagedCluster = await requireCluster(options.dir)
   requireNode(cluster, id)
   if ((await cluster.stateOf(id)).state === 'down') throw new CliError(`Node ${id} is not running.`)
-  if (action === 'stop') await printLoss(cluster, id)
+  if (action === 'stop') await warnOfImpact(cluster, id)
   await cluster.act(action, id)
   await printState(cluster, id, options)
 }
@@ -53,7 +53,7 @@ export async function restartNodes(id: number | undefined, options: RestartOptio
 async function printState(
   cluster: ManagedCluster,
   id: number,
-  { json }: ClusterVerbOptions,
+  { json }: ClusterCommandOptions,
 ): Promise<void> {
   const { state, pid } = await cluster.stateOf(id)
   if (json === true) printJson({ id, state, pid })
@@ -64,7 +64,10 @@ async function printState(
  * Restarts the nodes one at a time, waiting for each to rejoin the ISR. The active controller is
  * restarted last.
  */
-async function rollingRestart(cluster: ManagedCluster, options: ClusterVerbOptions): Promise<void> {
+async function rollingRestart(
+  cluster: ManagedCluster,
+  options: ClusterCommandOptions,
+): Promise<void> {
   const { nodes, controller } = await look(cluster)
   const ill = nodes.find(node => node.state !== 'running')
   if (ill !== undefined) {
@@ -84,23 +87,23 @@ async function rollingRestart(cluster: ManagedCluster, options: ClusterVerbOptio
   if (options.json === true) printJson({ restarted: ids })
 }
 
-const lookEveryMs = 200
+const pollIntervalMs = 200
 const reportEveryMs = 2_000
 
 /** Waits until the node is ready, so that another node can be stopped without loss. */
 async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
-  let toldMs = performance.now()
+  let reportedMs = performance.now()
   for (;;) {
     const view = await look(cluster)
     const waits = waitsOf(view, id)
     if (waits.length === 0) return
     if ((await cluster.stateOf(id)).state !== 'running')
       throw new CliError(`Node ${id} has stopped again.`)
-    if (performance.now() - toldMs > reportEveryMs) {
-      toldMs = performance.now()
+    if (performance.now() - reportedMs > reportEveryMs) {
+      reportedMs = performance.now()
       process.stderr.write(`Node ${id} is running and waiting for ${waits.join('; ')}\n`)
     }
-    await sleep(lookEveryMs)
+    await sleep(pollIntervalMs)
   }
 }
 
@@ -120,7 +123,7 @@ const behind = (view: ClusterView, id: number): number =>
     .filter(partition => isLed(partition, view.nodes)).length
 
 /** Warns if stopping this node loses the quorum or takes partitions below min.insync.replicas. */
-async function printLoss(cluster: ManagedCluster, id: number): Promise<void> {
+async function warnOfImpact(cluster: ManagedCluster, id: number): Promise<void> {
   // Stopping the only node obviously stops the cluster, so no warning is needed.
   if (cluster.nodes.length === 1) return
   const { quorum, topics } = await look(cluster)

@@ -69,8 +69,8 @@ const are = (ids: readonly number[]): string => `${nodes(ids)} ${ids.length === 
 export async function removeNodes(named: readonly number[], options: RemoveOptions): Promise<void> {
   if (named.length === 0 && options.above === undefined)
     throw new UsageError('Specify the nodes to remove by id or with --above ID.')
-  const onlyLooks = options.dryRun === true || options.check === true
-  if (options.cancel && onlyLooks)
+  const isDryRun = options.dryRun === true || options.check === true
+  if (options.cancel && isDryRun)
     throw new UsageError('--cancel cannot be combined with --dry-run or --check.')
   const cluster = await requireAnyCluster(options)
   const local = cluster instanceof LocalNodes ? cluster : null
@@ -100,8 +100,8 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
     }
     if (options.cancel) return cancel(removal, layout)
     const report = await plan(removal, layout)
-    if (local !== null && (onlyLooks || options.drainOnly)) showQuarantined(removal, local)
-    const result = onlyLooks ? judge(removal, report) : await remove(removal, layout, local)
+    if (local !== null && (isDryRun || options.drainOnly)) showQuarantined(removal, local)
+    const result = isDryRun ? reportDryRun(removal, report) : await remove(removal, layout, local)
     if (options.json === true) printJson({ ...result, nodes: ids, ...report })
   })
 }
@@ -163,7 +163,7 @@ async function plan({ client, ids, options, reach, say }: Removal, layout: Layou
   return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
 }
 
-function judge(
+function reportDryRun(
   { options, say }: Removal,
   { partitions, leavingVoters }: Awaited<ReturnType<typeof plan>>,
 ): { readonly isDrained: boolean } {
@@ -186,7 +186,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
     )
   }
   if (options.drainOnly || ids.length === 0) return { movedPartitions, gone: [] }
-  if (local === null) return { movedPartitions, gone: await forgetStopped(removal) }
+  if (local === null) return { movedPartitions, gone: await unregisterStopped(removal) }
   const kept = await deleteLocal(removal, layout, local)
   return {
     ...(ids.length === 1 && { removed: ids[0] }),
@@ -219,7 +219,7 @@ async function drain(
 }
 
 /** Unregisters the stopped nodes. A running node would register again, so it stays cordoned. */
-async function forgetStopped({ client, ids, options, say }: Removal): Promise<number[]> {
+async function unregisterStopped({ client, ids, options, say }: Removal): Promise<number[]> {
   const deadlineMs = performance.now() + 1000 * (options.wait ?? 0)
   const look = async (): Promise<number[]> =>
     (await registeredBrokers(client))

@@ -58,9 +58,9 @@ export async function status(options: StatusOptions): Promise<void> {
     return show(() => lookWithHealth(cluster, isAsked), cluster, options)
   }
   const { withClient } = await import('@trimaran/client')
-  const { lookFromAfar } = await import('./remote-view.ts')
+  const { describeRemoteCluster } = await import('./remote-view.ts')
   await withClient(cluster, client =>
-    show(() => lookFromAfar(client, cluster.bootstrapServer, isAsked), cluster, options),
+    show(() => describeRemoteCluster(client, cluster.bootstrapServer, isAsked), cluster, options),
   )
 }
 
@@ -217,7 +217,7 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
  * Draws a row per topic, and below the table the partitions that are offline or under-replicated.
  */
 function drawTopics(view: ClusterView): string {
-  const isIll = (partition: PartitionView): boolean =>
+  const isUnhealthy = (partition: PartitionView): boolean =>
     !isLed(partition, view.nodes) || isUnderReplicated(partition)
   const topics = table(
     ['TOPIC', 'PARTITIONS', 'OFFLINE', 'UNDER-REPLICATED', 'END OFFSETS'],
@@ -231,7 +231,7 @@ function drawTopics(view: ClusterView): string {
         : topic.partitions.reduce((sum, partition) => sum + (partition.highWatermark ?? 0), 0),
     ]),
   )
-  const ill = view.topics.flatMap(topic => topic.partitions).filter(isIll)
+  const ill = view.topics.flatMap(topic => topic.partitions).filter(isUnhealthy)
   if (ill.length === 0) return topics
   const more =
     ill.length > partitionRowsMax ? dim(`\n… and ${ill.length - partitionRowsMax} more`) : ''

@@ -41,10 +41,10 @@ import {
   printWarning,
 } from '@trimaran/terminal/output'
 import type { Command } from 'commander'
-import type { ClusterVerbOptions, LocalVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions, LocalCommandOptions } from '../program/options.ts'
 import { type ConsoleLink, localLink } from './console-link.ts'
 
-interface UpOptions extends LocalVerbOptions {
+interface UpOptions extends LocalCommandOptions {
   readonly nodes: number
   readonly port: number
   readonly detach?: boolean
@@ -59,7 +59,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
       `The cluster in ${options.dir} was created without --secure. Use another --dir for a new cluster, or delete this one first: trimaran cluster down --wipe${dirOption(options.dir)}`,
     )
   }
-  if (known !== null) printOtherShape(known, options, command)
+  if (known !== null) warnOfIgnoredOptions(known, options, command)
   const {
     state: before,
     edits,
@@ -115,11 +115,11 @@ const reachOption = (state: LocalCluster, directory: string, port: number | unde
   state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`
 
 /** Warns that `--nodes` and `--port` apply only to a new cluster. */
-function printOtherShape({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
+function warnOfIgnoredOptions({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
   const port = nodes[0]?.port
   // Rerunning the original command after `cluster add` should not warn.
-  const founders = nodes.filter(({ joined }) => joined !== true)
-  const fitting = { nodes: [nodes.length, founders.length], port: [port] }
+  const initialNodes = nodes.filter(({ joined }) => joined !== true)
+  const fitting = { nodes: [nodes.length, initialNodes.length], port: [port] }
   for (const key of ['nodes', 'port'] as const) {
     if (command.getOptionValueSource(key) !== 'cli' || fitting[key].includes(options[key])) continue
     printWarning(
@@ -150,7 +150,7 @@ async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
 
 /** Adds a node, which joins as a broker and as a quorum observer. */
 export async function add(
-  options: ClusterVerbOptions & { readonly override: readonly string[] },
+  options: ClusterCommandOptions & { readonly override: readonly string[] },
 ): Promise<void> {
   const { directory: dir, state } = await requireLocalNodes(
     options.dir,
@@ -225,7 +225,7 @@ function announce(
   for (const [key, value] of Object.entries(settings)) {
     printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(reset with: up -o ${key})`)}`)
   }
-  if (state.isSecured === true) printLogins(options.dir, `127.0.0.1:${port}`)
+  if (state.isSecured === true) printCredentials(options.dir, `127.0.0.1:${port}`)
   printLine()
   printLine(`  npx trimaran topics create orders --partitions 6 --replication-factor 3${server}`)
   printLine(`  npx trimaran cluster status --watch${dir}`)
@@ -239,7 +239,7 @@ function announce(
   )
 }
 
-function printLogins(directory: string, server: string): void {
+function printCredentials(directory: string, server: string): void {
   const secrets = secretsIn(directory)
   printLine(`  security.protocol  ${bold('SASL_SSL')}, with SCRAM-SHA-512`)
   printLine(`  users              admin, alice ${dim('(all topics)')}, bob ${dim('(read-only)')}`)
@@ -256,7 +256,7 @@ function printLogins(directory: string, server: string): void {
   )
 }
 
-const lookEveryMs = 1_000
+const pollIntervalMs = 1_000
 
 /**
  * Waits for Ctrl-C, then shuts down all running nodes, including restarted and added ones. If
@@ -276,7 +276,7 @@ function stopOnSignal(directory: string): Promise<void> {
     // The nodes are detached, so only this timer keeps the process alive.
     const hold = setInterval(() => {
       if (!stopping && !isInCharge(directory)) leave()
-    }, lookEveryMs)
+    }, pollIntervalMs)
     const stop = (): void => {
       if (stopping) process.exit(130)
       stopping = true
@@ -304,7 +304,7 @@ function stopOnSignal(directory: string): Promise<void> {
 }
 
 export async function down(
-  options: ClusterVerbOptions & { readonly wipe?: boolean },
+  options: ClusterCommandOptions & { readonly wipe?: boolean },
 ): Promise<void> {
   const instead = (compose: string): string =>
     `Stop them with: ${compose} down${options.wipe === true ? ' -v' : ''}`

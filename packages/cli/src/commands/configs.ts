@@ -6,7 +6,7 @@ import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import {
   resourceTypes,
   topicResource,
@@ -40,7 +40,7 @@ function resourceOf(kind: string, name: string): Resource {
 }
 
 /** A broker's own configs must be requested from that broker. */
-async function ask(client: ClusterClient, resource: Resource): Promise<KafkaConnection> {
+async function connectionFor(client: ClusterClient, resource: Resource): Promise<KafkaConnection> {
   if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== '') {
     if (!/^\d+$/.test(resource.resourceName))
       throw new UsageError(`The broker id must be a number, not "${resource.resourceName}".`)
@@ -70,11 +70,11 @@ function warnOfIgnored(dynamicKeys: readonly string[]): void {
 export async function describe(
   kind: string,
   name: string,
-  options: ClientVerbOptions & { readonly all?: boolean },
+  options: ClientCommandOptions & { readonly all?: boolean },
 ): Promise<void> {
   const resource = resourceOf(kind, name)
   await withClient(options, async client => {
-    const configs = await configsOf(await ask(client, resource), resource, null)
+    const configs = await configsOf(await connectionFor(client, resource), resource, null)
     const shown = configs
       .filter(config => options.all === true || dynamicSources.has(config.configSource))
       .map(config => ({
@@ -98,7 +98,7 @@ export async function describe(
   })
 }
 
-interface AlterOptions extends ClientVerbOptions {
+interface AlterOptions extends ClientCommandOptions {
   readonly set: readonly string[]
   readonly delete: readonly string[]
 }
@@ -112,7 +112,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
   if (configs.length === 0)
     throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
   await withClient(options, async client => {
-    const connection = await ask(client, resource)
+    const connection = await connectionFor(client, resource)
     const keys = configs.map(([key]) => key)
     // Ignore errors here: the alter request rejects an unknown topic or key with a better message.
     const before =

@@ -12,11 +12,11 @@ import {
   writeHealthAddress,
 } from '@trimaran/container/image/health'
 import { readContexts } from '../program/context-file.ts'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
 import { type ConsoleLink, findLink, linkByConfig } from './console-link.ts'
 
-interface Options extends ClientVerbOptions {
+interface Options extends ClientCommandOptions {
   readonly config?: string
   readonly dir?: string
   readonly url?: string

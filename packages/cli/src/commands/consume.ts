@@ -15,14 +15,14 @@ import { printNotice, writeOut } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { Command } from 'commander'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import type { EncodingOptions } from '@trimaran/client/encodings'
 import { formatter } from '../records/formats.ts'
 import { startOf, startOffsets, type Start, type StartOptions } from '../records/start.ts'
 import { newestRecords } from '../records/tail.ts'
 import { chosenPartitions } from './chosen-partitions.ts'
 
-interface ConsumeOptions extends ClientVerbOptions, StartOptions, EncodingOptions {
+interface ConsumeOptions extends ClientCommandOptions, StartOptions, EncodingOptions {
   readonly follow?: boolean
   readonly group?: string
   readonly groupProtocol: 'classic' | 'consumer' | 'share'

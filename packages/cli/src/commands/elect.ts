@@ -7,12 +7,12 @@ import { printLine, printJson } from '@trimaran/terminal/output'
 import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { partitionsOfTopics, electLeaders } from '@trimaran/admin/partitions'
 import { onceServing } from './once-serving.ts'
 import { reportOutcomes } from './outcomes.ts'
 
-interface ElectOptions extends ClientVerbOptions {
+interface ElectOptions extends ClientCommandOptions {
   readonly type: 'preferred' | 'unclean'
   readonly topic?: string
   readonly partition?: number
@@ -31,7 +31,7 @@ export async function elect(options: ElectOptions): Promise<void> {
         ? partitionsOfTopics([await client.topic(name)])
         : [{ topic: name, partition }]
     const partitions = topic === undefined ? null : await partitionsOf(topic)
-    if (options.type === 'unclean' && !(await mayLose(client, options))) {
+    if (options.type === 'unclean' && !(await confirmDataLoss(client, options))) {
       throw new CliError('No leader was elected.')
     }
     const response = await electLeaders(client, options.type === 'unclean', partitions)
@@ -51,7 +51,7 @@ export async function elect(options: ElectOptions): Promise<void> {
  * Prints what each partition would keep and lose, and asks for confirmation in a terminal unless
  * `--yes` is set.
  */
-async function mayLose(client: ClusterClient, options: ElectOptions): Promise<boolean> {
+async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Promise<boolean> {
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
   const found = await Promise.all([
     leaderlessOf(client, topics, null),

@@ -2,7 +2,7 @@ import { printable } from '@trimaran/common/printable'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { describeGroup } from '@trimaran/admin/groups'
 import {
   executeReset,
@@ -15,7 +15,7 @@ import {
 import { partitionOf } from '@trimaran/admin/partitions'
 import { chosenPartitions } from './chosen-partitions.ts'
 
-export interface ResetOptions extends ClientVerbOptions {
+export interface ResetOptions extends ClientCommandOptions {
   readonly topic?: string
   readonly partition?: number
   /** Resets every topic for which the group has committed offsets. */

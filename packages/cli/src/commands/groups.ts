@@ -10,7 +10,7 @@ import { assignmentText, stepsOf, type DescribedMember } from '@trimaran/admin/g
 import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags, type PartitionLag } from '@trimaran/admin/lag'
 import { totalLag, type Lag } from '@trimaran/common'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { reportOutcomes } from './outcomes.ts'
 
 /**
@@ -21,7 +21,9 @@ const lagText = ({ lag = null, lagMax = null }: Partial<Lag>): string | number =
   lag ?? (lagMax === null ? '?' : `≤${lagMax}`)
 
 /** `--lag` is optional because it costs a few requests per group. */
-export async function list(options: ClientVerbOptions & { readonly lag?: boolean }): Promise<void> {
+export async function list(
+  options: ClientCommandOptions & { readonly lag?: boolean },
+): Promise<void> {
   await withClient(options, async client => {
     const groups = []
     for (const each of await listGroups(client)) {
@@ -55,7 +57,7 @@ export async function list(options: ClientVerbOptions & { readonly lag?: boolean
   })
 }
 
-export async function describe(groupId: string, options: ClientVerbOptions): Promise<void> {
+export async function describe(groupId: string, options: ClientCommandOptions): Promise<void> {
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     if (group === null) throw new CliError(`There is no group "${groupId}".`)
@@ -199,7 +201,10 @@ function memberText(member: DescribedMember | null): string {
   return `${short} ${host.replace(/^\//, '')}`.trimEnd()
 }
 
-export async function remove(names: readonly string[], options: ClientVerbOptions): Promise<void> {
+export async function remove(
+  names: readonly string[],
+  options: ClientCommandOptions,
+): Promise<void> {
   await withClient(options, async client => {
     const results = []
     for (const name of names) results.push({ name, errorCode: await deleteGroup(client, name) })

@@ -68,7 +68,7 @@ const percentiles = (latency: LatencySummary): string =>
     `${latency.p999Ms.toFixed(1)} ms 99.9th`,
   ].join(', ')
 
-function printTroubles({ errors, aborted, throttledMs }: LoadReport): void {
+function printErrorsAndThrottling({ errors, aborted, throttledMs }: LoadReport): void {
   const named = Object.entries(errors).map(([name, times]) => `${name} × ${times}`)
   if (named.length > 0) printLine(`Retried errors: ${named.join(', ')}.`)
   if (throttledMs > 0) printLine(`Throttled by quotas for ${throttledMs} ms in total.`)
@@ -110,7 +110,7 @@ export async function perfProduce(topic: string, options: PerfProduceOptions): P
     return
   }
   printLine(`${report.records} records sent, ${rates(report)}, ${percentiles(report.latency)}.`)
-  printTroubles(report)
+  printErrorsAndThrottling(report)
 }
 
 interface PerfConsumeOptions extends Omit<CommonOptions, 'warmUp'> {
@@ -162,7 +162,7 @@ export async function perfConsume(
   const first = firstRecordMs === null ? '' : `, first record after ${firstRecordMs.toFixed(1)} ms`
   const formed = groupFormedMs === null ? '' : `, group formed in ${groupFormedMs.toFixed(0)} ms`
   printLine(`${report.records} records read, ${rates(report)}${first}${formed}.`)
-  printTroubles(report)
+  printErrorsAndThrottling(report)
 }
 
 interface PerfEndToEndOptions extends Omit<CommonOptions, 'workers'> {
@@ -199,5 +199,5 @@ export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions):
   printLine(`${report.records} records sent and read, ${rates(report)}.`)
   printLine(`Acknowledged: ${percentiles(report.acknowledged)}.`)
   printLine(`End to end: ${percentiles(report.endToEnd)}.`)
-  printTroubles(report)
+  printErrorsAndThrottling(report)
 }

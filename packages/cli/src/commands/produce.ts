@@ -9,11 +9,11 @@ import {
 import { count, CliError, exitCodes } from '@trimaran/common/tool'
 import { dim, printJson, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { inputReader, type InputOptions, type InputRecord } from '../records/input.ts'
 import { chosenPartitions } from './chosen-partitions.ts'
 
-interface ProduceOptions extends ClientVerbOptions, InputOptions {
+interface ProduceOptions extends ClientCommandOptions, InputOptions {
   /** False with `--no-create`. */
   readonly create?: boolean
   readonly acks: '0' | '1' | 'all'

@@ -25,11 +25,11 @@ import { readConfigFile } from '@trimaran/server/run-node'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions } from '../program/options.ts'
 import type { PropertyOptions } from '../program/typed-properties.ts'
 import { countedNames, named } from './name-lists.ts'
 
-interface RecoverOptions extends ClusterVerbOptions, PropertyOptions {
+interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {
   readonly config?: string
   readonly override: readonly string[]
   readonly id?: number
@@ -57,9 +57,9 @@ export async function recover(
     )
   }
   const local = isOneNode ? null : await localCluster(options)
-  const planAnew = (): Promise<RecoveryPlan> =>
+  const createPlan = (): Promise<RecoveryPlan> =>
     local === null ? planOfNode(directory, options) : bestOf(local, options)
-  let plan = await planAnew()
+  let plan = await createPlan()
   const { nodeId } = plan.identity
   const say = options.json === true ? () => {} : printLine
   say(planText(plan))

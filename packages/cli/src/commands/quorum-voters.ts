@@ -3,7 +3,7 @@ import { parseBootstrap, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import {
   describedQuorum,
   addVoter,
@@ -14,7 +14,7 @@ import {
 
 /** These commands add and remove voters of the metadata quorum, one at a time (KIP-853). */
 
-interface VoterOptions extends ClientVerbOptions {
+interface VoterOptions extends ClientCommandOptions {
   readonly id: number
   readonly directoryId?: string
 }
@@ -28,7 +28,7 @@ const pollEveryMs = 100
 /**
  * A running observer fetches twice per second, so one that has not fetched for this long is down.
  */
-const silentMsMax = 5_000
+const fetchAgeMaxMs = 5_000
 
 export async function add(options: AddOptions): Promise<void> {
   await withClient(options, async client => {
@@ -63,8 +63,8 @@ async function observerToAdd(
       )
     }
     const observer = quorum.observers.find(isMeant)
-    const silentMs = observer === undefined ? 0 : silenceOf(observer, quorum)
-    if (silentMs > silentMsMax) {
+    const silentMs = observer === undefined ? 0 : msSinceLastFetch(observer, quorum)
+    if (silentMs > fetchAgeMaxMs) {
       throw new CliError(
         `Node ${id} is down: its last fetch was ${Math.round(silentMs / 1_000)} s ago. Start it first.`,
       )
@@ -81,7 +81,7 @@ async function observerToAdd(
  * Returns the time since the member's last fetch, on the leader's clock. The leader reports the
  * current time as its own last fetch.
  */
-function silenceOf(member: QuorumMember, { voters }: Quorum): number {
+function msSinceLastFetch(member: QuorumMember, { voters }: Quorum): number {
   const nowMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))
   return member.lastFetchTimestampMs < 0 ? 0 : nowMs - member.lastFetchTimestampMs
 }
@@ -128,8 +128,8 @@ function printResult(
 /** An even number of voters tolerates no more failures than one voter fewer. */
 function toleranceText(voterCount: number): string {
   const losses = Math.floor((voterCount - 1) / 2)
-  const bears = `${count(voterCount, 'voter')} can tolerate ${losses === 0 ? 'no failures' : count(losses, 'failure')}`
+  const tolerance = `${count(voterCount, 'voter')} can tolerate ${losses === 0 ? 'no failures' : count(losses, 'failure')}`
   return voterCount % 2 === 0
-    ? `${bears}; ${voterCount + 1} would tolerate ${losses + 1}.`
-    : `${bears}.`
+    ? `${tolerance}; ${voterCount + 1} would tolerate ${losses + 1}.`
+    : `${tolerance}.`
 }

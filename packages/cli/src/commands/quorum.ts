@@ -1,9 +1,9 @@
 import { ago, bold, dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { describedQuorum } from '@trimaran/admin/quorum'
 
-export async function status(options: ClientVerbOptions): Promise<void> {
+export async function status(options: ClientCommandOptions): Promise<void> {
   await withClient(options, async client => {
     const quorum = await describedQuorum(client)
     const { clusterId } = await client.metadata([])

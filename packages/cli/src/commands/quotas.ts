@@ -10,9 +10,9 @@ import type { ClusterClient } from '@trimaran/client'
 import { CliError, parseSetting, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 
-interface EntityOptions extends ClientVerbOptions {
+interface EntityOptions extends ClientCommandOptions {
   readonly user?: string
   readonly clientId?: string
   readonly ip?: string
@@ -33,7 +33,7 @@ function namedEntity(options: EntityOptions): QuotaEntity {
   throw new UsageError('Specify the quota entity with --user, --client-id or --ip.')
 }
 
-function print(all: readonly Quotas[], { json }: ClientVerbOptions): void {
+function print(all: readonly Quotas[], { json }: ClientCommandOptions): void {
   if (json === true) return printJson(all)
   const rows = all.flatMap(({ entity, values }) => {
     const names = quotaEntityTypes.map(type =>

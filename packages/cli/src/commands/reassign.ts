@@ -14,7 +14,7 @@ import {
 } from '@trimaran/admin/reassign-plan'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import {
   cancelReassignments,
   reassignmentProgress,
@@ -31,7 +31,7 @@ import {
 import { formatNodes } from '@trimaran/common/format'
 import { reportOutcomes } from './outcomes.ts'
 
-interface ReassignOptions extends ClientVerbOptions {
+interface ReassignOptions extends ClientCommandOptions {
   readonly file?: string
   readonly partition?: number
   readonly replicas?: string
@@ -55,7 +55,7 @@ const pollIntervalMs = 200
  * How many times to recheck an assignment that differs from the target, since the broker's metadata
  * may be stale.
  */
-const doubtsMax = 5
+const rechecksMax = 5
 
 const modes = ['generate', 'execute', 'verify', 'cancel', 'list', 'unthrottle'] as const
 
@@ -142,7 +142,7 @@ async function execute(
     begun.length === 0
       ? []
       : options.wait
-        ? await waited(client, begun, options)
+        ? await waitForCompletion(client, begun, options)
         : await reassignmentProgress(client, begun)
   const failed = moves
     .filter(move => errors.has(nameOf(move)))
@@ -188,7 +188,7 @@ async function changeThrottle(
 }
 
 /** Waits for the reassignments to complete. Ctrl-C stops waiting but does not cancel them. */
-async function waited(
+async function waitForCompletion(
   client: ClusterClient,
   moves: readonly Move[],
   options: Pick<ReassignOptions, 'json'>,
@@ -228,7 +228,7 @@ async function untilMoved(
     }
     told = waiting
     const isDoubtful = progress.some(({ state }) => state === 'elsewhere')
-    if (moving.length === 0 && (!isDoubtful || ++doubts > doubtsMax)) return progress
+    if (moving.length === 0 && (!isDoubtful || ++doubts > rechecksMax)) return progress
     await sleep(pollIntervalMs)
   }
 }

@@ -11,10 +11,10 @@ import { planRebalance } from '@trimaran/admin/balance/planner'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { moveShowingProgress, planText, reportOf, type ThrottleOptions } from './moving.ts'
 
-interface RebalanceOptions extends ClientVerbOptions, ThrottleOptions {
+interface RebalanceOptions extends ClientCommandOptions, ThrottleOptions {
   readonly dryRun?: boolean
   readonly cancel?: boolean
 }

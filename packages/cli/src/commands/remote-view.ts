@@ -20,7 +20,7 @@ import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { leaderlessOf } from './leaderless.ts'
 
-export async function lookFromAfar(
+export async function describeRemoteCluster(
   client: ClusterClient,
   bootstrapServers: string,
   isAsked: (topic: string) => boolean,

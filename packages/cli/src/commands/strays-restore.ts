@@ -5,9 +5,9 @@ import { isLoss } from '@trimaran/log/formats'
 import { withClient } from '@trimaran/terminal/with-client'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
-import type { ClientVerbOptions } from '../program/options.ts'
-import type { Verdict } from '../strays/comparison.ts'
-import { copiesOf, type Copy } from '../strays/copy.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
+import type { LogComparison } from '../strays/comparison.ts'
+import { quarantinedLogsOf, type QuarantinedLog } from '../strays/copy.ts'
 import {
   clusterIdOf,
   type FindOptions,
@@ -24,10 +24,10 @@ import { planJson, planLines } from '../strays/plan-text.ts'
 import { skippedTailsWarning } from '../strays/skipped-tails.ts'
 import { targetOf, TargetReader } from '../strays/target.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
-import { type ConfirmOptions, nothingAside } from './strays.ts'
+import { type ConfirmOptions, noStraysMessage } from './strays.ts'
 
 interface RestoreOptions
-  extends ClientVerbOptions, PropertyOptions, FindOptions, ConfirmOptions, PlanOptions {
+  extends ClientCommandOptions, PropertyOptions, FindOptions, ConfirmOptions, PlanOptions {
   readonly all?: boolean
   readonly to?: string
 }
@@ -55,20 +55,21 @@ export async function restore(
   const own = isBrokerNamed ? null : found.cluster
   const bootstrapServer = own?.bootstrapServers ?? options.bootstrapServer
   const say = (line: string): void => void (options.json !== true && printLine(line))
-  const chosen = copiesOf(found.folders).filter(({ folders }) =>
+  const chosen = quarantinedLogsOf(found.folders).filter(({ folders }) =>
     folders.some(each => isChosen(each, options)),
   )
-  const isInternal = ({ note }: Copy): boolean => coordinatorTopics.has(options.to ?? note.topic)
+  const isInternal = ({ note }: QuarantinedLog): boolean =>
+    coordinatorTopics.has(options.to ?? note.topic)
   const doubtful = chosen
     .flatMap(({ folders }) => folders)
     .filter(({ note }) => options.to === undefined && hasUnknownOrigin(note))
   for (const folder of doubtful) printWarning(originWarning(folder))
-  const isSkipped = ({ folders }: Copy): boolean =>
+  const isSkipped = ({ folders }: QuarantinedLog): boolean =>
     folders.some(each => !each.isNamed && doubtful.includes(each))
   const copies = chosen.filter(copy => !isInternal(copy) && !isSkipped(copy))
   if (options.to !== undefined && new Set(copies.map(({ note }) => note.topic)).size > 1)
     throw new UsageError('--to can only restore one topic at a time. Select it with --topic.')
-  if (chosen.length === 0) say(found.folders.length === 0 ? nothingAside : nothingChosen)
+  if (chosen.length === 0) say(found.folders.length === 0 ? noStraysMessage : nothingChosen)
   const done: Folder[] = []
   if (copies.length === 0 && options.json === true) printJson([])
   if (copies.length > 0) {
@@ -82,7 +83,7 @@ export async function restore(
       const question = `This writes ${count(tallyOf(plans).lacking, 'record')}.`
       if (options.yes !== true && !(await confirmed(question)))
         throw new CliError('Nothing was restored.')
-      const restoredCount = await carryOutAll(client, plans, options, done)
+      const restoredCount = await executePlans(client, plans, options, done)
       say(`Restored ${count(restoredCount, 'record')}.`)
     })
   }
@@ -128,7 +129,7 @@ function isChosen({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
  */
 async function requireSameCluster(
   client: ClusterClient,
-  copies: readonly Copy[],
+  copies: readonly QuarantinedLog[],
   address: string,
 ): Promise<void> {
   const { clusterId } = await client.metadata([])
@@ -143,7 +144,7 @@ async function requireSameCluster(
 
 async function plansFor(
   client: ClusterClient,
-  copies: readonly Copy[],
+  copies: readonly QuarantinedLog[],
   options: RestoreOptions,
 ): Promise<Plan[]> {
   const plans: Plan[] = []
@@ -164,7 +165,7 @@ async function plansFor(
  * Returns the number of records written. Each completed folder is marked as restored immediately
  * and added to `done`.
  */
-async function carryOutAll(
+async function executePlans(
   client: ClusterClient,
   plans: readonly Plan[],
   options: RestoreOptions,
@@ -197,7 +198,7 @@ async function carryOutAll(
  * Records below the log start offset were not necessarily deleted on purpose: the offset also
  * advances when the only replica loses its files.
  */
-const isComplete = ({ tally }: Verdict): boolean => tally.open === 0 && tally.deleted === 0
+const isComplete = ({ tally }: LogComparison): boolean => tally.open === 0 && tally.deleted === 0
 
 /**
  * Repeats the comparison if a compacted partition received records while the user was reading the

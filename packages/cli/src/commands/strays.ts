@@ -27,12 +27,12 @@ export interface ConfirmOptions {
   readonly yes?: boolean
 }
 
-export const nothingAside = 'There are no quarantined records.'
+export const noStraysMessage = 'There are no quarantined records.'
 
 export async function list(paths: string[], options: FindOptions): Promise<void> {
   const { folders } = await findFolders(paths, options)
   if (options.json === true) printJson(folders.map(jsonOf))
-  else printLine(folders.length === 0 ? nothingAside : foldersTable(folders))
+  else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
 }
 
 export async function remove(
@@ -46,7 +46,7 @@ export async function remove(
   const losses = folders.filter(({ note }) => isLoss(note)).length
   const warning = `${count(losses, 'folder has', 'folders have')} committed records that may not exist anywhere else.`
   if (options.json === true) printJson(folders.map(jsonOf))
-  else printLine(folders.length === 0 ? nothingAside : foldersTable(folders))
+  else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
   if (losses > 0) process.stderr.write(`${warning}\n`)
   const unverified = folders.filter(({ note }) => !isLoss(note) && !expires(note)).length
   if (unverified > 0) {

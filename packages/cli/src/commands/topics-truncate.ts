@@ -6,22 +6,22 @@ import { errorCodes } from '@trimaran/protocol'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { chosenPartitions } from './chosen-partitions.ts'
 import type { ConfirmOptions } from './strays.ts'
 
-interface TruncateOptions extends ClientVerbOptions, ConfirmOptions {
+interface TruncateOptions extends ClientCommandOptions, ConfirmOptions {
   readonly partition: readonly number[]
 }
 
-interface Cut {
+interface Truncation {
   readonly topic: string
   readonly partition: number
   readonly fromOffset: number
   readonly toOffset: number
 }
 
-type Outcome = Cut & { readonly error: string | null }
+type TruncationResult = Truncation & { readonly error: string | null }
 
 /**
  * Deletes only up to the end offsets shown in the prompt, so records produced in the meantime are
@@ -32,8 +32,9 @@ export async function truncate(named: readonly string[], options: TruncateOption
   if (options.partition.length > 0 && topics.length > 1)
     throw new UsageError('--partition requires exactly one topic.')
   await withClient(options, async client => {
-    const cuts: Cut[] = []
-    for (const topic of topics) cuts.push(...(await cutsOf(client, topic, options.partition)))
+    const cuts: Truncation[] = []
+    for (const topic of topics)
+      cuts.push(...(await truncationsOf(client, topic, options.partition)))
     if (options.dryRun === true) {
       if (options.json === true) printJson({ isDone: false, partitions: cuts })
       else printLine(`This would delete ${extentOf(cuts)}.`)
@@ -42,7 +43,7 @@ export async function truncate(named: readonly string[], options: TruncateOption
     const question = `This permanently deletes ${extentOf(cuts)}.`
     if (options.yes !== true && !(await confirmed(question)))
       throw new CliError('Nothing was deleted.')
-    const outcomes: Outcome[] = []
+    const outcomes: TruncationResult[] = []
     for (const [topic, own] of Map.groupBy(cuts, cut => cut.topic)) {
       const offsets = new Map(own.map(cut => [cut.partition, cut.toOffset]))
       const results = await deleteRecordsBefore(client, topic, offsets)
@@ -54,7 +55,7 @@ export async function truncate(named: readonly string[], options: TruncateOption
   })
 }
 
-async function cutsOf(client: ClusterClient, topic: string, named: readonly number[]) {
+async function truncationsOf(client: ClusterClient, topic: string, named: readonly number[]) {
   const metadata = await client.topic(topic)
   const partitions =
     named.length === 0
@@ -62,7 +63,7 @@ async function cutsOf(client: ClusterClient, topic: string, named: readonly numb
       : [...new Set(named)].flatMap(each => chosenPartitions(metadata, each))
   const firsts = await listOffsets(client, topic, partitions, earliest)
   const ends = await listOffsets(client, topic, partitions, latest)
-  return partitions.map((partition): Cut => ({
+  return partitions.map((partition): Truncation => ({
     topic,
     partition,
     fromOffset: firsts.get(partition) ?? 0,
@@ -71,7 +72,7 @@ async function cutsOf(client: ClusterClient, topic: string, named: readonly numb
 }
 
 /** Counts offsets, so the result includes compacted records and transaction markers. */
-function extentOf(cuts: readonly Cut[]): string {
+function extentOf(cuts: readonly Truncation[]): string {
   const records = cuts.reduce((sum, cut) => sum + cut.toOffset - cut.fromOffset, 0)
   const topics = [...new Set(cuts.map(({ topic }) => topic))].join(', ')
   return `${count(records, 'record')} in ${count(cuts.length, 'partition')} of ${topics}`
@@ -86,7 +87,7 @@ function errorOf(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR): string | 
   return outcomeText(errorCode, why)
 }
 
-function report(outcomes: readonly Outcome[], { json }: TruncateOptions): void {
+function report(outcomes: readonly TruncationResult[], { json }: TruncateOptions): void {
   const done = outcomes.filter(({ error }) => error === null)
   if (done.length < outcomes.length)
     process.exitCode = done.length === 0 ? exitCodes.failed : exitCodes.partly

@@ -15,12 +15,12 @@ import {
 } from '@trimaran/terminal/output'
 import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 import { reportOutcomes } from './outcomes.ts'
 import { permittedTopics } from '@trimaran/admin/client'
 
-interface CreateOptions extends ClientVerbOptions {
+interface CreateOptions extends ClientCommandOptions {
   readonly partitions?: number
   readonly replicationFactor?: number
   readonly replicaAssignment?: string
@@ -48,14 +48,14 @@ export async function create(names: readonly string[], options: CreateOptions): 
       'The request was slow and may have been retried, so this command may have created the existing topic. See: trimaran topics describe',
     )
   }
-  for (const topic of created) printFragility(topic)
+  for (const topic of created) warnOfMinIsr(topic)
 }
 
 /** A response within this time means that the request was not retried. */
 const promptMsMax = 3000
 
 /** Warns if a new topic rejects writes with acks=all while one node is down. */
-function printFragility({
+function warnOfMinIsr({
   name,
   replicationFactor,
   configs,
@@ -75,7 +75,7 @@ function printFragility({
 const minInSync = 'min.insync.replicas'
 
 export async function list(
-  options: ClientVerbOptions & { readonly excludeInternal?: boolean; readonly size?: boolean },
+  options: ClientCommandOptions & { readonly excludeInternal?: boolean; readonly size?: boolean },
 ): Promise<void> {
   await withClient(options, async client => {
     const { brokers, topics: all } = await client.metadata(null)
@@ -91,7 +91,7 @@ export async function list(
   })
 }
 
-interface DescribeOptions extends ClientVerbOptions {
+interface DescribeOptions extends ClientCommandOptions {
   readonly unavailablePartitions?: boolean
   readonly underReplicatedPartitions?: boolean
 }
@@ -186,7 +186,7 @@ async function describedTopics(
 
 export async function alter(
   name: string,
-  options: ClientVerbOptions & { readonly partitions: number },
+  options: ClientCommandOptions & { readonly partitions: number },
 ): Promise<void> {
   const wanted = [{ name, count: options.partitions, assignments: null }]
   const outcomes = await withClient(options, client => createPartitions(client, wanted))
@@ -195,7 +195,7 @@ export async function alter(
 
 export async function remove(
   names: readonly string[],
-  options: ClientVerbOptions & { readonly ifExists?: boolean },
+  options: ClientCommandOptions & { readonly ifExists?: boolean },
 ): Promise<void> {
   const outcomes = await withClient(options, client => deleteTopics(client, names))
   const tolerated = options.ifExists === true ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : null

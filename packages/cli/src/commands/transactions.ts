@@ -11,15 +11,15 @@ import {
   openStates,
 } from '@trimaran/admin/transactions'
 import { ago, dim, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 
-interface ListOptions extends ClientVerbOptions {
+interface ListOptions extends ClientCommandOptions {
   readonly open?: boolean
   readonly topic?: string
   readonly hanging?: boolean
 }
 
-interface AbortOptions extends ClientVerbOptions {
+interface AbortOptions extends ClientCommandOptions {
   readonly topic?: string
   readonly partition?: number
   readonly startOffset?: number
@@ -77,7 +77,7 @@ async function listInPartitions(
   )
 }
 
-export async function describe(id: string, options: ClientVerbOptions): Promise<void> {
+export async function describe(id: string, options: ClientCommandOptions): Promise<void> {
   checkId(id)
   const found = await withClient(options, client => describeTransaction(client, id))
   if (options.json === true) return printJson(found)

@@ -14,9 +14,9 @@ import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
 import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 
-export async function list(options: ClientVerbOptions): Promise<void> {
+export async function list(options: ClientCommandOptions): Promise<void> {
   const users = await withClient(options, client => describeUsers(client))
   if (options.json === true) return printJson(users)
   if (users.length === 0) return printLine('There are no SCRAM users.')
@@ -26,7 +26,7 @@ export async function list(options: ClientVerbOptions): Promise<void> {
   printLine(table(['USER', 'MECHANISM', 'ITERATIONS'], rows))
 }
 
-interface SetOptions extends ClientVerbOptions {
+interface SetOptions extends ClientCommandOptions {
   readonly passwordFile?: string
   readonly mechanism: 'both' | ScramMechanism
   readonly iterations: number
@@ -40,15 +40,15 @@ async function passwordIn(file: string): Promise<string> {
 
 export async function set(name: string, options: SetOptions): Promise<void> {
   const { passwordFile, iterations } = options
-  const isDrawn = passwordFile === undefined
-  const password = isDrawn ? randomBytes(16).toString('hex') : await passwordIn(passwordFile)
+  const isGenerated = passwordFile === undefined
+  const password = isGenerated ? randomBytes(16).toString('hex') : await passwordIn(passwordFile)
   const all = Object.keys(scramMechanisms).filter(isScramMechanism)
   const mechanisms = options.mechanism === 'both' ? all : [options.mechanism]
   const credentials = mechanisms.map(mechanism => ({ mechanism, password, iterations }))
   for (const each of credentials) checkCredential(each)
   const before = await withClient(options, async client => {
     const [user] = await describeUsers(client, [name])
-    if (user !== undefined && isDrawn && options.replace !== true)
+    if (user !== undefined && isGenerated && options.replace !== true)
       throw new CliError(
         `User ${printable(name)} already exists. Use --replace to generate a new password.`,
       )
@@ -58,15 +58,16 @@ export async function set(name: string, options: SetOptions): Promise<void> {
   for (const { mechanism } of before?.credentials ?? [])
     if (!mechanisms.some(each => each === mechanism))
       printNotice(`The password for ${mechanism} is unchanged.`)
-  if (options.json === true) return printJson({ name, mechanisms, ...(isDrawn && { password }) })
+  if (options.json === true)
+    return printJson({ name, mechanisms, ...(isGenerated && { password }) })
   const done = before === undefined ? 'Created user' : 'Changed the password of'
   const text = `${done} ${printable(name)} (${mechanisms.join(', ')}).`
-  if (!isDrawn) return printLine(text)
+  if (!isGenerated) return printLine(text)
   printNotice(`${text} The password is shown only once:`)
   printLine(password)
 }
 
-export async function remove(name: string, options: ClientVerbOptions): Promise<void> {
+export async function remove(name: string, options: ClientCommandOptions): Promise<void> {
   await withClient(options, async client => {
     const [user] = await describeUsers(client, [name])
     if (user === undefined)

@@ -16,7 +16,7 @@ import { ascending, capital, counted, named, nodes } from '@trimaran/diagnostics
 import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { dirOption } from '../find-cluster.ts'
-import type { ClientVerbOptions } from '../program/options.ts'
+import type { ClientCommandOptions } from '../program/options.ts'
 import { parseWholeNumber } from '../program/verb.ts'
 import { parseTime } from '../records/start.ts'
 import {
@@ -30,7 +30,7 @@ import {
 } from '../why/lines.ts'
 import { Sources, type Reading } from '../why/sources.ts'
 
-interface WhyOptions extends ClientVerbOptions {
+interface WhyOptions extends ClientCommandOptions {
   readonly since?: string
   readonly event?: string
   readonly watch?: boolean
@@ -51,7 +51,7 @@ const watchEveryMs = 1000
 /** Kept short: during an outage, an unresponsive cluster is itself a diagnosis. */
 const retryTimeoutMs = 2000
 
-interface Question {
+interface WhyQuery {
   readonly words: readonly string[]
   readonly sinceMs: number | undefined
   readonly event: string | undefined
@@ -126,7 +126,7 @@ function subjectOf(
   return { topic, partition: Number(partition) }
 }
 
-function incidentsFor(reading: Reading, { words, sinceMs, event }: Question) {
+function incidentsFor(reading: Reading, { words, sinceMs, event }: WhyQuery) {
   const { story, verdict } = reading
   const about = subjectOf(words, reading)
   if (event !== undefined && story.find(event) === undefined)
@@ -147,7 +147,7 @@ function incidentsFor(reading: Reading, { words, sinceMs, event }: Question) {
   return { about, shown, leftCount: all.length - shown.length }
 }
 
-function linesOf(reading: Reading, question: Question, sources: Sources): string[] {
+function linesOf(reading: Reading, question: WhyQuery, sources: Sources): string[] {
   const { verdict, story, view } = reading
   const { about, shown, leftCount } = incidentsFor(reading, question)
   const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
@@ -218,7 +218,7 @@ function stateLines({ view }: Reading, about: Subject | undefined): string[] {
 
 function notesOf(
   { tellers, silent, isCut }: Reading,
-  { sinceMs }: Question,
+  { sinceMs }: WhyQuery,
   leftCount: number,
 ): string[] {
   if (tellers.length === 0)
@@ -238,7 +238,7 @@ function notesOf(
 async function watch(
   first: Reading,
   read: () => Promise<Reading>,
-  question: Question,
+  question: WhyQuery,
   isJson: boolean,
 ): Promise<void> {
   const stop = stopSignal()

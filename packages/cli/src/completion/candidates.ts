@@ -20,9 +20,9 @@ export async function candidatesFor(
 ): Promise<Candidates> {
   const current = words.at(-1) ?? ''
   const { command, leading, rest } = sortWords(program, words.slice(0, -1))
-  const isFamily = command.commands.length > 0
-  if (isFamily && rest.length > 0 && rest[0] !== 'help') return []
-  const options = isFamily ? optionsBeforeVerbs(program) : command.options
+  const isGroup = command.commands.length > 0
+  if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
+  const options = isGroup ? optionsBeforeCommand(program) : command.options
   const { typed, operands, pending } = read(options, [...leading, ...rest])
   const valuesOf = async (declared: Option | Argument | undefined, prefix = '') => {
     const values = await valuesFor(declared, operands, kind => namesOf(kind, typed))
@@ -33,13 +33,13 @@ export async function candidatesFor(
   if (pending !== undefined) all = await valuesOf(pending)
   else if (flag !== undefined) all = await valuesOf(optionNamed(options, flag), `${flag}=`)
   else if (current.startsWith('-')) all = flagsOf(options, command)
-  else if (isFamily) all = command.commands.map(verbCandidate)
+  else if (isGroup) all = command.commands.map(commandCandidate)
   else all = await valuesOf(argumentAt(command, operands.length))
   return all === 'files' ? all : all.filter(({ word }) => word.startsWith(current))
 }
 
 /** Returns the options allowed before a command, taken from a command that declares all of them. */
-function optionsBeforeVerbs(program: Command): readonly Option[] {
+function optionsBeforeCommand(program: Command): readonly Option[] {
   const flags = [...leadingOptions.withValue, ...leadingOptions.switches]
   const { options } = sortWords(program, ['topics', 'list']).command
   return options.filter(({ long = '' }) => flags.includes(long))
@@ -70,7 +70,7 @@ function read(options: readonly Option[], words: readonly string[]) {
   return { typed, operands, pending }
 }
 
-const verbCandidate = (verb: Command): Candidate => ({
+const commandCandidate = (verb: Command): Candidate => ({
   word: verb.name(),
   meaning: verb.summary() || verb.description(),
 })

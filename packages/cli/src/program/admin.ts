@@ -1,8 +1,16 @@
 import { clientOptions, clusterOptions, propertyOptions } from './options.ts'
-import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
+import {
+  commandGroup,
+  oneOf,
+  repeatable,
+  required,
+  defineCommand,
+  wholeNumber,
+  withDefault,
+} from './verb.ts'
 
-export const brokers = family('brokers|broker', 'list the brokers of any cluster', [
-  verb('list|ls', {
+export const brokers = commandGroup('brokers|broker', 'list the brokers of any cluster', [
+  defineCommand('list|ls', {
     description: 'show each broker with its address, rack and partition counts',
     options: clientOptions,
     examples: ['trimaran brokers list -b kafka-1:9092'],
@@ -10,37 +18,41 @@ export const brokers = family('brokers|broker', 'list the brokers of any cluster
   }),
 ])
 
-export const configs = family('configs|config', 'show and change topic, broker and group configs', [
-  verb('describe', {
-    description: 'show the configs of a topic, broker or group',
-    arguments: ['<topic|broker|group>', ['<name>', 'topic name, broker id or group id']],
-    options: { '--all': 'include default and static values', ...clientOptions },
-    examples: [
-      'trimaran configs describe topic orders',
-      'trimaran configs describe broker 1 --all',
-    ],
-    load: async () => (await import('../commands/configs.ts')).describe,
-  }),
-  verb('alter', {
-    description: 'change the configs of a topic, a group, a broker or all brokers',
-    arguments: [
-      '<topic|broker|group>',
-      ['<name>', 'topic name, group id, broker id, or "default" for all brokers'],
-    ],
-    options: {
-      '--set <key=value>': repeatable('set a value'),
-      '--delete <key>': repeatable('restore the default'),
-      ...clientOptions,
-    },
-    examples: [
-      'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
-      'trimaran configs alter group workers --set share.auto.offset.reset=earliest',
-    ],
-    load: async () => (await import('../commands/configs.ts')).alter,
-  }),
-])
+export const configs = commandGroup(
+  'configs|config',
+  'show and change topic, broker and group configs',
+  [
+    defineCommand('describe', {
+      description: 'show the configs of a topic, broker or group',
+      arguments: ['<topic|broker|group>', ['<name>', 'topic name, broker id or group id']],
+      options: { '--all': 'include default and static values', ...clientOptions },
+      examples: [
+        'trimaran configs describe topic orders',
+        'trimaran configs describe broker 1 --all',
+      ],
+      load: async () => (await import('../commands/configs.ts')).describe,
+    }),
+    defineCommand('alter', {
+      description: 'change the configs of a topic, a group, a broker or all brokers',
+      arguments: [
+        '<topic|broker|group>',
+        ['<name>', 'topic name, group id, broker id, or "default" for all brokers'],
+      ],
+      options: {
+        '--set <key=value>': repeatable('set a value'),
+        '--delete <key>': repeatable('restore the default'),
+        ...clientOptions,
+      },
+      examples: [
+        'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
+        'trimaran configs alter group workers --set share.auto.offset.reset=earliest',
+      ],
+      load: async () => (await import('../commands/configs.ts')).alter,
+    }),
+  ],
+)
 
-export const elect = verb('elect', {
+export const elect = defineCommand('elect', {
   description:
     'run a preferred leader election, or an unclean election for partitions with no live in-sync replica (may lose records)',
   options: {
@@ -54,14 +66,14 @@ export const elect = verb('elect', {
   load: async () => (await import('../commands/elect.ts')).elect,
 })
 
-export const quorum = family('quorum', 'inspect, resize and recover the metadata quorum', [
-  verb('status', {
+export const quorum = commandGroup('quorum', 'inspect, resize and recover the metadata quorum', [
+  defineCommand('status', {
     description: 'show leader, epoch, high watermark, and voters and observers with their lag',
     options: clientOptions,
     examples: ['trimaran quorum status', 'trimaran quorum status --json'],
     load: async () => (await import('../commands/quorum.ts')).status,
   }),
-  verb('add', {
+  defineCommand('add', {
     description: 'add a running node as a voter after it has caught up',
     options: {
       '--id <number>': required(wholeNumber('node id', 0)),
@@ -80,7 +92,7 @@ export const quorum = family('quorum', 'inspect, resize and recover the metadata
     ],
     load: async () => (await import('../commands/quorum-voters.ts')).add,
   }),
-  verb('remove', {
+  defineCommand('remove', {
     description: 'remove a voter, running or not; the node becomes an observer',
     options: {
       '--id <number>': required(wholeNumber('node id', 0)),
@@ -91,7 +103,7 @@ export const quorum = family('quorum', 'inspect, resize and recover the metadata
     examples: ['trimaran quorum remove --id 3', 'trimaran quorum remove --id 3 --json'],
     load: async () => (await import('../commands/quorum-voters.ts')).remove,
   }),
-  verb('recover', {
+  defineCommand('recover', {
     description: 'recover from permanent quorum loss, using the metadata of a surviving node',
     arguments: [
       [

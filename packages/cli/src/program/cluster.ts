@@ -6,12 +6,19 @@ import {
   localOptions,
   throttleOptions,
 } from './options.ts'
-import { family, parseWholeNumber, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
+import {
+  commandGroup,
+  parseWholeNumber,
+  repeatable,
+  defineCommand,
+  wholeNumber,
+  withDefault,
+} from './verb.ts'
 
 const nodeId = (text: string): number => parseWholeNumber('the node id', text, 0)
 
-const nodeVerb = (name: NodeAction, description: string) =>
-  verb(name, {
+const nodeCommand = (name: NodeAction, description: string) =>
+  defineCommand(name, {
     description,
     arguments: [['<id>', 'node id', nodeId]],
     options: clusterOptions,
@@ -19,7 +26,7 @@ const nodeVerb = (name: NodeAction, description: string) =>
     load: async () => (await import('../commands/cluster-node.ts')).actOnNode.bind(null, name),
   })
 
-export const start = verb('start', {
+export const start = defineCommand('start', {
   description: 'run one node in this process, from a server.properties file and the environment',
   summary: 'run one node in this process',
   options: {
@@ -38,11 +45,11 @@ export const start = verb('start', {
   load: async () => (await import('../commands/start.ts')).start,
 })
 
-export const cluster = family(
+export const cluster = commandGroup(
   'cluster',
   'manage a local cluster of processes or Compose containers',
   [
-    verb('up', {
+    defineCommand('up', {
       description: 'start the nodes and print connection details; Ctrl-C stops them',
       options: {
         '-n, --nodes <count>': withDefault(3, wholeNumber('number of nodes in a new cluster', 1)),
@@ -69,7 +76,7 @@ export const cluster = family(
       ],
       load: async () => (await import('../commands/cluster.ts')).up,
     }),
-    verb('add', {
+    defineCommand('add', {
       description: 'start an additional broker; use quorum add to make it a voter',
       options: {
         '-o, --override <key=value>': repeatable('a setting for this node'),
@@ -78,7 +85,7 @@ export const cluster = family(
       examples: ['trimaran cluster add', 'trimaran quorum add --id 4'],
       load: async () => (await import('../commands/cluster.ts')).add,
     }),
-    verb('remove', {
+    defineCommand('remove', {
       description:
         'decommission nodes: reassign their partitions, remove them from the quorum and unregister them; in a local cluster, also stop them and delete their data',
       summary: 'decommission nodes of a local cluster, or of any cluster with -b',
@@ -121,7 +128,7 @@ export const cluster = family(
       ],
       load: async () => (await import('../commands/cluster-remove.ts')).removeNodes,
     }),
-    verb('status', {
+    defineCommand('status', {
       description:
         'show cluster health, nodes, and partitions with their leader, ISR, high watermark and log end offset',
       options: {
@@ -139,7 +146,7 @@ export const cluster = family(
       ],
       load: async () => (await import('../commands/cluster-status.ts')).status,
     }),
-    verb('logs', {
+    defineCommand('logs', {
       description: "show the nodes' logs, merged in timestamp order",
       arguments: [['[id...]', 'node ids (default: all nodes)', nodeId]],
       options: {
@@ -151,7 +158,7 @@ export const cluster = family(
       examples: ['trimaran cluster logs', 'trimaran cluster logs 2 --follow'],
       load: async () => (await import('../commands/cluster-logs.ts')).logs,
     }),
-    verb('kill', {
+    defineCommand('kill', {
       description: 'kill a node immediately (SIGKILL)',
       arguments: [['[id]', 'node id', nodeId]],
       options: {
@@ -166,10 +173,10 @@ export const cluster = family(
       ],
       load: async () => (await import('../commands/cluster-node.ts')).killNode,
     }),
-    nodeVerb('pause', 'freeze a node, leaving its connections open (SIGSTOP)'),
-    nodeVerb('resume', 'resume a paused node (SIGCONT)'),
-    nodeVerb('stop', 'perform a controlled shutdown of a node (SIGTERM)'),
-    verb('restart', {
+    nodeCommand('pause', 'freeze a node, leaving its connections open (SIGSTOP)'),
+    nodeCommand('resume', 'resume a paused node (SIGCONT)'),
+    nodeCommand('stop', 'perform a controlled shutdown of a node (SIGTERM)'),
+    defineCommand('restart', {
       description:
         'restart a running or stopped node with its existing data, and wait until its replicas are in sync',
       arguments: [['[id]', 'node id', nodeId]],
@@ -182,13 +189,13 @@ export const cluster = family(
       examples: ['trimaran cluster restart 1', 'trimaran cluster restart --rolling'],
       load: async () => (await import('../commands/cluster-node.ts')).restartNodes,
     }),
-    verb('down', {
+    defineCommand('down', {
       description: 'shut down all nodes and keep their data',
       options: { '--wipe': 'also delete the data', ...clusterOptions },
       examples: ['trimaran cluster down', 'trimaran cluster down --dir /tmp/five --wipe'],
       load: async () => (await import('../commands/cluster.ts')).down,
     }),
-    verb('secrets', {
+    defineCommand('secrets', {
       description: 'generate test certificates and SCRAM users for nodes that you start yourself',
       arguments: [['<directory>', 'output directory; existing secrets are kept']],
       options: {
@@ -201,7 +208,7 @@ export const cluster = family(
       examples: ['trimaran cluster secrets ./secrets --host kafka-1 --user admin --user shop'],
       load: async () => (await import('../commands/cluster-secrets.ts')).secrets,
     }),
-    verb('bundle', {
+    defineCommand('bundle', {
       description: 'collect logs, status, metrics and settings of all nodes for a bug report',
       arguments: [['[file]', 'the archive to write (default: trimaran-bundle.tar.gz)']],
       options: clusterOptions,

@@ -1,7 +1,7 @@
 import { clientOptions } from './options.ts'
-import { orVariable, repeatable, verb, wholeNumber } from './verb.ts'
+import { orVariable, repeatable, defineCommand, wholeNumber } from './verb.ts'
 
-export const consoleVerb = verb('console', {
+export const consoleCommand = defineCommand('console', {
   summary: 'print a login link for the web console, or run it standalone',
   description:
     'print a login link for the web console of the local cluster; with a connection or server option, run a standalone console for any Kafka cluster',

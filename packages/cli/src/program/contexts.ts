@@ -1,5 +1,5 @@
 import { jsonOption, propertyOptions } from './options.ts'
-import { family, verb } from './verb.ts'
+import { commandGroup, defineCommand } from './verb.ts'
 
 const connectionOptions = {
   '-b, --bootstrap-server <host:port,…>':
@@ -7,11 +7,11 @@ const connectionOptions = {
   ...propertyOptions,
 }
 
-export const contexts = family(
+export const contexts = commandGroup(
   'contexts|context',
   'manage named cluster connections and select the default',
   [
-    verb('create|add', {
+    defineCommand('create|add', {
       description: 'save a cluster connection under a name',
       arguments: ['<name>'],
       options: { ...connectionOptions, '--use': 'also make it the current context' },
@@ -22,13 +22,13 @@ export const contexts = family(
       ],
       load: async () => (await import('../commands/contexts.ts')).create,
     }),
-    verb('alter|set', {
+    defineCommand('alter|set', {
       description: 'change a context; --command-config replaces its properties, -X sets one',
       arguments: ['<context>'],
       options: connectionOptions,
       load: async () => (await import('../commands/contexts.ts')).alter,
     }),
-    verb('use', {
+    defineCommand('use', {
       description: 'set the default context for commands that do not specify a cluster',
       arguments: ['[context]'],
       options: {
@@ -37,12 +37,12 @@ export const contexts = family(
       examples: ['trimaran contexts use staging', 'trimaran contexts use --none'],
       load: async () => (await import('../commands/contexts.ts')).use,
     }),
-    verb('list|ls', {
+    defineCommand('list|ls', {
       description: 'list the contexts, marking the current one with *',
       options: jsonOption,
       load: async () => (await import('../commands/contexts.ts')).list,
     }),
-    verb('delete|rm', {
+    defineCommand('delete|rm', {
       description: 'delete a context; the cluster is not affected',
       arguments: ['<context>'],
       load: async () => (await import('../commands/contexts.ts')).remove,

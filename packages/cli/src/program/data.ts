@@ -1,9 +1,9 @@
 import { bootstrapOption, clientOptions } from './options.ts'
-import { oneOf, repeatable, suggesting, verb, wholeNumber, withDefault } from './verb.ts'
+import { oneOf, repeatable, suggesting, defineCommand, wholeNumber, withDefault } from './verb.ts'
 
 const encodings = ['text', 'hex', 'base64'] as const
 
-export const produce = verb('produce', {
+export const produce = defineCommand('produce', {
   description: 'write one record per line of standard input',
   arguments: ['<topic>'],
   options: {
@@ -35,7 +35,7 @@ export const produce = verb('produce', {
   load: async () => (await import('../commands/produce.ts')).produce,
 })
 
-export const consume = verb('consume', {
+export const consume = defineCommand('consume', {
   description: 'consume and print records from topics',
   arguments: ['<topic...>'],
   options: {

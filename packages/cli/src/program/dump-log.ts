@@ -1,7 +1,7 @@
-import { verb, wholeNumber } from './verb.ts'
+import { defineCommand, wholeNumber } from './verb.ts'
 import type { DumpLogOptions } from '@trimaran/dump/dump-run'
 
-export const dumpLog = verb('dump-log', {
+export const dumpLog = defineCommand('dump-log', {
   description: "print a node's log files and report corruption; the node may be running",
   arguments: [
     ['<path...>', 'a segment, index or snapshot file, a partition directory, or a data directory'],

@@ -1,6 +1,6 @@
-import { verb, wholeNumber, withDefault } from './verb.ts'
+import { defineCommand, wholeNumber, withDefault } from './verb.ts'
 
-export const lab = verb('lab', {
+export const lab = defineCommand('lab', {
   description: 'run a temporary cluster under load, and inject faults from the browser',
   options: {
     '--console-port <port>': wholeNumber('port of the web console (default: any free port)', 1),

@@ -43,11 +43,11 @@ export const bootstrapOption = {
   '--dir <directory>': 'connect to the `cluster up` cluster in this directory',
 }
 /** For commands that declare their own `--dir` because they also access a cluster's files. */
-export const bootstrapBesideDirOption = brokerOptions(true)
+export const bootstrapOptionWithoutDir = brokerOptions(true)
 
 /** The options of every command that connects to a cluster as a client. */
 export const clientOptions = { ...bootstrapOption, ...jsonOption }
-export interface ClientVerbOptions {
+export interface ClientCommandOptions {
   readonly bootstrapServer: string
   readonly security?: ClientSecurity
   readonly json?: boolean
@@ -61,7 +61,7 @@ export const clusterOptions = {
   ),
   ...jsonOption,
 }
-export interface ClusterVerbOptions {
+export interface ClusterCommandOptions {
   readonly dir?: string
   readonly json?: boolean
 }
@@ -74,7 +74,7 @@ export const anyClusterOptions = {
   ...propertyOptions,
   ...clusterOptions,
 }
-export interface AnyClusterOptions extends ClusterVerbOptions {
+export interface AnyClusterOptions extends ClusterCommandOptions {
   readonly bootstrapServer?: string
   readonly context?: string
   readonly commandConfig?: string
@@ -101,7 +101,7 @@ export const localOptions = {
   ),
   ...jsonOption,
 }
-export interface LocalVerbOptions {
+export interface LocalCommandOptions {
   readonly dir: string
   readonly json?: boolean
 }

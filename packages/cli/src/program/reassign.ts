@@ -1,7 +1,7 @@
 import { clientOptions, throttleOptions } from './options.ts'
-import { verb, wholeNumber } from './verb.ts'
+import { defineCommand, wholeNumber } from './verb.ts'
 
-export const rebalance = verb('rebalance', {
+export const rebalance = defineCommand('rebalance', {
   description:
     'balance replicas and leaders across brokers by size and rack, with few reassignments; safe to rerun if interrupted',
   options: {
@@ -22,7 +22,7 @@ export const rebalance = verb('rebalance', {
   load: async () => (await import('../commands/rebalance.ts')).rebalance,
 })
 
-export const reassign = verb('reassign', {
+export const reassign = defineCommand('reassign', {
   description:
     'reassign partitions to other brokers and wait for completion; plan files use the kafka-reassign-partitions format',
   arguments: ['[topic...]'],

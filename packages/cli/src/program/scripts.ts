@@ -1,6 +1,6 @@
-import { verb } from './verb.ts'
+import { defineCommand } from './verb.ts'
 
-export const scripts = verb('scripts', {
+export const scripts = defineCommand('scripts', {
   description: "write Kafka's scripts (kafka-topics.sh and the others) into a directory",
   summary: 'install kafka-topics.sh and other Kafka scripts in a directory',
   arguments: ['<directory>'],
@@ -12,14 +12,14 @@ export const scripts = verb('scripts', {
  * Declared only for the help: `run` in program.ts executes it before Commander can parse Kafka's
  * options.
  */
-export const script = verb('script', {
+export const script = defineCommand('script', {
   description: "run one of Kafka's scripts with Kafka's options",
   arguments: ['<name>', '[arguments...]'],
   examples: ['trimaran script kafka-topics.sh --list'],
   load: async () => (await import('@trimaran/kafka-scripts/run')).runScript,
 })
 
-export const completion = verb('completion', {
+export const completion = defineCommand('completion', {
   description: 'print a shell completion script for commands, options, topics and groups',
   arguments: ['<bash|zsh|fish>'],
   examples: [

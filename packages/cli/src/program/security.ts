@@ -1,5 +1,5 @@
 import { clientOptions, jsonOption } from './options.ts'
-import { family, oneOf, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
+import { commandGroup, oneOf, repeatable, defineCommand, wholeNumber, withDefault } from './verb.ts'
 
 const principal = ['<user>', 'alice, User:alice, or "*" for all users'] as const
 const operations = [
@@ -31,8 +31,8 @@ const ruleOptions = {
   ...clientOptions,
 }
 
-export const security = family('security', "inspect a node's security configuration", [
-  verb('check', {
+export const security = commandGroup('security', "inspect a node's security configuration", [
+  defineCommand('check', {
     description:
       'list the sockets that a node would open, and their protection; exit code 1 if exposed',
     options: {
@@ -50,14 +50,14 @@ export const security = family('security', "inspect a node's security configurat
   }),
 ])
 
-export const acls = family('acls|acl', 'manage ACLs and check authorization', [
-  verb('list|ls', {
+export const acls = commandGroup('acls|acl', 'manage ACLs and check authorization', [
+  defineCommand('list|ls', {
     description: 'list ACLs; for a named resource, list all ACLs that apply to it',
     options: filterOptions,
     examples: ['trimaran acls list', 'trimaran acls list --topic orders'],
     load: async () => (await import('../commands/acls.ts')).list,
   }),
-  verb('allow', {
+  defineCommand('allow', {
     description: 'allow operations; a name ending in * is a prefix pattern',
     arguments: [principal, operations],
     options: ruleOptions,
@@ -67,14 +67,14 @@ export const acls = family('acls|acl', 'manage ACLs and check authorization', [
     ],
     load: async () => (await import('../commands/acls.ts')).allow,
   }),
-  verb('deny', {
+  defineCommand('deny', {
     description: 'deny operations, overriding any ACL that allows them',
     arguments: [principal, operations],
     options: ruleOptions,
     examples: ["trimaran acls deny '*' delete --topic 'audit-*'"],
     load: async () => (await import('../commands/acls.ts')).deny,
   }),
-  verb('delete|rm', {
+  defineCommand('delete|rm', {
     description: 'delete the ACLs that match these filters exactly',
     options: {
       '-y, --yes': 'skip the confirmation prompt',
@@ -85,7 +85,7 @@ export const acls = family('acls|acl', 'manage ACLs and check authorization', [
     examples: ['trimaran acls delete --user shop --topic orders'],
     load: async () => (await import('../commands/acls.ts')).remove,
   }),
-  verb('check', {
+  defineCommand('check', {
     description: 'check whether a user is authorized, and by which rule; exit code 1 if denied',
     arguments: [['<user>', 'alice, or User:alice'], operations],
     options: {
@@ -98,14 +98,14 @@ export const acls = family('acls|acl', 'manage ACLs and check authorization', [
   }),
 ])
 
-export const users = family('users|user', 'manage SCRAM users', [
-  verb('list|ls', {
+export const users = commandGroup('users|user', 'manage SCRAM users', [
+  defineCommand('list|ls', {
     description: 'list SCRAM users and their mechanisms',
     options: clientOptions,
     examples: ['trimaran users list'],
     load: async () => (await import('../commands/users.ts')).list,
   }),
-  verb('set|create', {
+  defineCommand('set|create', {
     description: 'create a user, or change the password',
     arguments: ['<name>'],
     options: {
@@ -122,7 +122,7 @@ export const users = family('users|user', 'manage SCRAM users', [
     examples: ['trimaran users create shop', 'trimaran users set shop --password-file shop.secret'],
     load: async () => (await import('../commands/users.ts')).set,
   }),
-  verb('delete|rm', {
+  defineCommand('delete|rm', {
     description: "delete a user's credentials; ACLs, quotas and open connections are not affected",
     arguments: ['<name>'],
     options: clientOptions,
@@ -138,14 +138,14 @@ const entityOptions = {
   ...clientOptions,
 }
 
-export const quotas = family('quotas|quota', 'manage client quotas', [
-  verb('list|ls', {
+export const quotas = commandGroup('quotas|quota', 'manage client quotas', [
+  defineCommand('list|ls', {
     description: 'show quotas',
     options: entityOptions,
     examples: ['trimaran quotas list'],
     load: async () => (await import('../commands/quotas.ts')).list,
   }),
-  verb('set', {
+  defineCommand('set', {
     description:
       'set quotas; rates are per second per broker, and sizes accept units such as 10MiB',
     arguments: [
@@ -161,7 +161,7 @@ export const quotas = family('quotas|quota', 'manage client quotas', [
     ],
     load: async () => (await import('../commands/quotas.ts')).set,
   }),
-  verb('delete|rm', {
+  defineCommand('delete|rm', {
     description: 'delete the given quota keys, or all quotas of a user, client id or IP address',
     arguments: ['[key...]'],
     options: entityOptions,

@@ -1,5 +1,5 @@
-import { bootstrapBesideDirOption, clusterOptions } from './options.ts'
-import { family, verb } from './verb.ts'
+import { bootstrapOptionWithoutDir, clusterOptions } from './options.ts'
+import { commandGroup, defineCommand } from './verb.ts'
 
 const paths = [
   '[path...]',
@@ -15,8 +15,8 @@ const besidePaths = (_: unknown, operands: readonly string[]) => ({
   dir: operands.length > 0 && 'with a path',
 })
 
-export const strays = family('strays', 'list, restore and delete quarantined records', [
-  verb('list|ls', {
+export const strays = commandGroup('strays', 'list, restore and delete quarantined records', [
+  defineCommand('list|ls', {
     description: 'list stray folders with their offsets and the reason for the quarantine',
     arguments: [paths],
     options: { ...topicOption, ...clusterOptions },
@@ -24,7 +24,7 @@ export const strays = family('strays', 'list, restore and delete quarantined rec
     examples: ['trimaran strays list', 'trimaran strays list /var/lib/trimaran'],
     load: async () => (await import('../commands/strays.ts')).list,
   }),
-  verb('restore', {
+  defineCommand('restore', {
     description:
       'produce quarantined records that are missing from their partitions; they get new offsets',
     arguments: [paths],
@@ -37,7 +37,7 @@ export const strays = family('strays', 'list, restore and delete quarantined rec
         'include records of transactions with no commit or abort marker in the folder',
       '--with-deleted': "include records below the partition's log start offset",
       ...confirmOptions,
-      ...bootstrapBesideDirOption,
+      ...bootstrapOptionWithoutDir,
       ...clusterOptions,
     },
     examples: [
@@ -47,7 +47,7 @@ export const strays = family('strays', 'list, restore and delete quarantined rec
     ],
     load: async () => (await import('../commands/strays-restore.ts')).restore,
   }),
-  verb('delete|rm', {
+  defineCommand('delete|rm', {
     description: 'permanently delete stray folders',
     arguments: [paths],
     options: {

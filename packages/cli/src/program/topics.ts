@@ -1,11 +1,18 @@
 import { clientOptions } from './options.ts'
-import { family, repeatable, required, verb, wholeNumber, wholeNumbers } from './verb.ts'
+import {
+  commandGroup,
+  repeatable,
+  required,
+  defineCommand,
+  wholeNumber,
+  wholeNumbers,
+} from './verb.ts'
 
-export const topics = family(
+export const topics = commandGroup(
   'topics|topic',
   'create, list, describe, alter, truncate and delete topics',
   [
-    verb('create', {
+    defineCommand('create', {
       description: 'create topics',
       arguments: ['<name...>'],
       options: {
@@ -28,7 +35,7 @@ export const topics = family(
       ],
       load: async () => (await import('../commands/topics.ts')).create,
     }),
-    verb('list|ls', {
+    defineCommand('list|ls', {
       description: 'list topic names',
       options: {
         '--exclude-internal': 'hide internal topics such as __consumer_offsets',
@@ -37,7 +44,7 @@ export const topics = family(
       },
       load: async () => (await import('../commands/topics.ts')).list,
     }),
-    verb('describe', {
+    defineCommand('describe', {
       description: 'show the partitions with their leaders and replicas',
       arguments: ['[topic...]'],
       options: {
@@ -51,7 +58,7 @@ export const topics = family(
       ],
       load: async () => (await import('../commands/topics.ts')).describe,
     }),
-    verb('alter', {
+    defineCommand('alter', {
       description: 'add partitions; to change configs, use `configs alter`',
       arguments: ['<topic>'],
       options: {
@@ -62,7 +69,7 @@ export const topics = family(
       },
       load: async () => (await import('../commands/topics.ts')).alter,
     }),
-    verb('truncate|empty', {
+    defineCommand('truncate|empty', {
       description: 'delete all records but keep the topic, its configs and group offsets',
       arguments: ['<topic...>'],
       options: {
@@ -74,7 +81,7 @@ export const topics = family(
       examples: ['trimaran topics truncate orders', 'trimaran topics truncate orders -p 0 --yes'],
       load: async () => (await import('../commands/topics-truncate.ts')).truncate,
     }),
-    verb('delete|rm', {
+    defineCommand('delete|rm', {
       description: 'delete topics with their records',
       arguments: ['<topic...>'],
       options: { '--if-exists': 'succeed if the topic does not exist', ...clientOptions },

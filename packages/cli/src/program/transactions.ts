@@ -1,8 +1,8 @@
 import { clientOptions } from './options.ts'
-import { family, verb, wholeNumber } from './verb.ts'
+import { commandGroup, defineCommand, wholeNumber } from './verb.ts'
 
-export const transactions = family('transactions', 'list, describe and abort transactions', [
-  verb('list|ls', {
+export const transactions = commandGroup('transactions', 'list, describe and abort transactions', [
+  defineCommand('list|ls', {
     description: 'list transactional ids, or the transactions that block read_committed consumers',
     options: {
       '--open': 'only ids with an open transaction',
@@ -17,14 +17,14 @@ export const transactions = family('transactions', 'list, describe and abort tra
     ],
     load: async () => (await import('../commands/transactions.ts')).list,
   }),
-  verb('describe', {
+  defineCommand('describe', {
     description: 'show the state, the producer and the partitions of a transactional id',
     arguments: ['<id>'],
     options: clientOptions,
     examples: ['trimaran transactions describe billing-1'],
     load: async () => (await import('../commands/transactions.ts')).describe,
   }),
-  verb('abort', {
+  defineCommand('abort', {
     description: 'abort the open transaction of an id, or the hanging transactions of a partition',
     arguments: [['[id]', 'a transactional id; its producer is fenced and must be restarted']],
     options: {

@@ -80,7 +80,7 @@ type Action<A extends readonly ArgumentSpec[], O> = (
   ...values: [...{ [At in keyof A]: ArgumentValue<A[At]> }, OptionValues<O>, Command]
 ) => unknown
 
-interface VerbSpec<A, O, Run> {
+interface CommandSpec<A, O, Run> {
   readonly description: string
   /** A shorter description for command lists. */
   readonly summary?: string
@@ -106,25 +106,27 @@ interface VerbSpec<A, O, Run> {
 }
 
 /** A command or command group. Aliases are separated by bars, as in `list|ls`. */
-export interface Verb {
+export interface CommandDefinition {
   readonly names: readonly string[]
   readonly addTo: (parent: Command) => void
 }
 
 /** Causes a compile error if the command reads an undeclared option. */
-type Checked<Undeclared> = [Undeclared] extends [never] ? Verb : { undeclaredOption: Undeclared }
+type Checked<Undeclared> = [Undeclared] extends [never]
+  ? CommandDefinition
+  : { undeclaredOption: Undeclared }
 
-export function verb<
+export function defineCommand<
   Run extends Action<A, O>,
   const A extends readonly ArgumentSpec[] = [],
   O extends OptionTable = {},
 >(
   name: string,
-  spec: VerbSpec<A, O, Run>,
+  spec: CommandSpec<A, O, Run>,
 ): Checked<Exclude<keyof Parameters<Run>[A['length']], keyof OptionValues<O>>>
-export function verb(
+export function defineCommand(
   name: string,
-  spec: VerbSpec<readonly ArgumentSpec[], OptionTable, Function>,
+  spec: CommandSpec<readonly ArgumentSpec[], OptionTable, Function>,
 ): unknown {
   return declared(name, spec.description, command => {
     if (spec.summary !== undefined) command.summary(spec.summary)
@@ -166,12 +168,20 @@ export function verb(
   })
 }
 
-export const family = (name: string, description: string, verbs: readonly Verb[]): Verb =>
+export const commandGroup = (
+  name: string,
+  description: string,
+  verbs: readonly CommandDefinition[],
+): CommandDefinition =>
   declared(name, description, command => {
     for (const each of verbs) each.addTo(command)
   })
 
-function declared(name: string, description: string, fill: (command: Command) => void): Verb {
+function declared(
+  name: string,
+  description: string,
+  fill: (command: Command) => void,
+): CommandDefinition {
   const [first = '', ...aliases] = name.split('|')
   return {
     names: [first, ...aliases],

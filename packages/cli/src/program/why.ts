@@ -1,6 +1,6 @@
 import { runningBootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { clientOptions } from './options.ts'
-import { verb, type TypedOptions } from './verb.ts'
+import { defineCommand, type TypedOptions } from './verb.ts'
 
 const brokerFlags = '-b, --bootstrap-server <host:port,…>'
 const brokers = clientOptions[brokerFlags]
@@ -14,7 +14,7 @@ const isOfFiles = ({ dir, bootstrapServer, context }: TypedOptions): boolean =>
   (bootstrapServer ?? context) === undefined &&
   runningBootstrapOf(dir) === null
 
-export const why = verb('why', {
+export const why = defineCommand('why', {
   description: 'diagnose cluster problems: show the chain of causes and a suggested fix',
   summary: 'diagnose problems: show their causes and a suggested fix',
   arguments: [['[topic...]', 'only the events of TOPIC, TOPIC-PARTITION, node ID or group NAME']],

@@ -26,9 +26,9 @@ function leadingLength([word = '']: readonly string[]): number {
 }
 
 /** Returns the first word that is not part of a leading option. */
-export function firstVerb(words: readonly string[]): string | undefined {
+export function firstCommand(words: readonly string[]): string | undefined {
   const length = leadingLength(words)
-  return length === 0 ? words[0] : firstVerb(words.slice(length))
+  return length === 0 ? words[0] : firstCommand(words.slice(length))
 }
 
 export interface SortedWords {
@@ -58,7 +58,7 @@ export function sortWords(program: Command, words: readonly string[]): SortedWor
 }
 
 /** Moves the leading options after the command, which then rejects any that it does not support. */
-export function verbFirst(program: Command, words: readonly string[]): string[] {
+export function moveCommandFirst(program: Command, words: readonly string[]): string[] {
   const { command, path, leading, rest } = sortWords(program, words)
   // Without a complete command, drop the options so that the help or error is about the missing
   // command.

@@ -4,10 +4,10 @@
  * are therefore compared by content, counting duplicates.
  */
 import type { DecodedRecord } from '@trimaran/protocol'
-import type { Copy, Outcome } from './copy.ts'
+import type { QuarantinedLog, TransactionOutcome } from './copy.ts'
 import { contentDigest, Digests, keyDigest } from './digests.ts'
 
-export interface Terms {
+export interface ComparisonOptions {
   /** If true, only the newest value of each key is restored, and never over a newer one. */
   readonly isCompacted: boolean
   /** False if the topic uses LogAppendTime. */
@@ -16,7 +16,7 @@ export interface Terms {
   readonly retainedSinceMs: number
   readonly withOpenTransactions: boolean
   /** Returns the offset below which a log's records were deleted on purpose. */
-  readonly deletedBelow: (copy: Copy) => number
+  readonly deletedBelow: (copy: QuarantinedLog) => number
   /** Reads the range of the partition that could contain the quarantined records. */
   readonly readPartition: () => AsyncIterable<readonly DecodedRecord[]>
   readonly onRecord: () => void
@@ -57,13 +57,13 @@ export const emptyTally = (): Tally => ({
 const recordsPerPass = 4_000_000
 
 /** The comparison result for one quarantined log: which of its records to restore. */
-export class Verdict {
-  readonly copy: Copy
+export class LogComparison {
+  readonly copy: QuarantinedLog
   readonly tally = emptyTally()
   /** One bit per record, in the order of `QuarantinedLog.records`. */
   readonly #lacking: Uint8Array
 
-  constructor(copy: Copy) {
+  constructor(copy: QuarantinedLog) {
     this.copy = copy
     this.#lacking = new Uint8Array(Math.ceil(copy.survey.recordCount / 8))
   }
@@ -84,8 +84,11 @@ export class Verdict {
   }
 }
 
-export async function compare(copies: readonly Copy[], terms: Terms): Promise<Verdict[]> {
-  const verdicts = copies.map(copy => new Verdict(copy))
+export async function compare(
+  copies: readonly QuarantinedLog[],
+  terms: ComparisonOptions,
+): Promise<LogComparison[]> {
+  const verdicts = copies.map(copy => new LogComparison(copy))
   const recordCount = copies.reduce((sum, { survey }) => sum + survey.recordCount, 0)
   const passCount = Math.ceil(recordCount / (terms.recordsPerPass ?? recordsPerPass))
   for (let pass = 0; pass < passCount; pass++)
@@ -100,10 +103,10 @@ interface Digested {
 }
 
 interface Candidate extends Digested {
-  readonly verdict: Verdict
+  readonly verdict: LogComparison
   readonly number: number
   readonly timestampMs: number
-  readonly standing: Outcome | 'deleted'
+  readonly standing: TransactionOutcome | 'deleted'
 }
 
 /**
@@ -111,14 +114,18 @@ interface Candidate extends Digested {
  * share a bucket.
  */
 class Pass {
-  readonly #verdicts: readonly Verdict[]
-  readonly #terms: Terms
+  readonly #verdicts: readonly LogComparison[]
+  readonly #terms: ComparisonOptions
   readonly #pass: bigint
   readonly #passCount: bigint
   readonly #contents = new Digests()
   readonly #keys = new Digests()
 
-  constructor(verdicts: readonly Verdict[], terms: Terms, of: { pass: number; passCount: number }) {
+  constructor(
+    verdicts: readonly LogComparison[],
+    terms: ComparisonOptions,
+    of: { pass: number; passCount: number },
+  ) {
     this.#verdicts = verdicts
     this.#terms = terms
     this.#pass = BigInt(of.pass)
@@ -150,7 +157,7 @@ class Pass {
     const seen = new Uint32Array(stored.length)
     /** How often each content digest has been counted, across all quarantined logs. */
     const counted = new Uint32Array(stored.length)
-    let current: Verdict | null = null
+    let current: LogComparison | null = null
     for (const candidate of this.#candidates()) {
       const { verdict, standing } = candidate
       if (verdict !== current) seen.fill(0)
@@ -208,7 +215,7 @@ class NewestValues {
   readonly #keys: Digests
   readonly #contents: BigUint64Array
   readonly #timestampsMs: Float64Array
-  readonly #verdicts: Verdict[] = []
+  readonly #verdicts: LogComparison[] = []
   /** 1 if the partition already has that record, or a newer one, as the key's latest value. */
   readonly #isSettled: Uint8Array
 

@@ -13,23 +13,23 @@ import { baseOffsetOf } from '@trimaran/dump/script-log'
 import type { Folder } from './folders.ts'
 
 /** The outcome of a record's transaction. Non-transactional records count as committed. */
-export type Outcome = 'committed' | 'aborted' | 'open'
+export type TransactionOutcome = 'committed' | 'aborted' | 'open'
 
-export interface Survey {
+export interface LogSummary {
   readonly recordCount: number
   readonly damagedPlaceCount: number
   readonly batchBytesMax: number
   readonly compression: Compression
   /** Aborted and open transactions, keyed by producer id and first offset. */
-  readonly outcomes: ReadonlyMap<string, Outcome>
+  readonly outcomes: ReadonlyMap<string, TransactionOutcome>
 }
 
 /** The records that one node quarantined from one partition, in offset order. */
-export class Copy {
+export class QuarantinedLog {
   readonly folders: readonly Folder[]
   /** The `stray.json` metadata of the first folder. */
   readonly note: StrayNote
-  #survey: Survey | null = null
+  #survey: LogSummary | null = null
 
   constructor(folders: readonly [Folder, ...Folder[]]) {
     this.folders = folders
@@ -42,14 +42,14 @@ export class Copy {
   }
 
   /** The first access reads all segment files. */
-  get survey(): Survey {
+  get survey(): LogSummary {
     return (this.#survey ??= surveyOf(this.#steps()))
   }
 
   /** Yields the records of intact batches. Each record is valid only until the next iteration. */
-  *records(): Generator<readonly [DecodedRecord, Outcome]> {
+  *records(): Generator<readonly [DecodedRecord, TransactionOutcome]> {
     const { outcomes } = this.survey
-    const open = new Map<number, Outcome>()
+    const open = new Map<number, TransactionOutcome>()
     const firstOffset = this.note.firstOffset ?? 0
     for (const step of this.#steps()) {
       if (step.kind === 'damage') open.clear()
@@ -83,8 +83,8 @@ const isCut = ({ reason }: StrayNote): boolean =>
 const transactionKey = ({ producerId, baseOffset }: BatchHeader): string =>
   `${producerId}@${baseOffset}`
 
-function surveyOf(steps: Iterable<WalkStep>): Survey {
-  const outcomes = new Map<string, Outcome>()
+function surveyOf(steps: Iterable<WalkStep>): LogSummary {
+  const outcomes = new Map<string, TransactionOutcome>()
   const open = new Map<number, string>()
   const sum = { recordCount: 0, damagedPlaceCount: 0, batchBytesMax: 0 }
   let compression: Compression = 'none'
@@ -123,7 +123,7 @@ function surveyOf(steps: Iterable<WalkStep>): Survey {
  * transaction's marker in a different folder from its records, so adjacent truncations on one node
  * form a single log.
  */
-export function copiesOf(folders: readonly Folder[]): Copy[] {
+export function quarantinedLogsOf(folders: readonly Folder[]): QuarantinedLog[] {
   const chains: [Folder, ...Folder[]][] = []
   const byStart = new Map<string, [Folder, ...Folder[]]>()
   const oldestFirst = folders.toSorted(
@@ -141,5 +141,5 @@ export function copiesOf(folders: readonly Folder[]): Copy[] {
     }
     if (isCut(note)) byStart.set(keyAt(note.firstOffset), chain)
   }
-  return chains.map(chain => new Copy(chain))
+  return chains.map(chain => new QuarantinedLog(chain))
 }

@@ -16,7 +16,7 @@ import {
 } from '@trimaran/log/formats'
 import { attempt } from '@trimaran/dump/read-only-file'
 import { requireLocalNodes } from '../find-cluster.ts'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { ClusterCommandOptions } from '../program/options.ts'
 
 export interface Folder {
   readonly path: string
@@ -34,7 +34,7 @@ export interface Folder {
 export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayNote): boolean =>
   reason === 'replaced' && endOffset !== null && endOffset === firstOffset
 
-export interface FindOptions extends ClusterVerbOptions {
+export interface FindOptions extends ClusterCommandOptions {
   readonly topic?: string
 }
 

@@ -1,5 +1,5 @@
-import { compare, emptyTally, type Tally, type Verdict } from './comparison.ts'
-import type { Copy } from './copy.ts'
+import { compare, emptyTally, type Tally, type LogComparison } from './comparison.ts'
+import type { QuarantinedLog } from './copy.ts'
 import type { Range, Target, TargetReader } from './target.ts'
 
 export interface PlanOptions {
@@ -12,7 +12,7 @@ export interface Plan {
   readonly target: Target
   readonly partition: number
   readonly range: Range
-  readonly verdicts: readonly Verdict[]
+  readonly verdicts: readonly LogComparison[]
 }
 
 /** Called once per processed record. */
@@ -20,13 +20,17 @@ export type Progress = () => void
 
 export async function planFor(
   reader: TargetReader,
-  { partition, range, copies }: { partition: number; range: Range; copies: readonly Copy[] },
+  {
+    partition,
+    range,
+    copies,
+  }: { partition: number; range: Range; copies: readonly QuarantinedLog[] },
   options: PlanOptions,
   onRecord: Progress,
 ): Promise<Plan> {
   const { target } = reader
   // Quarantined offsets are meaningless in another topic, even a recreated one with the same name.
-  const isOwn = ({ note }: Copy): boolean =>
+  const isOwn = ({ note }: QuarantinedLog): boolean =>
     note.topic === target.name && (note.topicId ?? target.topicId) === target.topicId
   // Skip records below the truncation point: they were never lost, and could match quarantined ones
   // by coincidence.

@@ -1,5 +1,5 @@
 import { count } from '@trimaran/common/tool'
-import { Copy } from './copy.ts'
+import { QuarantinedLog } from './copy.ts'
 import type { Folder } from './folders.ts'
 
 /** Must match the retention that nodes apply to expiring stray folders. */
@@ -13,7 +13,7 @@ const retentionMs = 7 * 24 * 3_600_000
 export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
   const tails = skipped
     .filter(({ note }) => note.reason === 'tail' && note.restoredAtMs === null)
-    .map(folder => ({ folder, recordCount: new Copy([folder]).survey.recordCount }))
+    .map(folder => ({ folder, recordCount: new QuarantinedLog([folder]).survey.recordCount }))
     .filter(({ recordCount }) => recordCount > 0)
   if (tails.length === 0) return null
   const total = tails.reduce((sum, { recordCount }) => sum + recordCount, 0)

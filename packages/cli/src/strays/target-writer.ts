@@ -2,7 +2,7 @@ import { type ClusterClient, Producer } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import type { Compression } from '@trimaran/protocol'
 import type { Plan, Progress } from './plan.ts'
-import { makeRoom, type Target } from './target.ts'
+import { ensurePartitions, type Target } from './target.ts'
 
 const batchBytes = 256 * 1024
 /** Flush at this size, to limit how much is written after a failed batch. */
@@ -33,7 +33,7 @@ export class TargetWriter {
         if (compression === 'none') compression = copy.survey.compression
       }
     }
-    await makeRoom(client, target, needed)
+    await ensurePartitions(client, target, needed)
     const writer = new TargetWriter(client, target, compression)
     if (needed.partitionCount > 0) await writer.#producer.open()
     return writer

@@ -62,7 +62,7 @@ export async function targetOf(client: ClusterClient, name: string): Promise<Tar
  * Creates the topic or its missing partitions. A new topic gets unlimited retention, because its
  * original configs are unknown.
  */
-export async function makeRoom(
+export async function ensurePartitions(
   client: ClusterClient,
   target: Target,
   needed: { readonly partitionCount: number; readonly batchBytesMax: number },

@@ -36,7 +36,7 @@ export interface Reading {
   readonly isCut: boolean
 }
 
-export interface Place {
+export interface SourceOptions {
   readonly bootstrapServer: string
   readonly context: string | undefined
   readonly commandConfig?: string
@@ -50,10 +50,10 @@ const kafkaDefault = 'localhost:9092'
 export class Sources {
   /** The directory that contains the cluster's files, if known. */
   readonly directory: string | null
-  readonly #place: Place
+  readonly #place: SourceOptions
   #earlier: Diagnosis | undefined
 
-  constructor(place: Place) {
+  constructor(place: SourceOptions) {
     this.#place = place
     const { dir, isNamed, context, bootstrapServer } = place
     const near = process.env[clusterVariable] ?? defaultDirectory

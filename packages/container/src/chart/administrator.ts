@@ -28,12 +28,12 @@ import type { Plan } from './plan.ts'
 /**
  * Provisioning volumes and pulling images can be slow. Helm's own timeout usually expires first.
  */
-const patienceMs = 15 * 60_000
+const availabilityTimeoutMs = 15 * 60_000
 /** A new password propagates to every broker well within this time. */
-const loginPatienceMs = 20_000
+const authenticationTimeoutMs = 20_000
 const pauseMs = 500
 
-export function ask<T>(
+export function withAdminClient<T>(
   { bootstrapServer }: Plan,
   login: Login,
   work: (client: ClusterClient) => Promise<T>,
@@ -46,14 +46,14 @@ export function ask<T>(
   return withClient({ bootstrapServer, security }, work)
 }
 
-const mayPass = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   error instanceof ConnectionError ||
   (error instanceof RetriableError && error.retriable) ||
   (error instanceof ClientError && error.problem.kind === 'unreachable') ||
   (error instanceof ResponseError && errorInfo(error.status.errorCode).retriable)
 
 /** Retries while the cluster is unavailable, printing each new reason for the wait. */
-export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
+export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
   const startedMs = performance.now()
   let refusedSinceMs = Infinity
   for (let said = ''; ; await sleep(pauseMs)) {
@@ -62,16 +62,20 @@ export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
     } catch (error) {
       const nowMs = performance.now()
       if (isSecurityError(error)) refusedSinceMs = Math.min(refusedSinceMs, nowMs)
-      else if (!mayPass(error)) throw error
-      if (nowMs > Math.min(startedMs + patienceMs, refusedSinceMs + loginPatienceMs)) throw error
+      else if (!isTransient(error)) throw error
+      if (
+        nowMs >
+        Math.min(startedMs + availabilityTimeoutMs, refusedSinceMs + authenticationTimeoutMs)
+      )
+        throw error
       if (said !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
       said = messageOf(error)
     }
   }
 }
 
-export const isTaken = (plan: Plan, login: Login): Promise<boolean> =>
-  ask(plan, login, client => client.metadata([])).then(
+export const isAccepted = (plan: Plan, login: Login): Promise<boolean> =>
+  withAdminClient(plan, login, client => client.metadata([])).then(
     () => true,
     (error: unknown) => (isSecurityError(error) ? false : Promise.reject(error as Error)),
   )
@@ -81,12 +85,12 @@ export const isTaken = (plan: Plan, login: Login): Promise<boolean> =>
  * password.
  */
 export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Promise<Login> =>
-  patiently(async () => {
+  withRetries(async () => {
     if (known !== undefined && wanted.password !== undefined && known !== wanted.password) {
       const former = { ...wanted, password: known }
-      if (await isTaken(plan, former)) return former
+      if (await isAccepted(plan, former)) return former
     }
-    await ask(plan, wanted, client => client.metadata([]))
+    await withAdminClient(plan, wanted, client => client.metadata([]))
     return wanted
   })
 

@@ -74,8 +74,8 @@ async function call<T = Item>(method: string, path: string, body?: object): Prom
     }))
     if (status >= 200 && status < 300) return JSON.parse(answer) as T
     if (status === 404 && method !== 'POST') return null
-    const mayPass = [0, 401, 403, 429].includes(status) || status >= 500
-    if (!mayPass || attempt === attemptsMax)
+    const isTransient = [0, 401, 403, 429].includes(status) || status >= 500
+    if (!isTransient || attempt === attemptsMax)
       throw new CliError(`Kubernetes API request ${method} ${path} failed: ${answer}`)
     await sleep(retryPauseMs)
   }

@@ -8,17 +8,17 @@ import { clusterRemove, logIn } from './administrator.ts'
 import type { Listed, Namespace } from './kubernetes.ts'
 import { nothingManaged, readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
 import { managedBy } from './reconcile.ts'
-import { missingInRollout, refusalOf } from './refusals.ts'
+import { missingInRollout, upgradeErrorOf } from './refusals.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /** How long to wait for a recently replaced pod to become ready. */
-const readyPatienceMs = 30_000
+const readyTimeoutMs = 30_000
 
 export async function prepare(
   namespace: Namespace,
   plan: Plan,
   run: RunCommand,
-  patienceMs = readyPatienceMs,
+  timeoutMs = readyTimeoutMs,
 ): Promise<void> {
   // Validate the ACLs before changing anything.
   managedBy(plan)
@@ -27,10 +27,10 @@ export async function prepare(
     (await namespace.list(kind)).filter(({ name }) => own.test(name))
   const hasData = (await listOwn('persistentvolumeclaims')).length > 0
   const before = hasData ? await readState(namespace, plan) : null
-  const refusal = before && refusalOf(plan, before, await listOwn('pods'))
+  const refusal = before && upgradeErrorOf(plan, before, await listOwn('pods'))
   if (refusal !== null) throw new CliError(refusal)
   if (before !== null && before.podsChecksum !== plan.podsChecksum && !plan.restartWhileUnready)
-    await requireSafeRollout(() => listOwn('pods'), patienceMs)
+    await requireSafeRollout(() => listOwn('pods'), timeoutMs)
 
   const secrets = new ReleaseSecrets(namespace, plan)
   const known = hasData ? await secrets.knownPassword() : undefined
@@ -72,11 +72,8 @@ export async function prepare(
   )
 }
 
-async function requireSafeRollout(
-  pods: () => Promise<Listed[]>,
-  patienceMs: number,
-): Promise<void> {
-  for (const deadlineMs = performance.now() + patienceMs; ; await sleep(1000)) {
+async function requireSafeRollout(pods: () => Promise<Listed[]>, timeoutMs: number): Promise<void> {
+  for (const deadlineMs = performance.now() + timeoutMs; ; await sleep(1000)) {
     const missing = missingInRollout(await pods()).map(({ name }) => name)
     if (missing.length === 0) return
     if (performance.now() < deadlineMs) continue

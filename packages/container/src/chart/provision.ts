@@ -10,7 +10,7 @@ import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
-import { ask, clusterRemove, isTaken, logIn, patiently } from './administrator.ts'
+import { withAdminClient, clusterRemove, isAccepted, logIn, withRetries } from './administrator.ts'
 import type { Namespace } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
 import { readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
@@ -20,9 +20,9 @@ import { ReleaseSecrets } from './release-secrets.ts'
 /**
  * How long to wait for all brokers before creating topics, so that partitions are spread evenly.
  */
-const brokersPatienceMs = 120_000
+const brokersTimeoutMs = 120_000
 /** How long to wait for the pods removed by a scale-down to terminate. */
-const stopPatienceSeconds = 120
+const stopTimeoutSeconds = 120
 
 export async function provision(namespace: Namespace, plan: Plan, run: RunCommand): Promise<void> {
   const before = await readState(namespace, plan)
@@ -35,23 +35,24 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
   const begun = { ...before, ...shapeOf(plan), replicas: before.replicas }
   await writeState(namespace, plan, { ...begun, managed: together(managed, dropped) })
 
-  await patiently(async () => {
+  await withRetries(async () => {
     if (usesTls(plan.protocol) && !(await namespace.read('secrets', plan.tlsSecret))?.['tls.crt'])
       throw new RetriableError(`the secret ${plan.tlsSecret} has no tls.crt`, true)
   })
   const secrets = new ReleaseSecrets(namespace, plan)
   const [admin, ...users] = await secrets.keepLogins()
   const taken = await logIn(plan, admin, await secrets.knownPassword())
-  if (taken !== admin) await patiently(() => ask(plan, taken, client => setPassword(client, admin)))
+  if (taken !== admin)
+    await withRetries(() => withAdminClient(plan, taken, client => setPassword(client, admin)))
   if (admin.password !== undefined) await secrets.setKnownPassword(admin.password)
 
-  const problems = await patiently(() =>
-    ask(plan, admin, async client => {
+  const problems = await withRetries(() =>
+    withAdminClient(plan, admin, async client => {
       if (usesSasl(plan.protocol)) {
         await reconcileAccess(client, plan, dropped)
         const existing = new Set((await describeUsers(client)).map(({ name }) => name))
         for (const login of users) {
-          const isSet = existing.has(login.username ?? '') && (await isTaken(plan, login))
+          const isSet = existing.has(login.username ?? '') && (await isAccepted(plan, login))
           if (!isSet) await setPassword(client, login)
         }
       }
@@ -86,7 +87,7 @@ async function setPassword(client: ClusterClient, { username = '', password = ''
 }
 
 async function waitForBrokers(client: ClusterClient, { topics, replicas }: Plan): Promise<void> {
-  const deadlineMs = performance.now() + brokersPatienceMs
+  const deadlineMs = performance.now() + brokersTimeoutMs
   while (performance.now() < deadlineMs) {
     const found = await client.metadata(Object.keys(topics))
     const isAnyNew = found.topics.some(
@@ -115,7 +116,7 @@ async function finishScaling(
     run,
     plan,
     admin,
-    ['--above', replicas - 1, '--wait', stopPatienceSeconds],
+    ['--above', replicas - 1, '--wait', stopTimeoutSeconds],
     `Brokers ${replicas} and above are still registered. Rerun the upgrade after their pods have terminated.`,
   )
 }

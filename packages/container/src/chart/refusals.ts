@@ -2,14 +2,14 @@
 import type { Listed } from './kubernetes.ts'
 import type { Plan, State } from './plan.ts'
 
-export function refusalOf(plan: Plan, state: State, pods: readonly Listed[]): string | null {
-  const anew = `For a new cluster, first uninstall this one and delete its PVCs (data-${plan.name}-…).`
+export function upgradeErrorOf(plan: Plan, state: State, pods: readonly Listed[]): string | null {
+  const newClusterHint = `For a new cluster, first uninstall this one and delete its PVCs (data-${plan.name}-…).`
   if (plan.controllers !== state.controllers)
-    return `controllers.replicas cannot change after installation: set it back to ${state.controllers}. ${anew}`
+    return `controllers.replicas cannot change after installation: set it back to ${state.controllers}. ${newClusterHint}`
   if (plan.voters !== state.voters)
-    return `The voters cannot change after installation, since a different list could bootstrap a second quorum: set voters=${state.voters}, and keep at least as many replicas. ${anew}`
+    return `The voters cannot change after installation, since a different list could bootstrap a second quorum: set voters=${state.voters}, and keep at least as many replicas. ${newClusterHint}`
   if (plan.clusterId !== state.clusterId)
-    return `The volumes belong to another cluster id: set clusterId=${state.clusterId}. ${anew}`
+    return `The volumes belong to another cluster id: set clusterId=${state.clusterId}. ${newClusterHint}`
   if (plan.volumeBytes < state.volumeBytes)
     return `persistence.size is less than the current volume size of ${state.volumeBytes / 2 ** 20}Mi. Volumes cannot shrink, and the lower retention limit would delete records.`
   if (pods.length === 0) {

@@ -57,7 +57,7 @@ export function findBitnamiStores(
  */
 export async function keepingStores(
   properties: ReadonlyMap<string, string>,
-  stopBeingRoot: () => void,
+  dropPrivileges: () => void,
 ): Promise<readonly ConfigNotice[]> {
   const paths = [...properties].filter(([key]) =>
     /ssl\.(?:(?:key|trust)store\.location|trustStore)$/.test(key),
@@ -65,7 +65,7 @@ export async function keepingStores(
   const contents = new Map(
     paths.flatMap(([, path]) => attempt(() => [[path, readFileSync(path)] as const]) ?? []),
   )
-  stopBeingRoot()
+  dropPrivileges()
   const hidden = [...contents].filter(
     ([path]) => attempt(() => accessSync(path, constants.R_OK)) === null,
   )

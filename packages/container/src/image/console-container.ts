@@ -10,7 +10,7 @@ const ofNode =
  * Returns true if the environment is that of a CMAK service. Node variables take precedence,
  * because nodes may share an env file with CMAK.
  */
-export function standsForCmak(variables: Variables): boolean {
+export function isCmakEnvironment(variables: Variables): boolean {
   const names = Object.keys(variables)
   return names.some(name => ofCmak.test(name)) && !names.some(name => ofNode.test(name))
 }

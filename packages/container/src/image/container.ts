@@ -1,5 +1,5 @@
 import type { CommandLine } from './command-line.ts'
-import { prepareImageConsole, standsForCmak } from './console-container.ts'
+import { prepareImageConsole, isCmakEnvironment } from './console-container.ts'
 import { readVariables, type Variables } from './environment.ts'
 import { findProgram, replaceBy } from './other-program.ts'
 import { redpandaArgumentsOf, translateRedpanda } from './redpanda.ts'
@@ -23,7 +23,10 @@ export async function runContainer(
   const rest = first < 0 ? [] : args.slice(first)
   const given = readVariables(first < 0 ? args : args.slice(0, first), variable)
   const [name] = rest
-  if (name === 'console' || (name === undefined && standsForCmak({ ...environment, ...given }))) {
+  if (
+    name === 'console' ||
+    (name === undefined && isCmakEnvironment({ ...environment, ...given }))
+  ) {
     prepareImageConsole(given)
     return cli.run(['console', ...rest.slice(1)])
   }

@@ -38,11 +38,11 @@ export function takeOver(directories: readonly string[]): Owner {
   const [data = '/'] = directories
   const found = ownerOf(resolve(data))
   const owner = found.uid === 0 ? imageOwner : found
-  for (const directory of directories) give(resolve(directory), owner)
+  for (const directory of directories) chownIfRootOwned(resolve(directory), owner)
   return owner
 }
 
-function give(directory: string, owner: Owner): void {
+function chownIfRootOwned(directory: string, owner: Owner): void {
   const above = existing(directory)
   // Skip directories owned by other users, because a symlink there could point anywhere.
   if (statSync(above).uid !== 0 || realpathSync(above) !== above) return
@@ -61,7 +61,7 @@ function give(directory: string, owner: Owner): void {
 }
 
 /** Chowns the directories to the node's user and permanently drops root privileges. */
-export function stopBeingRoot(directories: readonly string[]): void {
+export function dropPrivileges(directories: readonly string[]): void {
   try {
     const { uid, gid } = takeOver(directories)
     process.setgroups?.([gid])
@@ -77,7 +77,7 @@ export function stopBeingRoot(directories: readonly string[]): void {
 }
 
 /** Throws an error that says what to do if the node cannot write to one of the directories. */
-export function requireRights(
+export function requireWriteAccess(
   directories: readonly string[],
   access: (path: string, mode: number) => void = accessSync,
   isPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined,

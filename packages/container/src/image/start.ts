@@ -8,7 +8,7 @@ import { keepingStores } from './certificates.ts'
 import { fillIn, type Variables } from './environment.ts'
 import { writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
-import { requireRights, stopBeingRoot } from './owner.ts'
+import { requireWriteAccess, dropPrivileges } from './owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
 import type { TranslatedCommand } from './redpanda.ts'
 
@@ -43,8 +43,8 @@ export async function startContainer(
   const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')
   const stores = new Map(config.properties)
   if (jvmStore !== undefined) stores.set(jvmStore.key, jvmStore.value)
-  const ofStores = isRoot ? await keepingStores(stores, () => stopBeingRoot(directories)) : []
-  requireRights(directories)
+  const ofStores = isRoot ? await keepingStores(stores, () => dropPrivileges(directories)) : []
+  requireWriteAccess(directories)
   runFirstScripts(environment, config.dataDirectory)
   if (args.some(arg => daemon.test(arg))) {
     const { runScript } = await import('@trimaran/kafka-scripts/run')
