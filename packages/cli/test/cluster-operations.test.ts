@@ -168,7 +168,7 @@ test('a node is added and then decommissioned with its data', async () => {
   expect(removed.stdout).toContain(
     '2 partitions moved to the other nodes.\nIt is removed from the voters.',
   )
-  expect(removed.stdout).toContain('Node 3 is gone, with its data; the cluster has 1, 2.')
+  expect(removed.stdout).toContain('Node 3 is removed, with its data. Remaining nodes: 1, 2.')
   const status = JSON.parse((await cluster('status', '--json')).stdout)
   expect(status).toMatchObject({
     quorum: { voters: [1, 2], canDecide: true },

@@ -41,7 +41,7 @@ test('a working quorum is left alone, and one without a majority is recovered fr
     rmSync(dataOf(id), { recursive: true })
   }
   const { stdout, code } = await local('quorum', 'recover')
-  expect(stdout).toMatch(/^Node 2 has the metadata .*\nKeeps: +1 topic \(orders\)[^]*founded anew/)
+  expect(stdout).toMatch(/^Node 2 has the metadata .*\nKeeps: +1 topic \(orders\)[^]*quorum is recovered/)
   expect(code).toBe(0)
   await local('cluster', 'restart', '1')
   await expect.poll(async () => (await produce('c\n')).code, { timeout: 30_000 }).toBe(0)
@@ -63,7 +63,7 @@ test('a running node, as in a pod, recovers the quorum without a restart', async
   expect(await readyz(2)).toBe('ok\n')
   expect(await trimaran('quorum', 'recover', dataOf(2))).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('founded anew. Node 2 leads it.'),
+    stdout: expect.stringContaining('quorum is recovered. Node 2 is the leader.'),
   })
   await Promise.all(empty)
   await expect.poll(() => Promise.all([1, 2, 3].map(readyz)), soon).toEqual(Array(3).fill('ok\n'))

@@ -92,7 +92,7 @@ describe('keys, headers and bytes', () => {
     ['-f json', '{"value":"a"}\n{"key":"a"}\n', 'Line 2: "value" is missing'],
     ['-f json', '{"value":"a"}\n{"vaule":"a"}\n', 'Line 2: Unknown field "vaule"'],
     ['-f json', '{"value":"a"}\n{"value":1}\n', 'Line 2: "value" must be a string'],
-    ['-f json', '{"value":"a"}\nhello\n', 'Line 2: "hello" is no JSON'],
+    ['-f json', '{"value":"a"}\nhello\n', 'Line 2: "hello" is not valid JSON'],
     [
       '-f json --keep-partitions',
       '{"value":"a","partition":0}\n{"value":"a","partition":1}\n',
@@ -186,7 +186,7 @@ describe('where consume starts', async () => {
     expect(await run(`consume ${topic} --tail 1 -f jsno`)).toMatchObject({
       code: 0,
       stdout: 'jsno',
-      stderr: expect.stringContaining('warning: --format "jsno" is none of'),
+      stderr: expect.stringContaining('warning: --format "jsno" is not value, key-value or json'),
     })
   })
 })
