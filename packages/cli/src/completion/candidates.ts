@@ -70,9 +70,9 @@ function read(options: readonly Option[], words: readonly string[]) {
   return { typed, operands, pending }
 }
 
-const commandCandidate = (verb: Command): Candidate => ({
-  word: verb.name(),
-  meaning: verb.summary() || verb.description(),
+const commandCandidate = (command: Command): Candidate => ({
+  word: command.name(),
+  meaning: command.summary() || command.description(),
 })
 
 const flagsOf = (options: readonly Option[], { parent }: Command): Candidate[] => [

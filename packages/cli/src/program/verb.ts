@@ -171,10 +171,10 @@ export function defineCommand(
 export const commandGroup = (
   name: string,
   description: string,
-  verbs: readonly CommandDefinition[],
+  subcommands: readonly CommandDefinition[],
 ): CommandDefinition =>
   declared(name, description, command => {
-    for (const each of verbs) each.addTo(command)
+    for (const each of subcommands) each.addTo(command)
   })
 
 function declared(
