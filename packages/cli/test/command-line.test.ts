@@ -110,7 +110,7 @@ describe('contexts', () => {
       contexts: { b: { bootstrapServer: live } },
       current: null,
     })
-    expect(await command('topics ls --context a')).toMatchObject(refused('It has b.'))
+    expect(await command('topics ls --context a')).toMatchObject(refused('Available contexts: b.'))
     expect(await command('contexts use toString')).toMatchObject(refused('no context "toString"'))
   })
 
@@ -142,7 +142,9 @@ describe('contexts', () => {
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, `\uFEFF${JSON.stringify({ contexts: { secure } })}\r\n`, 'utf16le')
     await command('contexts use secure')
-    expect(await command('topics ls')).toMatchObject(refused('has "tls", which this release'))
+    expect(await command('topics ls')).toMatchObject(
+      refused('has the key "tls", which this release'),
+    )
     expect(JSON.parse(readFileSync(file, 'utf8')).contexts).toEqual({ secure })
     writeFileSync(file, '{')
     expect(await command(`contexts create a -b ${live}`)).toMatchObject(refused(file))

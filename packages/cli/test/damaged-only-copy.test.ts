@@ -36,7 +36,7 @@ test('an unclean election reports what the only replica keeps and loses, and ret
     code: 0,
     stderr:
       'orders-0 has no leader. Node 1 has lost at least 2 offsets to missing or damaged files.\n' +
-      '  This command will go on with what is whole on node 1, and without the lost offsets.\n',
+      '  This will elect node 1 with its intact records and lose the missing records.\n',
     stdout: 'Elected a leader for orders-0.\n',
   })
   expect((await read(2)).values[0]?.[0]).toBe('4')

@@ -41,7 +41,9 @@ test('a working quorum is left alone, and one without a majority is recovered fr
     rmSync(dataOf(id), { recursive: true })
   }
   const { stdout, code } = await local('quorum', 'recover')
-  expect(stdout).toMatch(/^Node 2 has the metadata .*\nKeeps: +1 topic \(orders\)[^]*quorum is recovered/)
+  expect(stdout).toMatch(
+    /^Node 2 has the metadata .*\nKeeps: +1 topic \(orders\)[^]*quorum is recovered/,
+  )
   expect(code).toBe(0)
   await local('cluster', 'restart', '1')
   await expect.poll(async () => (await produce('c\n')).code, { timeout: 30_000 }).toBe(0)

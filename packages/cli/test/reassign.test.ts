@@ -86,7 +86,7 @@ test('a plan is generated, executed and verified; one that waits for a dead brok
   let told = ''
   waiting.child.stderr?.on('data', chunk => (told += String(chunk)))
   await vi.waitFor(
-    () => expect(told).toBe('1 partition waits for node 3, which is down.\n'),
+    () => expect(told).toBe('1 partition is waiting for node 3, which is down.\n'),
     10_000,
   )
   waiting.child.kill('SIGINT')

@@ -200,7 +200,7 @@ test.each([
 test('properties without effect are named, but not a line that may be part of a secret', async () => {
   const file = saved('odd', 'linger.ms=1\nsasl.mechanism=PLAIN\nMIIEvmarked\n')
   const { stderr } = await run(`topics list @b --command-config ${file}`)
-  expect(stderr).toContain('not linger.ms, (no key).')
+  expect(stderr).toContain('Ignoring linger.ms, (invalid key).')
   expect(stderr).toContain('Ignored because security.protocol is PLAINTEXT: sasl.mechanism.')
 })
 

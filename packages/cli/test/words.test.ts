@@ -62,7 +62,7 @@ test('a record prints in every format', () => {
   expect(formatter('key-value')(record)).toBe('k\tv\n')
   expect(JSON.parse(formatter('json')(record))).toMatchObject({ topic: 't', offset: 41, key: 'k' })
   expect(formatter('%t-%p@%o %T %k=%v%%\\n')(record)).toBe('t-2@41 5 k=v%\n')
-  expect(() => formatter('%q')).toThrow('does not know %q')
+  expect(() => formatter('%q')).toThrow('Unknown --format placeholder %q')
 })
 
 test("a local node's properties name its peers and its own listeners", () => {

@@ -122,7 +122,9 @@ describe('variables', () => {
       KAFKA_SSL_KEYSTORE_LOCATION: join(dirname(secret), 'store.jks'),
       KAFKA_SSL_KEYSTORE_PASSWORD: 'hidden',
     })
-    expect(() => fillIn({ CLUSTER_ID_FILE: '/nowhere' })).toThrow(/^CLUSTER_ID_FILE.*\/nowhere/)
+    expect(() => fillIn({ CLUSTER_ID_FILE: '/nowhere' })).toThrow(
+      /^The file in CLUSTER_ID_FILE.*\/nowhere/,
+    )
   })
 })
 
@@ -139,7 +141,7 @@ test("init scripts run before the node, Bitnami's once per volume", () => {
   runFirstScripts(variables, volume, scripts)
   expect(readFileSync(trace, 'utf8')).toBe('custom\na\nb\n')
   expect(() => runCustomScript({ ...variables, CUSTOM_INIT_SCRIPT: 'exit 3' })).toThrow(
-    'CUSTOM_INIT_SCRIPT ended with 3',
+    'CUSTOM_INIT_SCRIPT exited with code 3',
   )
 })
 

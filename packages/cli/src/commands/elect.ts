@@ -64,7 +64,7 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
   const lines = reports
     .slice(0, explainedMax)
     .flatMap(({ why, choice }) =>
-      choice === null ? [why] : [why, `  ${choice.means.replace(/^To /, 'This command will ')}.`],
+      choice === null ? [why] : [why, `  ${choice.means.replace(/^To /, 'This will ')}.`],
     )
   if (reports.length > explainedMax)
     lines.push(`The same applies to ${reports.length - explainedMax} more.`)
