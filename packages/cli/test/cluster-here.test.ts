@@ -69,7 +69,7 @@ test('a partition that cannot fail over is reported, and then has no leader to k
   const led = { topic: 'single', partition: 0, records: 0, newLeader: null }
   expect(JSON.parse(stdout)).toEqual({ id: 2, state: 'down', pid: null, led })
   expect((await trimaran('cluster kill --leader-of single:0')).stderr).toContain(
-    'single-0 has no leader',
+    'single-0 has no running leader',
   )
 })
 

@@ -114,6 +114,6 @@ test('an existing cluster keeps its size and ports, with a warning', async () =>
   await up()
   const { stderr } = await cluster('up', '-d', '-n', '2', '-p', String(port + 10))
   expect(stderr).toMatch(
-    new RegExp(`--nodes has no effect.* 1 node from port ${port}.*\n.*--port has no effect`),
+    new RegExp(`--nodes has no effect.* 1 node starting at port ${port}.*\n.*--port has no effect`),
   )
 })
