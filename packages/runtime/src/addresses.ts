@@ -4,24 +4,24 @@ import type { HostPort } from '@trimaran/common'
 
 /** An empty host, `0.0.0.0` and `::` all mean every IPv4 and IPv6 interface. */
 export interface BindAddress extends HostPort {
-  /** A second host, which is bound too if it is an address of this machine. */
+  /** A second host, which is also bound if it is a local address. */
   readonly extraHost?: string
   /** `0.0.0.0` excludes IPv6, because another listener has this port on an IPv6 address. */
   readonly isIpv4Only?: boolean
-  /** The port is only a default, and the node also starts if it is in use. */
+  /** The port is only a default, so the node still starts if it is in use. */
   readonly isSpare?: boolean
 }
 
 /**
- * Returns the addresses on which to listen for a host: all that its name has. On most machines `localhost` is ::1 and
- * 127.0.0.1. A server that is given the name listens on the first alone, while Java's clients try only the other. An
- * empty host, which means every interface, stays as it is. So does an unknown name, and listening on it then reports
- * the error.
+ * Resolves a host to all addresses to listen on. On most machines `localhost` is both ::1 and
+ * 127.0.0.1; given the name, Node listens only on the first, while Java clients try only the
+ * second. An empty host (all interfaces) is returned unchanged. So is an unresolvable name, so that
+ * `listen()` reports the error.
  */
 export async function addressesOf(host: string): Promise<readonly string[]> {
   if (host === '' || isIP(host) !== 0) return [host]
   const found = await lookup(host, { all: true }).catch(() => [])
-  // IPv4 comes first: every machine has it, and the first address decides about the port.
+  // IPv4 first: every machine supports it, and binding the first address determines the port.
   const addresses = found.toSorted((a, b) => a.family - b.family).map(({ address }) => address)
   return addresses.length === 0 ? [host] : [...new Set(addresses)]
 }
@@ -37,7 +37,7 @@ export async function bindHostsOf(address: BindAddress): Promise<readonly string
 
 export { isLoopback } from '@trimaran/security/sites'
 
-/** One spelling for each address. A socket that listens on `::` names a client of IPv4 `::ffff:10.0.0.1`. */
+/** Normalizes an IP address. A socket bound to `::` reports an IPv4 client as `::ffff:10.0.0.1`. */
 export function plainAddress(address: string): string {
   if (isIP(address) !== 6) return address
   const short = new SocketAddress({ address: address.replace(/%.*/, ''), family: 'ipv6' }).address

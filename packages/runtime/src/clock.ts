@@ -1,12 +1,12 @@
 import { type Clock, nextRunMs } from '@trimaran/common'
 
-/** A Node timer above 2^31 − 1 ms fires at once, so longer waits are made of several timers. */
+/** A Node timer above 2^31 − 1 ms fires immediately, so longer delays chain several timers. */
 const longestTimerMs = 2 ** 31 - 1
 
 /**
- * The machine's clocks. A wake is never early (Node's timers may fire up to a millisecond before their time) and never
- * inside the call. A wake that is due already runs at the end of this turn of the event loop: a timer would cost a
- * millisecond on every hop of a record from leader to follower.
+ * The system clock. A callback never runs early (Node's timers may fire up to 1 ms early) and never
+ * synchronously. If the deadline has already passed, it runs through `setImmediate`: a timer would
+ * add a millisecond to every hop of a record from leader to follower.
  */
 export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
@@ -30,13 +30,16 @@ export const systemClock: Clock = {
   },
 }
 
-/** Works like a `setInterval` that keeps no process alive, and fires with the other periodic jobs. The result ends it. */
+/**
+ * Like an unref'd `setInterval`, but aligned with the other periodic jobs. Returns a function that
+ * cancels it.
+ */
 export function repeat(intervalMs: number, job: () => void): () => void {
   let timer: NodeJS.Timeout
   let dueMs = 0
   const arm = (): void => {
     const nowMs = performance.now()
-    // A timer that has fired a little early must not be due at the same tick again.
+    // A timer that fired slightly early must not be scheduled for the same tick again.
     dueMs = nextRunMs(Math.max(nowMs, dueMs), intervalMs)
     timer = setTimeout(ring, Math.ceil(dueMs - nowMs)).unref()
   }

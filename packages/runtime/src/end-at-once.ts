@@ -1,11 +1,11 @@
-/** A process that still runs after this time waits for a file operation that never returns. */
+/** A process that has not exited after this time is blocked in a file operation. */
 const hangsAfterMs = 2_000
 
 /**
- * Ends the process even if a file operation hangs, on a dead disk or share. `process.exit` waits for the thread pool,
- * and so could wait for ever, with connections open and the supervisor waiting. So another process watches the pipe
- * between the two, which closes when this one ends, and kills this one if that does not happen. `lastWords` may hang
- * as well, so they come when the watcher is there.
+ * Exits the process even if a file operation hangs on a dead disk or network share. `process.exit`
+ * waits for the thread pool, so it could block forever with connections still open. A watchdog
+ * process therefore kills this one unless the pipe between them closes in time. `beforeExit` may
+ * hang too, so it runs after the watchdog has been spawned.
  */
 export function endAtOnce(exitCode: number, lastWords: () => void = () => {}): never {
   try {
@@ -14,7 +14,7 @@ export function endAtOnce(exitCode: number, lastWords: () => void = () => {}): n
       setTimeout(() => process.kill(${process.pid}, 'SIGKILL'), ${hangsAfterMs})`
     spawn(process.execPath, ['-e', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true })
   } catch {
-    // There is no watcher. That the process ends is worth more than its exit code.
+    // The watchdog could not be spawned. Terminating matters more than the exit code.
     lastWords()
     process.kill(process.pid, 'SIGKILL')
   }

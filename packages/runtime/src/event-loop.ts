@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 
-/** Returns a function that tells how busy this thread's event loop was since its last call, from 0 to 1. */
+/** Returns a function that reports the event loop utilization (0 to 1) since its previous call. */
 export function eventLoopBusyShare(): () => number {
   let before = performance.eventLoopUtilization()
   return () => {

@@ -1,7 +1,9 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
 import type { Hashing, Random } from '@trimaran/common'
 
-/** Node's hashes. Only `random` is not deterministic, so the simulator gives its own, and a node `systemRandom()`. */
+/**
+ * Hashing backed by `node:crypto`. `random` is injected so that the simulator stays deterministic.
+ */
 export function hashingWith(random: Random): Hashing {
   return {
     hash: (algorithm, data) => createHash(algorithm).update(data).digest(),

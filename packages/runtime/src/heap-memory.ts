@@ -5,17 +5,20 @@ import { Settings } from '@trimaran/metadata'
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 
 /**
- * Sets V8 up for a node. A node's heap is small, and its traffic passes through buffers outside of the heap, which only
- * a collection frees. Two of V8's rules make that expensive. It begins to mark when the room left in the heap is no
- * more than its young generation of 16 MB, which for a heap of 20 MB is always. And it marks whenever 64 MB of buffers
- * have been added, which at full load is ten times a second: few objects hold many buffers, so the young generation is
- * seldom full.
+ * Tunes V8's garbage collector for a node. A node's heap is small, and its traffic passes through
+ * off-heap buffers, which only a collection frees. Two V8 heuristics make that expensive. V8 starts
+ * marking when the free heap is no larger than the 16 MB young generation, which is always true for
+ * a 20 MB heap. It also marks after every 64 MB of allocated buffers, which is ten times a second
+ * at full load: a few objects hold many buffers, so the young generation is rarely full.
  *
- * So the heap gets more room, the young generation stops growing, and `noteDeadBuffers` collects it by the traffic. One
- * thread collects it, because waking others takes longer than the collection. (V8 can count buffers as heap and collect
- * sooner. At full load that takes a tenth more CPU and does not lower the peak of memory.)
+ * This function therefore lets the heap grow further, fixes the size of the young generation, and
+ * enables `noteDeadBuffers`, which triggers scavenges based on traffic. Scavenges are
+ * single-threaded, because waking helper threads takes longer than the scavenge. (V8 can count
+ * buffers as heap and collect sooner. At full load that costs 10% more CPU and does not lower peak
+ * memory.)
  *
- * Call it only in a process that is a node and nothing else, and after loading: these flags invalidate the compile cache.
+ * Call it only in a dedicated node process, and after loading modules: these flags invalidate the
+ * compile cache.
  */
 export function letHeapGrow(memory = memoryBudgets(new Settings(new Map()))): void {
   setFlagsFromString(`--heap-growing-percent=${memory.heapGrowthPercent}`)
@@ -26,21 +29,21 @@ export function letHeapGrow(memory = memoryBudgets(new Settings(new Map()))): vo
 }
 
 /**
- * Makes V8 optimize code after a few hundred requests. A request passes through hundreds of small functions and takes
- * few of the branches in each, so with V8's own thresholds a node runs at half its speed for thousands of requests.
- * Call it where `letHeapGrow` is called.
+ * Makes V8 optimize code after a few hundred requests. A request passes through hundreds of small
+ * functions and takes few branches in each, so with the default thresholds a node runs at half
+ * speed for thousands of requests. The same restrictions apply as for `letHeapGrow`.
  */
 export function optimizeEarly(): void {
   setFlagsFromString('--invocation-count-for-maglev=100')
   setFlagsFromString('--minimum-invocations-after-ic-update=50')
 }
 
-/** The young generation is collected after this many bytes, long before V8 would mark the whole heap for them. */
+/** A scavenge runs after this many bytes of dead buffers, long before V8 would start a full GC. */
 let deadBytesMax = Infinity
-/** This is null in a process that is more than a node, whose collections are left to V8. */
+/** Null unless this is a dedicated node process. Other processes leave collection to V8. */
 let deadBytes: number | null = null
 
-/** Counts buffers that a library has dropped, and that only a collection frees. */
+/** Counts buffers that a library has released and that only a garbage collection can free. */
 export function noteDeadBuffers(sizeBytes: number): void {
   if (deadBytes === null) return
   deadBytes += sizeBytes
@@ -49,14 +52,15 @@ export function noteDeadBuffers(sizeBytes: number): void {
   collector()({ type: 'minor' })
 }
 
-/** V8 collects the whole heap by itself when this many bytes of buffers have been added. */
+/** V8 starts a full GC after this many bytes of buffers have been allocated. */
 const v8GarbageBytes = 64 * 1024 * 1024
-/** At 200 MB/s, 10 MB of buffers pass between two looks. */
+/** At 200 MB/s, 10 MB of buffers are allocated between two checks. */
 const buffersLookEveryMs = 50
 
 /**
- * Collects the heap of a node with little memory sooner than V8 would. A buffer that has waited for a disk or a socket
- * is in the old generation, where `noteDeadBuffers` does not reach it.
+ * Triggers full GCs earlier than V8 would on a node with little memory. A buffer that has waited
+ * for a disk or socket is in the old generation, which the scavenges of `noteDeadBuffers` do not
+ * collect.
  */
 export function limitGarbage(memory: MemoryBudgets): void {
   if (memory.garbageBytes >= v8GarbageBytes) return
@@ -67,46 +71,57 @@ export function limitGarbage(memory: MemoryBudgets): void {
     liveBytes = Math.min(liveBytes, Math.max(bytes, usualBytes))
     if (bytes < liveBytes + memory.garbageBytes) return
     collector()()
-    // V8 frees the buffers in the background, so the next looks tell what has survived.
+    // V8 frees buffers in the background, so only later checks show how much survived.
     liveBytes = bytes
   }, buffersLookEveryMs)
   timer.unref()
 }
 
 /**
- * How often the node looks whether it is quiet. The nodes of a cluster become quiet together, so each adds up to
- * `lookSpreadMs` at random, and they do not pause together.
+ * Interval between idle checks. The nodes of a cluster become idle together, so each adds random
+ * jitter of up to `checkJitterMs` to avoid simultaneous GC pauses.
  */
 const lookEveryMs = 2_000
 const lookSpreadMs = 1_000
 /**
- * Quiet looks in a row before a collection. Loads often follow one another after a few seconds, and a collection would
- * hold up the next one for 0.1 to 0.3 s.
+ * Consecutive idle checks required before a collection. Bursts of load often follow each other
+ * within seconds, and a collection would delay the next one by 0.1 to 0.3 s.
  */
 const quietLooksMin = 4
-/** A node is warm after this many busy looks: V8 has optimized its data path. Creating topics does not take as long. */
+/**
+ * After this many busy checks a node is warm: V8 has optimized its data path. Topic creation alone
+ * does not last that long.
+ */
 const busyLooksMin = 5
-/** A warm node waits about five minutes for its collection, because the next load would run at half the speed after it. */
+/**
+ * A warm node waits about five minutes before collecting, because the next load would run at half
+ * speed afterwards.
+ */
 const quietLooksWhenWarmMin = 120
 /**
- * A node is quiet below this share of a processor. A node with 10,000 idle partitions uses half of it, and one that
- * serves a hundred requests a second uses twice as much.
+ * A node is idle below this share of one CPU. A node with 10,000 idle partitions uses half as much,
+ * and one that serves 100 requests per second uses twice as much.
  */
 const quietShare = 0.03
-/** The heap must have grown by this much since the last collection. An idle node takes some minutes for that. */
+/**
+ * Minimum heap growth since the last collection. An idle node takes several minutes to reach it.
+ */
 const grownBytesMin = 6 * 1024 * 1024
-/** Up to this size the heap is collected thoroughly: several collections in a row, which take 2 ms per MB in use. */
+/** A heap up to this size gets several collections in a row, which take 2 ms per MB in use. */
 const thoroughBytesMax = 32 * 1024 * 1024
-/** A heap up to this size is collected once, and V8 gives pages back gradually. Larger heaps are left to V8. */
+/**
+ * A heap up to this size is collected once, and V8 releases pages gradually. Larger heaps are left
+ * to V8.
+ */
 const heapBytesMax = 64 * 1024 * 1024
 
 /**
- * Collects the heap of a node that has become quiet. Loading, a thousand new topics or an hour of traffic leave garbage
- * and empty pages behind. V8 keeps them for a heap that is about to grow, which that of an idle node is not. A heap
- * that has not grown since the last collection is left alone.
+ * Collects garbage once the node is idle. Startup, a thousand new topics or an hour of traffic
+ * leave garbage and empty pages, which V8 keeps because it expects the heap to grow again. A heap
+ * that has not grown since the last collection is skipped.
  *
- * Such a collection has a price. No request is under way, so the hidden classes of requests die, and V8 drops all
- * optimized code that has seen one of them.
+ * The collection has a cost: with no request in flight, the hidden classes of request objects are
+ * collected, and V8 deoptimizes all code that depends on them.
  */
 export function releaseMemoryWhenQuiet(random: Random): void {
   const periodMs = lookEveryMs + random.between(0, lookSpreadMs)
@@ -121,14 +136,14 @@ export function releaseMemoryWhenQuiet(random: Random): void {
     quietLooks = isQuiet ? quietLooks + 1 : 0
     if (!isQuiet && ++busyLooks === busyLooksMin) letV8Shrink(false)
     const heap = getHeapStatistics()
-    // V8 may have given memory back by itself.
+    // V8 may have released memory on its own.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
     if (busyLooks >= busyLooksMin) {
       if (quietLooks < quietLooksWhenWarmMin) return
       busyLooks = 0
       letV8Shrink(true)
     }
-    // One quiet look is enough for the first collection, which frees what loading has left.
+    // One idle check is enough for the first collection, which frees the garbage from startup.
     if (quietLooks < (keptBytes === 0 ? 1 : quietLooksMin)) return
     if (keptBytes === 0) busyLooks = 0
     if (heap.used_heap_size > heapBytesMax) return
@@ -141,20 +156,23 @@ export function releaseMemoryWhenQuiet(random: Random): void {
   timer.unref()
 }
 
-/** V8 shrinks an idle heap by itself after eight seconds, at the same price. Only the V8 of Node 24 has this switch. */
+/**
+ * V8 shrinks an idle heap after eight seconds, which also deoptimizes code. Only the V8 of Node 24
+ * has this flag.
+ */
 function letV8Shrink(isAllowed: boolean): void {
   if (!process.versions.node.startsWith('24.')) return
   setFlagsFromString(`--${isAllowed ? '' : 'no-'}memory-reducer-favors-memory`)
 }
 
-/** Collects all garbage. With `last-resort`, empty pages go back to the system as well. */
+/** Runs a full GC. With `last-resort`, empty pages are also returned to the operating system. */
 export async function collectGarbage(flavor: 'last-resort' | 'regular'): Promise<void> {
   await collector()({ type: 'major', flavor, execution: 'async' })
 }
 
 let collect: NodeJS.GCFunction | null = null
 
-/** Node has no function that collects. With the flag, V8 gives one to contexts that are made from now on. */
+/** Node has no API to trigger a GC. With `--expose-gc`, V8 adds `gc` to every new context. */
 function collector(): NodeJS.GCFunction {
   if (collect !== null) return collect
   setFlagsFromString('--expose-gc')

@@ -3,15 +3,15 @@ import { isIP } from 'node:net'
 import type { Clock } from '@trimaran/common'
 
 /**
- * A look-up occupies a thread of the pool that the disk uses too. So the next one for the same name waits as long as the
- * last one took, within these bounds.
+ * A DNS lookup occupies a thread of the pool that disk I/O also uses. The next lookup of the same
+ * name is therefore delayed by the duration of the previous one, within these bounds.
  */
 const pauseMinMs = 100
 const pauseMaxMs = 5_000
 
 export type LookUp = (host: string) => Promise<readonly string[]>
 
-/** IPv4 comes first, since every machine has it. */
+/** IPv4 first, because every machine supports it. */
 const systemLookUp: LookUp = async host => {
   const found = await lookup(host, { all: true })
   return found.toSorted((a, b) => a.family - b.family).map(({ address }) => address)
@@ -19,7 +19,7 @@ const systemLookUp: LookUp = async host => {
 
 interface Name {
   addresses: readonly string[]
-  /** Why the last look-up failed; null if it did not. */
+  /** Why the last lookup failed; null if it succeeded. */
   failure: string | null
   isPending: boolean
   hasAnswer: boolean
@@ -27,8 +27,9 @@ interface Name {
 }
 
 /**
- * The last known addresses of the peers' names. Nothing waits for a name server: a dial takes what is known, and begins a
- * look-up for the next dial. A failed look-up keeps the addresses, so a cluster outlives its name server.
+ * Caches the addresses of peer host names. Nothing waits for DNS: a dial uses the cached addresses
+ * and starts a lookup for the next dial. A failed lookup keeps the cached addresses, so the cluster
+ * survives a DNS outage.
  */
 export class HostNames {
   readonly #clock: Clock
@@ -50,14 +51,14 @@ export class HostNames {
     return this.#names.get(host)?.hasAnswer === false
   }
 
-  /** Returns what is wrong with the name; null if its last look-up has found addresses. */
+  /** Describes why the name cannot be resolved; null if its last lookup succeeded. */
   troubleOf(host: string): string | null {
-    if (this.isFirstPending(host)) return `the name server has not answered for ${host} yet`
+    if (this.isFirstPending(host)) return `the DNS lookup of ${host} has not finished yet`
     const failure = this.#names.get(host)?.failure ?? null
     return failure === null ? null : `the name ${host} does not resolve (${failure})`
   }
 
-  /** Begins a look-up, unless one for this name is under way or has just ended. */
+  /** Starts a lookup, unless one for this name is in progress or has just finished. */
   refresh(host: string): void {
     if (isLiteral(host)) return
     const name = this.#names.get(host) ?? {
@@ -83,7 +84,7 @@ export class HostNames {
         ended(null)
         const addresses = [...new Set(found)]
         const known = name.addresses
-        // Name servers rotate their answers.
+        // DNS servers rotate the order of addresses.
         if (addresses.length === known.length && addresses.every(each => known.includes(each)))
           return
         name.addresses = addresses

@@ -1,33 +1,34 @@
 import * as fs from 'node:fs'
 
-/** Lines that wait for a slow reader: some 4,000 of them. Later ones are dropped. */
+/** Queue limit for a slow reader: about 4,000 lines. Further lines are dropped. */
 const queuedBytesMax = 1024 * 1024
-/** A file and the one before it hold some 200,000 lines. */
+/** The current and the rotated file together hold about 200,000 lines. */
 const fileBytesMax = 32 * 1024 * 1024
-/** The pause before a pipe that is full is tried again. */
+/** Delay before retrying a write to a full pipe. */
 const retryMs = 20
-/** A reader that has stopped reading delays the end of the process by this much at most. */
+/** The longest time that a stalled reader can delay process exit. */
 const lastWaitMaxMs = 1_000
 
 export interface LogSinkOptions {
   readonly descriptor: number
-  /** The descriptor is rotated if it is this file: its content is copied to `PATH.1`, and it begins anew. */
+  /** If the descriptor refers to this file, it is rotated: copied to `PATH.1` and truncated. */
   readonly path?: string | undefined
-  /** Returns the line that says how many were dropped, and why. */
+  /** Builds the log line that reports how many lines were dropped, and why. */
   readonly droppedLine: (count: number, reason: string) => string
   readonly fileBytesMax?: number
 }
 
 /**
- * Writes a log off the event loop. Lines that cannot be written, or for which there is no room, are dropped and counted.
- * pino's own destination tries a full disk again without end, on the event loop.
+ * Writes log lines off the event loop. Lines that cannot be written or queued are dropped and
+ * counted. pino's own destination is not used because it retries a full disk forever, on the event
+ * loop.
  */
 export class LogSink {
   readonly #options: LogSinkOptions
   #lines: string[] = []
   #queuedBytes = 0
   #dropped = { count: 0, reason: '' }
-  /** A write that failed half way has left a line without its end. */
+  /** A partial write has left an unterminated line. */
   #isMidLine = false
   #writing: Promise<void> | null = null
   /** The size of the file; null if the descriptor is not rotated. */
@@ -42,11 +43,12 @@ export class LogSink {
     if (this.#queuedBytes > queuedBytesMax) return this.#drop(1, 'its reader is too slow')
     this.#lines.push(line)
     this.#queuedBytes += line.length
-    // The work begins after the present task, so that a `flushNow` within it finds the lines, and keeps their order.
+    // Draining starts after the current task, so that a `flushNow` in this task still finds the
+    // lines and keeps their order.
     this.#writing ??= Promise.resolve().then(() => this.#drain())
   }
 
-  /** Resolves to false if lines are still under way after a second. */
+  /** Resolves to false if lines are still unwritten after one second. */
   drained(): Promise<boolean> {
     return new Promise(resolve => {
       const timer = setTimeout(resolve, lastWaitMaxMs, false)
@@ -57,7 +59,10 @@ export class LogSink {
     })
   }
 
-  /** Writes on the event loop, for a process that is about to end. A blocking pipe that is full may hold it for ever. */
+  /**
+   * Writes synchronously, for a process that is about to exit. It can block forever on a full
+   * blocking pipe.
+   */
   flushNow(): void {
     const untilMs = performance.now() + lastWaitMaxMs
     let bytes = this.#take()
@@ -112,10 +117,13 @@ export class LogSink {
     return null
   }
 
-  /** Standard error and `tail -f` have the file open too, so it keeps its name. It was opened to append. */
+  /**
+   * Copies and truncates instead of renaming, because stderr and `tail -f` also have the file open.
+   * The descriptor is in append mode.
+   */
   async #rotate(): Promise<void> {
     const { path = '', descriptor } = this.#options
-    // On a full disk the lines are given up, rather than the room.
+    // If the copy fails on a full disk, truncate anyway: free space matters more than old lines.
     await fs.promises.copyFile(path, `${path}.1`).catch(() => {})
     await new Promise(resolve => fs.ftruncate(descriptor, 0, resolve))
     this.#sizeBytes = 0

@@ -18,8 +18,8 @@ interface LogLine {
 }
 
 /**
- * Turns a JSON line of the log into text for people: time of day (UTC), level, phrase and fields. The fields `omitted`
- * are the same in every line. Only the first line of an event begins without a space.
+ * Formats a JSON log line as text: time of day (UTC), level, message and fields. `omitted` lists
+ * fields that are the same in every line. Continuation lines are indented.
  */
 export function logText(json: string, omitted: readonly string[]): string {
   const { level, time, msg, err, ...fields } = JSON.parse(json) as LogLine
@@ -33,7 +33,7 @@ export function logText(json: string, omitted: readonly string[]): string {
   return `${printableLines(lines.join('\n'))}\n`
 }
 
-/** Anything but a plain word is quoted, so that a name which a client has chosen cannot pass for a line of the log. */
+/** Quotes anything but a plain word, so that a client-chosen name cannot forge a log line. */
 function valueText(value: unknown): string {
   if (Array.isArray(value) && value.length > 0) return value.map(valueText).join(',')
   return typeof value === 'string' && /^[\w.:/@-]+$/.test(value) ? value : JSON.stringify(value)

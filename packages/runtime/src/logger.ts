@@ -4,9 +4,11 @@ import { logText } from './log-text.ts'
 
 export interface Logger {
   readonly logEvent: LogEvent
-  /** Writes what is left on the event loop, for a process that ends at once. */
+  /** Writes the remaining lines synchronously, for a process that is about to exit. */
   flush(): void
-  /** Resolves when all lines are written or dropped; to false if the reader takes none for a second. */
+  /**
+   * Resolves when all lines are written or dropped, or to false if the reader stalls for a second.
+   */
   drained(): Promise<boolean>
 }
 
@@ -54,7 +56,7 @@ const eventNow = (level: LogLevel, phrase: string, fields: Fields): Event => ({
   time: new Date().toISOString(),
 })
 
-/** pino's numbers of the levels, which lines that are written without pino have as well. */
+/** pino's numeric levels, also used for lines that are written without pino. */
 const levels: Readonly<Record<LogLevel, number>> = {
   trace: 10,
   debug: 20,
@@ -67,15 +69,16 @@ const levels: Readonly<Record<LogLevel, number>> = {
 const ownKeys = ['level', 'time', 'msg']
 
 /**
- * Logs with pino, one JSON line per event: a constant phrase and flat fields. Secrets are left out by their names. The
- * logger can be used at once: events wait until pino is loaded. It never throws, and never waits for its reader.
+ * Creates a pino logger that writes one JSON line per event: a constant message and flat fields.
+ * Secrets are redacted by field name. The logger is usable immediately, because events are buffered
+ * until pino has loaded. It never throws and never waits for its reader.
  */
 export function openLogger({ level, base, format, descriptor = 1, path }: LoggerOptions): Logger {
   if (level === 'silent') return silentLogger
   const formatted = (json: string): string =>
     format === 'text' ? logText(json, Object.keys(base)) : json
   const reserved = new Set([...ownKeys, ...Object.keys(base)])
-  /** Returns a line without pino, with only the name and message of an error. */
+  /** Formats a line without pino. Of an error it keeps only the name and message. */
   const plainLine = ({ level: eventLevel, phrase, fields, time }: Event): string => {
     const err = fields?.['err']
     const words = err instanceof Error ? { err: { type: err.name, message: err.message } } : {}
@@ -90,7 +93,7 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
       plainLine(eventNow('warn', 'log lines dropped', { count, reason })),
   })
   let early: Event[] = []
-  /** The time of the event that is being written; null for now. */
+  /** Timestamp of the buffered event being written; null means the current time. */
   let eventTime: string | null = null
   let write: LogEvent = (eventLevel, phrase, fields) => {
     if (levels[eventLevel] >= levels[level]) early.push(eventNow(eventLevel, phrase, fields))
@@ -121,7 +124,7 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
   }
 }
 
-/** JSON lines must not name a key twice: strict readers refuse such a line. */
+/** Removes reserved keys, because strict JSON parsers reject duplicate keys. */
 function without(reserved: ReadonlySet<string>, fields: Fields): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields ?? {}).filter(([key]) => !reserved.has(key)))
 }

@@ -1,45 +1,63 @@
 /**
- * Every budget of a node's buffers, derived from the memory that its process may have. The write-behind queue and the
- * links need none of their own: a leader queues only what the requests hold, a follower `unwrittenBytes` for each
- * leader, and a response to a follower has less than 1 MiB beside its first batch.
+ * All buffer budgets of a node, derived from the process's memory limit. The write-behind queue and
+ * the inter-node links need no budget of their own: a leader queues only what its requests hold, a
+ * follower queues `unwrittenBytes` per leader, and a response to a follower holds less than 1 MiB
+ * in addition to its first batch.
  */
 import { Settings } from '@trimaran/metadata'
 
 const MiB = 1024 * 1024
 export const memoryLimitKey = 'memory.limit.bytes'
 
-/** Each budget without a limit, and the least with which a node still works. */
+/**
+ * For each budget, its size without a memory limit and the minimum with which a node still works.
+ */
 const ranges = {
-  /** Two of the largest frames, or 5,000 of 50 KiB. Kafka's `queued.max.request.bytes` has no default limit. */
+  /**
+   * Two of the largest frames, or 5,000 of 50 KiB. Kafka's `queued.max.request.bytes` has no
+   * default limit.
+   */
   requestBytes: { most: 256 * MiB, least: 4 * MiB },
-  /** Sixty of the largest responses to a fetch, and an eighth for other responses. */
+  /** Sixty maximum-size fetch responses, plus an eighth for other responses. */
   responseBytes: { most: 275 * MiB, least: 4 * MiB },
   tailBytes: { most: 64 * MiB, least: 2 * MiB },
-  /** This is for sealed segments, and as much again is for active ones. A full segment of 1 GiB needs 2 MiB. */
+  /** Applies once to sealed segments and once to active ones. A full 1 GiB segment needs 2 MiB. */
   indexBytes: { most: 64 * MiB, least: 4 * MiB },
-  /** Records of one leader that wait for a follower's disk. */
+  /** Records from one leader that a follower has not yet written to disk. */
   unwrittenBytes: { most: 16 * MiB, least: MiB },
   compactionKeyBytes: { most: 128 * MiB, least: 2 * MiB },
-  /** Buffers that libraries have dropped before the young generation is collected. */
+  /** Bytes of dead buffers that trigger a scavenge. */
   deadBytes: { most: 8 * MiB, least: 2 * MiB },
 } as const
 
-/** What an idle node has resident, 110 MiB, and room for its heap to grow under load. */
+/** The resident memory of an idle node (110 MiB), plus heap growth under load. */
 const baseBytes = 128 * MiB
-/** From this limit on all budgets have their full size. They add up to half of it; the rest is for garbage and state. */
+/**
+ * At this limit all budgets reach their full size. They add up to half of it; the rest is for
+ * garbage and state.
+ */
 const ampleBytes = 2048 * MiB
-/** A thread takes 20 MiB, and some 100 MiB while it packs the largest batch anew. Half of the memory is for the budgets. */
+/**
+ * A thread takes 20 MiB, or about 100 MiB while recompressing the largest batch. Half of the memory
+ * is reserved for the budgets.
+ */
 const spareBytesPerThread = 256 * MiB
 export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
-  /** This is infinite if the process has no limit. */
+  /** Infinity if the process has no limit. */
   readonly limitBytes: number
-  /** One request is held twice while its pieces are joined, and once more in the tail of its log. */
+  /**
+   * Maximum request size. A request is held twice while its chunks are joined, and once more in the
+   * log's tail cache.
+   */
   readonly frameBytes: number
-  /** Buffers that may be garbage before the whole heap is collected. */
+  /** Bytes of garbage buffers that trigger a full GC. */
   readonly garbageBytes: number
-  /** How much V8's old generation may grow beyond what survives a collection; docs/internals/performance.md compares values. */
+  /**
+   * How much V8's old generation may grow beyond what survives a collection;
+   * docs/internals/performance.md compares values.
+   */
   readonly heapGrowthPercent: number
-  /** The threads of the pool for which there is room. */
+  /** The number of worker threads that fit in memory. */
   readonly threadCount: number
 }
 

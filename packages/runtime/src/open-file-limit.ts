@@ -1,14 +1,15 @@
 import { readFileSync } from 'node:fs'
 
-/** Segment files that a node keeps open if the limit of the process is unknown, or as small as it gets (1,024). */
+/** Open segment files per node if the file descriptor limit is unknown or minimal (1,024). */
 const openSegmentFilesMin = 512
-/** Each open file takes about 1 KiB of the kernel's memory. */
+/** Each open file takes about 1 KiB of kernel memory. */
 const openSegmentFilesMax = 4096
 
 /**
- * Returns an eighth of the files that the process may have open, because connections need descriptors as well, and
- * several nodes may share a process. With more busy partitions than this, each append opens its file anew, which costs
- * several times the write.
+ * Returns how many segment files a node may keep open: an eighth of the file descriptor limit,
+ * because connections also need descriptors and several nodes may share a process. With more busy
+ * partitions than this, each append reopens its file, which costs several times as much as the
+ * write.
  */
 export function openSegmentFiles(limit: number | null): number {
   if (limit === null) return openSegmentFilesMin
@@ -17,8 +18,8 @@ export function openSegmentFiles(limit: number | null): number {
 }
 
 /**
- * Returns how many files the process may have open; null if unknown, as on other systems than Linux. Node has raised
- * the soft limit to the hard one when it started.
+ * Returns the file descriptor limit, or null if it is unknown (outside Linux). Node raises the soft
+ * limit to the hard limit at startup.
  */
 export function openFileLimit(limitsFile = '/proc/self/limits'): number | null {
   try {

@@ -1,6 +1,9 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 
-/** Returns bytes read from disks and written to them by this process, without the page cache; null except on Linux. */
+/**
+ * Returns the bytes that this process has read from and written to storage, excluding page cache
+ * hits; null outside Linux.
+ */
 export function diskBytes(
   ioFile = '/proc/self/io',
 ): { readonly read: number; readonly written: number } | null {
@@ -17,10 +20,11 @@ export function diskBytes(
   }
 }
 
-/** Returns how many files and sockets are open; null except on Linux. */
+/** Returns the number of open file descriptors; null outside Linux. */
 export function openFileCount(directory = '/proc/self/fd'): number | null {
   try {
-    // Linux 6.2 and later have the count as the size; listing thousands of them takes milliseconds.
+    // Linux 6.2 and later report the count as the directory's size. Listing thousands of entries
+    // takes milliseconds.
     return statSync(directory).size || readdirSync(directory).length
   } catch {
     return null

@@ -1,7 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { Prng, type Random } from '@trimaran/common'
 
-/** Draws small numbers from a generator that the system seeds, and bytes (identifiers) from the system itself. */
+/**
+ * Numbers come from a randomly seeded PRNG. Bytes, which are used for identifiers, come from
+ * `node:crypto`.
+ */
 export function systemRandom(): Random {
   const seed = randomBytes(8)
   const numbers = new Prng(seed.readInt32LE(0), seed.readInt32LE(4))

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { repeat, systemClock } from '../src/clock.ts'
 
-test('a wake that is due already runs in the next turn of the event loop, not in the call and not a timer later', async () => {
+test('a timer that is already due runs in the next event loop iteration, not synchronously and not a millisecond later', async () => {
   let isAwake = false
   systemClock.wakeAt(systemClock.monotonicMs() - 1, () => (isAwake = true))
   expect(isAwake).toBe(false)
@@ -12,7 +12,7 @@ test('a wake that is due already runs in the next turn of the event loop, not in
   expect(isAwake).toBe(true)
 })
 
-test('a wake is never early, and one that was cancelled never comes', async () => {
+test('a timer never fires early, and a cancelled one never fires', async () => {
   let cancelledCame = false
   const cancel = systemClock.wakeAt(systemClock.monotonicMs() + 5, () => (cancelledCame = true))
   const cancelDue = systemClock.wakeAt(0, () => (cancelledCame = true))
@@ -24,7 +24,7 @@ test('a wake is never early, and one that was cancelled never comes', async () =
   expect(cancelledCame).toBe(false)
 })
 
-test('repeated jobs run together at whole seconds, whenever they began', () => {
+test('periodic jobs run together on whole seconds, regardless of when they started', () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   onTestFinished(() => void vi.useRealTimers())
   const runs: number[] = []

@@ -10,7 +10,7 @@ test('an unreferenced object is gone after a collection, and the process has no 
   expect(globalThis.gc).toBeUndefined()
 })
 
-/** Prints the size of its heap before it becomes quiet, and again as soon as that has halved. */
+/** Prints its heap size before it becomes idle, and again once that has halved. */
 const quietProcess = `
   import { getHeapStatistics } from 'node:v8'
   import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
@@ -31,22 +31,18 @@ const quietProcess = `
 `
 
 // Retried because idle detection depends on wall-clock timing.
-test(
-  'a process that has become quiet gives back what it does not need',
-  { timeout: 30_000, retry: 1 },
-  async () => {
-    const { stdout } = await promisify(execFile)(
-      process.execPath,
-      ['--input-type=module', '--eval', quietProcess],
-      { timeout: 25_000 },
-    )
-    const [before = 0, after = 0] = stdout.trim().split(' ').map(Number)
-    expect(before).toBeGreaterThan(20_000_000)
-    expect(after).toBeLessThan(before / 2)
-  },
-)
+test('an idle process releases unused heap memory', { timeout: 30_000, retry: 1 }, async () => {
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ['--input-type=module', '--eval', quietProcess],
+    { timeout: 25_000 },
+  )
+  const [before = 0, after = 0] = stdout.trim().split(' ').map(Number)
+  expect(before).toBeGreaterThan(20_000_000)
+  expect(after).toBeLessThan(before / 2)
+})
 
-/** Works from its start on, and prints how many full collections it has from the first look on. */
+/** Stays busy from startup, and prints the number of full GCs since the first idle check. */
 const busyProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
   import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
@@ -64,7 +60,7 @@ const busyProcess = `
 
 // Retried because idle detection depends on wall-clock timing.
 test(
-  'a process that is busy from its start on is not held up by a collection',
+  'a process that is busy from startup is not paused by a collection',
   { retry: 1 },
   async () => {
     const args = ['--input-type=module', '--eval', busyProcess]
@@ -73,7 +69,7 @@ test(
   },
 )
 
-/** Prints how many full collections it has while it receives a gigabyte over a link. */
+/** Prints the number of full GCs while it receives a gigabyte over a link. */
 const receivingProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
   import { free } from '${import.meta.resolve('@trimaran/common')}'
@@ -111,7 +107,10 @@ test(
   },
 )
 
-/** Runs a script that may ask V8 about its code, with `memory` for the module under test, and returns what it prints. */
+/**
+ * Runs a script with V8 natives syntax and the module under test as `memory`, and returns its
+ * output.
+ */
 async function printedBy(script: string): Promise<string> {
   const prelude = `
     import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises'
@@ -131,10 +130,11 @@ async function printedBy(script: string): Promise<string> {
 
 // Retried because V8 compiles and collects in the background.
 test(
-  'a warm node keeps its optimized code through a pause, and not for ever',
+  'a warm node keeps its optimized code through an idle period, but not forever',
   { retry: 1, timeout: 30_000 },
   async () => {
-    // The script counts the looks and tells each what it has cost, so that the speed of the machine does not matter.
+    // The script triggers each check and fakes its CPU usage, so that machine speed does not
+    // matter.
     const printed = await printedBy(`
     let look, spent
     globalThis.setInterval = callback => { look = callback; return { unref() {} } }

@@ -9,7 +9,7 @@ const scratch = scratchDirectory()
 const droppedLine = (count, reason) => `dropped ${count}: ${reason}\n`
 const line = number => `${String(number).padStart(99, '0')}\n`
 
-test('a file is rotated at its limit, also what an earlier process has written, and no line is lost', async () => {
+test('a file is rotated at its size limit, counting what an earlier process wrote, and no line is lost', async () => {
   const path = join(scratch, 'rotated.log')
   fs.writeFileSync(path, line(0))
   const sink = new LogSink({
@@ -27,7 +27,7 @@ test('a file is rotated at its limit, also what an earlier process has written, 
   expect(numbersIn(path)).toEqual([22, 23, 24, 25])
 })
 
-test('a file that only has the name is left alone', async () => {
+test('a different file at the same path is not rotated', async () => {
   const [path, other] = [join(scratch, 'named.log'), join(scratch, 'other.log')]
   fs.writeFileSync(path, line(0))
   const sink = new LogSink({
@@ -57,7 +57,7 @@ test('lines that cannot be written are dropped, and counted when writing works a
 })
 
 test.skipIf(process.platform === 'win32')(
-  'a reader that stands still costs a mebibyte, and holds up no end',
+  'a stalled reader costs at most 1 MiB and does not block exit',
   async () => {
     const path = join(scratch, 'pipe')
     execFileSync('mkfifo', [path])

@@ -15,7 +15,7 @@ interface End {
   readonly code: number | null
 }
 
-/** Runs `script` in a process of its own, with `logger` and `endAtOnce`. */
+/** Runs `script` in a child process, with `logger` and `exitImmediately` in scope. */
 function run(script: string, format = 'json'): Promise<End> {
   const prelude = `
     const { openLogger } = await import(${sourceOf('logger.ts')})
@@ -36,11 +36,11 @@ function run(script: string, format = 'json'): Promise<End> {
   })
 }
 
-/** Returns keys in the order and number in which they stand in a flat line. */
+/** Returns the keys of a flat JSON line in order, including duplicates. */
 const keysOf = (line: string): string[] =>
   [...line.matchAll(/"(\w+)":/g)].map(([, key]) => key ?? '')
 
-test('lines from before and after the log is open have the same shape, and no key twice', async () => {
+test('lines logged before and after pino has loaded have the same shape, and no duplicate keys', async () => {
   const event = `logger.logEvent('info', 'seen', { nodeId: 2, level: 'x', time: 1, topic: 'orders' })`
   const { lines } = await run(`
     ${event}
@@ -57,7 +57,7 @@ test('lines from before and after the log is open have the same shape, and no ke
   }
 })
 
-test('a log of text has a line for each event, which no field can break, before and after it is open', async () => {
+test('the text format has one line per event, which no field can break, before and after pino has loaded', async () => {
   const event = `logger.logEvent('warn', 'seen', { topic: 'orders', isr: [1, 2], client: 'a\\nb' })`
   const opened = await run(
     `await import('pino'); await new Promise(setImmediate); ${event}; logger.flush()`,
@@ -71,7 +71,7 @@ test('a log of text has a line for each event, which no field can break, before 
 })
 
 test.skipIf(process.platform === 'win32')(
-  'a process whose file operations all hang says its last words, and ends',
+  'a process whose file operations all hang logs its fatal error and exits',
   async () => {
     const pipe = join(scratch, 'nobody-writes')
     execFileSync('mkfifo', [pipe])
@@ -94,14 +94,14 @@ test.skipIf(process.platform === 'win32')(
 )
 
 // Retried because the process must start and exit within 1.9 s of wall-clock time.
-test('a process of which nothing hangs ends with its own exit code', { retry: 1 }, async () => {
+test('a process in which nothing hangs exits with its own exit code', { retry: 1 }, async () => {
   const startMs = performance.now()
   expect(await run('endAtOnce(130)')).toMatchObject({ code: 130, signal: null })
   expect(performance.now() - startMs).toBeLessThan(1_900)
 })
 
 test.skipIf(!existsSync('/dev/full'))(
-  'a process whose log is on a full disk runs on, and ends when it wants to',
+  'a process whose log is on a full disk keeps running and can exit',
   async () => {
     const { code, lines } = await run(`
     const { openSync } = await import('node:fs')
@@ -116,7 +116,7 @@ test.skipIf(!existsSync('/dev/full'))(
 )
 
 test.skipIf(process.platform === 'win32')(
-  'last words that hang in a full pipe do not keep the process',
+  'a final log write that blocks on a full pipe does not prevent exit',
   async () => {
     const pipe = join(scratch, 'nobody-reads')
     execFileSync('mkfifo', [pipe])

@@ -13,11 +13,11 @@ test.each([
   [20_000, 2500],
   [1_048_576, 4096],
   [Infinity, 4096],
-])('of a limit of %s files, segments take %s', (limit, files) => {
+])('with a limit of %s files, segments may use %s', (limit, files) => {
   expect(openSegmentFiles(limit)).toBe(files)
 })
 
-test('the limit is what the kernel says, or not known', () => {
+test('the limit is read from the kernel, or is unknown', () => {
   const file = join(directory, 'limits')
   const limits = (soft: string): string =>
     `Limit   Soft Limit  Hard Limit  Units\nMax processes  96365  96365  processes\nMax open files   ${soft}   99999   files\n`

@@ -42,7 +42,7 @@ describe('the pool', () => {
     expect(pool.threadCount).toBe(0)
   })
 
-  test('a large load moves to a thread once that has started, and the idle thread ends', async () => {
+  test('a large load moves to a thread once it has started, and the thread exits when idle', async () => {
     const { pool, time, taking, warnings } = poolOf({ idleMs: 100 })
     for (let count = 0; count < 20; count++)
       expect(pool.run(taking(10), parcel()).data).toBe(onLoop)
@@ -56,7 +56,7 @@ describe('the pool', () => {
     expect(warnings).toEqual([])
   })
 
-  test('the jobs of a turn travel in one message, with only their own bytes, and each gets its result or its error', async () => {
+  test('the jobs of one iteration share a message, with only their own bytes, and each gets its result or error', async () => {
     const { pool } = poolOf()
     await pool.run(long, parcel())
     const sizes = []
@@ -79,17 +79,17 @@ describe('the pool', () => {
     expect(last.value.data).not.toBe(onLoop)
   })
 
-  test('the loop does the jobs of a thread that dies, and the next thread starts only after a while', async () => {
+  test('the event loop runs the jobs of a thread that dies, and the next thread starts after a backoff', async () => {
     const { pool, time, warnings } = poolOf()
     const results = await Promise.all(['', 'die', ''].map(data => pool.run(long, parcel(data))))
     expect(results.map(({ data }) => data)).toEqual([onLoop, onLoop, onLoop])
     expect((await pool.run(long, parcel())).data).toBe(onLoop)
-    expect(warnings).toEqual(['thread failed, the event loop does its work'])
+    expect(warnings).toEqual(['worker thread failed, running its jobs on the event loop'])
     time.nowMs += 10_000
     expect((await pool.run(long, parcel())).data).not.toBe(onLoop)
   })
 
-  test('a node that may have no thread does long jobs on the loop', async () => {
+  test('a node without threads runs long jobs on the event loop', async () => {
     const { pool } = poolOf({ threadCountMax: () => 0 })
     expect((await pool.run(long, parcel())).data).toBe(onLoop)
     expect(pool.threadCount).toBe(0)
@@ -128,13 +128,13 @@ test.each([
   ['a whole core', 1, 1, 2],
   ['four cores', 1, 4, 6],
   ['a whole core in jobs that are shorter than their hand-over', 0.02, 1, 0],
-])('%s of jobs asks for the right number of threads', (_load, jobMs, coreCount, threadCount) => {
+])('%s of jobs requests the right number of threads', (_load, jobMs, coreCount, threadCount) => {
   const demand = new Demand()
   for (let nowMs = 0; nowMs < 1200; nowMs += jobMs / coreCount) demand.ran(jobMs, nowMs)
   expect(demand.threadCount(1200)).toBe(threadCount)
 })
 
-describe('the most threads of a node', () => {
+describe('the thread limits of a node', () => {
   const MiB = 2 ** 20
   const configOf = given => ({ nodeId: 1, properties: new Map(Object.entries(given)) })
 

@@ -9,7 +9,7 @@ import { FaultyQuorumStore } from '@trimaran/storage/faults/faulty-quorum-store'
 export interface FaultSwitchesOptions {
   readonly random: Random
   readonly logEvent: LogEvent
-  /** Ends the process as `kill -9` does. */
+  /** Terminates the process as `kill -9` does. */
   readonly die: () => void
 }
 
@@ -19,8 +19,8 @@ const bytesPerMegabyte = 1024 * 1024
 const plainText = 'text/plain; charset=utf-8'
 
 /**
- * Makes a node under test fail on command: POST /faults/… at its http.listener, from this machine only. Unless the
- * setting `test.faults` is true, there are neither these paths nor wrappers around the ports.
+ * Fault injection for a node under test: POST /faults/… on its http.listener, from localhost only.
+ * Unless `test.faults` is true, neither these routes nor the port wrappers exist.
  */
 export class FaultSwitches {
   readonly #options: FaultSwitchesOptions
@@ -48,7 +48,7 @@ export class FaultSwitches {
     }
   }
 
-  /** Returns false if the request is not for these paths. */
+  /** Returns false if the request is not for a /faults/ route. */
   answer(request: IncomingMessage, response: ServerResponse): boolean {
     const { url = '' } = request
     if (!url.startsWith('/faults/')) return false
@@ -57,8 +57,9 @@ export class FaultSwitches {
       response.writeHead(code, { 'content-type': plainText, 'cache-control': 'no-store' })
       response.end(`${text}\n`)
     }
-    if (!isLoopback(request.socket.remoteAddress)) send(403, 'faults are for this machine only')
-    else if (request.method !== 'POST') send(405, 'only POST')
+    if (!isLoopback(request.socket.remoteAddress))
+      send(403, 'fault injection is allowed only from localhost')
+    else if (request.method !== 'POST') send(405, 'method not allowed; use POST')
     else {
       const refusal = this.#act(pathname.slice('/faults/'.length), searchParams)
       send(refusal === null ? 200 : 400, refusal ?? 'done')
@@ -72,21 +73,21 @@ export class FaultSwitches {
       case 'slow-disk': {
         const rate = parameters.get('mbPerSecond')
         const megabytes = numberIn(rate)
-        if (rate !== null && megabytes < 1) return 'mbPerSecond must be a whole number from 1 on'
+        if (rate !== null && megabytes < 1) return 'mbPerSecond must be an integer of at least 1'
         const slowMs = numberIn(parameters.get('ms') ?? (rate === null ? slowDefaultMs : 0))
         if (slowMs > delayMaxMs || (slowMs < 1 && rate === null))
-          return `ms must be 1 to ${delayMaxMs}`
-        logEvent('warn', 'disk is slow, on command', { slowMs, mbPerSecond: rate })
+          return `ms must be between 1 and ${delayMaxMs}`
+        logEvent('warn', 'fault injected: slow disk', { slowMs, mbPerSecond: rate })
         this.#trouble.slowMaxMs = slowMs
         this.#trouble.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
         return null
       }
       case 'full-disk':
-        logEvent('warn', 'disk is full, on command')
+        logEvent('warn', 'fault injected: full disk')
         this.#trouble.isFull = true
         return null
       case 'repaired-disk':
-        logEvent('warn', 'disk is repaired, on command')
+        logEvent('warn', 'injected disk faults cleared')
         this.#trouble.slowMaxMs = 0
         this.#trouble.bytesPerSecond = Infinity
         this.#trouble.isFull = false
@@ -94,22 +95,22 @@ export class FaultSwitches {
       case 'power-cut':
         return this.#cutPower()
       default:
-        return 'there are slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk and power-cut'
+        return 'unknown fault; use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk or power-cut'
     }
   }
 
   #cutPower(): string | null {
     const disk = this.#disk
-    if (disk === null) return 'the node has no disk yet'
+    if (disk === null) return 'the node has not opened its disk yet'
     disk.betweenNameChanges(() => {
       const lost = disk.unsynced.cutPower(this.#options.random)
-      this.#options.logEvent('fatal', 'power is cut, on command', { ...lost })
+      this.#options.logEvent('fatal', 'fault injected: power loss', { ...lost })
       this.#options.die()
     })
     return null
   }
 }
 
-/** Returns 0 if the text is not a whole number. */
+/** Returns 0 if the text is not an integer of up to five digits. */
 const numberIn = (text: string | number | null): number =>
   /^\d{1,5}$/.test(String(text)) ? Number(text) : 0

@@ -17,33 +17,37 @@ import { RecentMax } from './recent-max.ts'
 const microsecondsPerSecond = 1e6
 const msPerSecond = 1000
 /**
- * How often the delay of the event loop is measured. A stall of this length is never missed, and a shorter one is seen
- * as often as it would delay a request that comes at any time. More samples cost noticeable CPU (docs/internals/performance.md).
+ * Sampling interval for event loop delay. A stall of this length is never missed, and a shorter one
+ * is sampled with the probability that it would delay a random request. Sampling more often costs
+ * noticeable CPU (docs/internals/performance.md).
  */
 const sampleIntervalMs = 100
-/** A node without clients whose loop is less busy than this has no request to delay, and is measured once per tick. */
+/**
+ * Below this utilization, a node without clients has no requests to delay and is sampled only once
+ * per tick.
+ */
 const busyShareMin = 0.05
-/** Kafka updates the rates of its beans as often. */
+/** The interval at which Kafka updates the rates of its beans. */
 const ratesIntervalMs = 5_000
 const idleWindowMs = 60_000
 /** The buckets are in seconds and range from 1 ms to 16 s. */
 const delayBounds = { smallest: 0.001, count: 15 }
 
 interface LoopWatcher {
-  /** It is called with each measurement, and must be cheap. */
+  /** Called for each sample, so it must be cheap. */
   sample(): void
   hasClients(): boolean
 }
 
 /**
- * Measures how late the event loop is, which delays every request. It runs while the process has a node. All nodes of a
- * process share it, as they share the loop.
+ * Measures event loop delay while the process has at least one node. All nodes of a process share
+ * one instance, as they share the event loop.
  */
 class LoopDelay {
   readonly seconds = new Histogram(delayBounds)
   maxSeconds = 0
   readonly lastMinute = new RecentMax(60)
-  /** The part of the last minute in which the loop waited for events. It is 1 if the loop had nothing to do. */
+  /** The fraction of the last minute in which the event loop was idle. */
   idleShare = 1
   #utilization = performance.eventLoopUtilization()
   readonly #watchers = new Set<LoopWatcher>()
@@ -51,7 +55,7 @@ class LoopDelay {
   #lastMs = 0
   #dueMs = 0
 
-  /** The result ends the watch. */
+  /** Returns a function that removes the watcher. */
   watch(watcher: LoopWatcher): () => void {
     this.#watchers.add(watcher)
     if (this.#timer === undefined) {
@@ -96,24 +100,27 @@ const loopDelay = new LoopDelay()
 
 const startSeconds = performance.timeOrigin / msPerSecond
 
-/** Registers metrics of the node's clients, and measures the event loop's delay until the result is called. */
+/**
+ * Registers the client connection metrics, and samples event loop delay until the returned function
+ * is called.
+ */
 export function watchNode(registry: MetricsRegistry, listener: KafkaListener): () => void {
   const server = (name: string, help: string) => bean('kafka.network', 'SocketServer', name, help)
   const held = server('MemoryPoolUsed', 'Bytes of requests received or being handled')
-  const unread = server('UnreadResponseBytes', 'Bytes of answers that clients have not read')
+  const unread = server('UnreadResponseBytes', 'Bytes of responses that clients have not read')
   registry.gauge(held, () => listener.requestBytes)
   registry.gauge(unread, () => listener.unreadBytes)
   registry.gauge(
     server(
       'BacklogWaitMs',
-      'Wait of clients that always have more requests, between those that they have under way',
+      'Delay between requests applied to clients with a constant backlog, in ms',
     ),
     () => listener.backlogWaitMs,
   )
   const socket = (name: string, help: string) =>
     bean('kafka.server', 'socket-server-metrics', name, help)
   registry.gauge(
-    socket('connection-count', 'Connections of clients'),
+    socket('connection-count', 'Open client connections'),
     () => listener.connectionCount,
   )
   const accepted = server('ConnectionsPerSec', 'Connections accepted')
@@ -129,7 +136,7 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
     () => registry.meterOf(closed)?.oneMinuteRate ?? 0,
   )
   registry.counted(
-    server('RefusedConnectionsPerSec', 'Connections over a limit, which were closed'),
+    server('RefusedConnectionsPerSec', 'Connections closed for exceeding a limit'),
     () => listener.refused,
   )
   listener.sasl?.registerMetrics(registry)
@@ -137,7 +144,7 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
     server('DelayedConnectionsPerSec', 'Connections that waited for max.connection.creation.rate'),
     () => listener.delayed,
   )
-  const inFlight = server('BytesInFlight', 'Bytes held for clients, looked at every 100 ms')
+  const inFlight = server('BytesInFlight', 'Bytes buffered for clients, sampled every 100 ms')
   const requests = registry.histogram(inFlight, sizeBounds, { of: 'requests' })
   const responses = registry.histogram(inFlight, sizeBounds, { of: 'unreadResponses' })
   return loopDelay.watch({
@@ -149,10 +156,10 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
   })
 }
 
-/** Registers Kafka's beans about the process. All nodes of a process show the same values. */
+/** Registers Kafka's process-level beans. All nodes of a process report the same values. */
 export function registerProcessGauges(registry: MetricsRegistry): void {
-  // Kafka has threads for the network and for requests; here one thread does the work of both.
-  const idle = 'Part of the last minute in which the event loop had nothing to do'
+  // Kafka has separate network and request handler threads; here the event loop does both jobs.
+  const idle = 'Fraction of the last minute in which the event loop was idle'
   const idleShare = (): number => loopDelay.idleShare
   registry.gauge(
     bean('kafka.network', 'SocketServer', 'NetworkProcessorAvgIdlePercent', idle),
@@ -164,22 +171,25 @@ export function registerProcessGauges(registry: MetricsRegistry): void {
   )
   if (diskBytes() === null) return
   registry.gauge(
-    bean('kafka.server', 'KafkaServer', 'linux-disk-read-bytes', 'Bytes read from disks'),
+    bean('kafka.server', 'KafkaServer', 'linux-disk-read-bytes', 'Bytes read from disk'),
     () => diskBytes()?.read ?? Number.NaN,
   )
   registry.gauge(
-    bean('kafka.server', 'KafkaServer', 'linux-disk-write-bytes', 'Bytes written to disks'),
+    bean('kafka.server', 'KafkaServer', 'linux-disk-write-bytes', 'Bytes written to disk'),
     () => diskBytes()?.written ?? Number.NaN,
   )
 }
 
 const cpuMicroseconds = new Meter(0)
 
-/** Returns the share of all processors that the process has used in the last minute. */
+/** Returns the process's share of total CPU capacity over the last minute. */
 export const cpuLoad = (): number =>
   cpuMicroseconds.oneMinuteRate / microsecondsPerSecond / availableParallelism()
 
-/** Updates the rates and recent values in the registries again and again. The result ends it. */
+/**
+ * Periodically updates the rates and recent values in the registries. Returns a function that stops
+ * the updates.
+ */
 export function keepRates(clock: Clock, registries: () => readonly MetricsRegistry[]): () => void {
   let cancel = (): void => {}
   const look = (): void => {
@@ -193,24 +203,32 @@ export function keepRates(clock: Clock, registries: () => readonly MetricsRegist
   return () => cancel()
 }
 
-/** Returns the metrics of the process, under the usual names of Prometheus clients. */
+/** Returns the process metrics, under the names that Prometheus client libraries use. */
 export function processMetricsText(): string {
   const { rss, heapUsed, external, arrayBuffers } = process.memoryUsage()
   const { user, system } = process.cpuUsage()
   const p99Seconds = Math.min(loopDelay.seconds.percentile(99), loopDelay.maxSeconds)
   const recentSeconds = loopDelay.lastMinute.at(performance.now())
   const gauges: readonly (readonly [name: string, value: number, help: string])[] = [
-    ['process_resident_memory_bytes', rss, 'Memory of the process'],
-    ['nodejs_heap_size_used_bytes', heapUsed, 'JavaScript objects'],
+    ['process_resident_memory_bytes', rss, 'Resident memory of the process'],
+    ['nodejs_heap_size_used_bytes', heapUsed, 'JavaScript heap in use'],
     ['nodejs_external_memory_bytes', external, 'Memory of buffers and native code'],
-    ['nodejs_array_buffers_bytes', arrayBuffers, 'Of the external memory, buffers'],
-    ['process_uptime_seconds', process.uptime(), 'Since the process started'],
-    ['process_start_time_seconds', startSeconds, 'When the process started, in Unix time'],
+    ['nodejs_array_buffers_bytes', arrayBuffers, 'External memory used by buffers'],
+    ['process_uptime_seconds', process.uptime(), 'Time since the process started'],
+    ['process_start_time_seconds', startSeconds, 'Start time of the process, in Unix time'],
     ['process_open_fds', openFileCount() ?? Number.NaN, 'Open files and sockets'],
-    ['process_max_fds', openFileLimit() ?? Number.NaN, 'How many there may be'],
-    ['nodejs_eventloop_lag_p99_seconds', p99Seconds, 'At most so late 99 of 100 times'],
-    ['nodejs_eventloop_lag_max_seconds', loopDelay.maxSeconds, 'Latest since the node started'],
-    ['nodejs_eventloop_lag_recent_max_seconds', recentSeconds, 'Latest in the last minute'],
+    ['process_max_fds', openFileLimit() ?? Number.NaN, 'Limit on open files and sockets'],
+    ['nodejs_eventloop_lag_p99_seconds', p99Seconds, '99th percentile of event loop lag'],
+    [
+      'nodejs_eventloop_lag_max_seconds',
+      loopDelay.maxSeconds,
+      'Maximum event loop lag since startup',
+    ],
+    [
+      'nodejs_eventloop_lag_recent_max_seconds',
+      recentSeconds,
+      'Maximum event loop lag in the last minute',
+    ],
   ]
   const lines = gauges
     .filter(([, value]) => Number.isFinite(value))
@@ -218,12 +236,12 @@ export function processMetricsText(): string {
       ([name, value, help]) => `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${value}\n`,
     )
   const cpu = 'process_cpu_seconds_total'
-  lines.push(`# HELP ${cpu} User and system\n# TYPE ${cpu} counter\n`)
+  lines.push(`# HELP ${cpu} User and system CPU time\n# TYPE ${cpu} counter\n`)
   lines.push(`${cpu} ${(user + system) / microsecondsPerSecond}\n`)
   lines.push(
     histogramText(
       'nodejs_eventloop_delay_seconds',
-      'How late a timer of 100 ms fires, since the node started',
+      'Delay of a 100 ms timer, since startup',
       loopDelay.seconds,
     ),
   )

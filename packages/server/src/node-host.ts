@@ -34,13 +34,16 @@ import { openCopyGuard, type OpenCopyGuard } from './relocation/open-copy-guard.
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
 
-/** The opened storage of a node. `close` makes all of it durable; `abandon` leaves it as a killed process would. */
+/**
+ * The open storage of a node. `close` makes everything durable; `abandon` leaves it as a killed
+ * process would.
+ */
 export interface NodeStorage {
   readonly identity: DirectoryIdentity
   readonly disk: Disk
   readonly ballast?: Ballast
   readonly logDirectory: string
-  /** Absent for a node in memory. */
+  /** Absent for an in-memory node. */
   readonly metadataDirectory?: string
   readonly durable: DurableState
   readonly store: QuorumStore
@@ -49,14 +52,14 @@ export interface NodeStorage {
   abandon(): Promise<void>
 }
 
-/** Wrappers around the ports of a node that make it fail on command. There are none in production. */
+/** Fault injection wrappers around a node's ports. They are not used in production. */
 export interface PortFaults {
   readonly clock: Clock
   links(links: PeerLinks): PeerLinks
   handle(connection: ConnectionContext, frame: Uint8Array, node: HandlesRequests): PendingResponse
 }
 
-/** The frame of a response, or null if the request wants none; see Broker.handle. */
+/** The response frame, or null if the request expects no response; see Broker.handle. */
 export type PendingResponse = Promise<readonly Uint8Array[] | null>
 
 export interface HandlesRequests {
@@ -70,24 +73,28 @@ export interface NodeHostOptions {
   readonly random: Random
   readonly logEvent: LogEvent
   readonly openStorage: () => Promise<NodeStorage>
-  /** The node has halted itself. Its sockets and its storage stay open until `kill`. */
+  /** Called when the node has halted itself. Its sockets and storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
   readonly faults?: PortFaults
   /** See NodeConfig. */
   readonly foundingDelayMs?: number
-  /** After a clean stop the broker takes its leaderships back as soon as it is in sync. The test kit's nodes do not. */
+  /**
+   * After a clean shutdown, the broker reclaims preferred leadership as soon as it is in sync. Test
+   * kit nodes do not.
+   */
   readonly takesLeadershipBack?: boolean
 }
 
 /**
- * One node with its sockets. It opens the ports and the storage first, all at once, and then builds the node on them.
+ * A node together with its sockets. It opens the sockets and the storage concurrently, then builds
+ * the `ClusterNode` on them.
  */
 export class NodeHost {
-  /** The owner of the node's HTTP server sets this if that serves the console. */
+  /** Set by the owner of the node's HTTP server, if that serves the console. */
   consolePort: number | null = null
   /** Further listeners, such as HTTPS, whose warnings belong in the health report. */
   readonly warningSources = new Set<{ warnings(): readonly string[] }>()
-  /** Handles the requests of consoles. */
+  /** Handles Kafka requests from consoles. */
   readonly inner: InnerRequests
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
@@ -116,7 +123,7 @@ export class NodeHost {
       clock: options.faults?.clock ?? clock,
       logEvent,
     })
-    // Requests that come before the node is built wait for it, and keep their order.
+    // Requests that arrive before the node is built wait for it, in order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
       node?.handle(connection, frame) ??
       started.promise.then(built => built.handle(connection, frame))
@@ -153,9 +160,10 @@ export class NodeHost {
       const [links, bound, storage, copyGuard] = await Promise.all(opening)
       return new NodeHost(options, { links, listener, storage, bound, started, copyGuard })
     } catch (error) {
-      // Close whatever has opened: if a port is taken, the lock of the data directory must not remain.
+      // Close whatever was opened: a port conflict must not leave the data directory locked.
       const [links, , storage] = await Promise.allSettled(opening)
-      // Wait for every listener first: one that is closed while it opens never reports what became of it.
+      // Only after all have settled: a listener that is closed while opening never reports its
+      // result.
       listener.destroy()
       if (links.status === 'fulfilled') links.value.close()
       if (storage.status === 'fulfilled') await storage.value.abandon()
@@ -212,7 +220,7 @@ export class NodeHost {
     return this.#listener
   }
 
-  /** Where clients connect, with the ports that were bound. */
+  /** The advertised client endpoints, with the ports that were actually bound. */
   get endpoints(): readonly Endpoint[] {
     return this.#options.config.advertised.flatMap(({ name, host, port }) => {
       const bound = this.#bound.find(listener => listener.name === name)
@@ -231,12 +239,12 @@ export class NodeHost {
     return { clients: this.#bound.map(({ port }) => port), nodes: this.#links.port }
   }
 
-  /** Tells the links where peers are now. It does nothing before the node has started. */
+  /** Gives the links the current peer addresses. It has no effect before the node has started. */
   suggestPeers(peers: readonly VoterAddress[]): void {
     if (this.#node !== null) this.#links.suggest(peers)
   }
 
-  /** Returns true if there is a link to the node. Otherwise the node is dialled. */
+  /** Returns true if there is a link to the node. Otherwise it dials the node. */
   reach(nodeId: number): boolean {
     return this.#links.reach(nodeId)
   }
@@ -302,12 +310,16 @@ export class NodeHost {
     return node
   }
 
-  /** Stops in order: hands over leaderships, closes the logs, answers clients, closes the links and the storage. */
+  /**
+   * Shuts down gracefully: transfers leadership, closes the logs, sends pending responses, then
+   * closes the links and the storage.
+   */
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     this.#readiness?.stop()
     await this.#node?.shutdown(options)
     this.#threads.close()
-    // Responses that are being written get a moment. Clients that do not read them do not hold up the stop.
+    // Pending responses get a short grace period. Clients that do not read them cannot delay
+    // shutdown.
     this.#listener.destroyAfter(lastResponsesMs)
     await this.#listener.close()
     this.#links.close()
@@ -316,7 +328,10 @@ export class NodeHost {
     await this.#storage.close()
   }
 
-  /** Ends the node within the process as `kill -9` would: no other node is told, and unsynced data may be lost. */
+  /**
+   * Stops the node in-process as `kill -9` would: peers are not notified, and unsynced data may be
+   * lost.
+   */
   async kill(): Promise<void> {
     this.#readiness?.stop()
     this.#node?.halt()
@@ -324,7 +339,7 @@ export class NodeHost {
     this.#links.close()
     this.#listener.destroy()
     this.#unwatch()
-    // The next start must not meet writes of this node.
+    // No write of this node may still be in flight at the next start.
     await this.#node?.diskSettled()
     await this.#copyGuard?.flushed()
     await this.#storage.abandon()
@@ -339,7 +354,7 @@ export class NodeHost {
       clock: faults?.clock ?? clock,
       logEvent,
       reach: nodeId => this.reach(nodeId),
-      // A node that has crashed may do so again, and each crash of a leader holds its clients up.
+      // A node that crashed may crash again, and each leader crash stalls its clients.
       takesLeadershipBack: takesLeadershipBack && isBalanced && node.hadStoppedCleanly,
     })
   }

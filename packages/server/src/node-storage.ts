@@ -14,7 +14,7 @@ import { SmallWrites } from '@trimaran/storage/small-writes/small-writes'
 
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
-  /** Enters the error that ends the process, and writes the events that wait before it returns. */
+  /** Records the fatal error in the journal and synchronously writes the queued events. */
   readonly writeLastWords: (error: unknown) => void
 }
 
@@ -26,15 +26,15 @@ export interface DiskStorageOptions {
   readonly random: Random
   readonly onFailure: (error: ClusterError) => void
   readonly whenFull?: WhenFull
-  /** The node has memory for a thread that makes small writes. */
+  /** The node has enough memory for a thread that batches small writes. */
   readonly hasRoomForThread?: boolean
   readonly logEvent?: LogEvent
 }
 
 /**
- * Opens the directories of a node. LevelDB's lock on the quorum log is held as long as the node runs, and the kernel
- * releases it with the process, so two nodes never share a directory. A log directory elsewhere has a lock of the same
- * kind.
+ * Opens a node's directories. The node holds LevelDB's lock on the metadata log while it runs, and
+ * the kernel releases it on exit, so two nodes never share a directory. If the metadata directory
+ * is outside the data directory, the data directory gets its own lock.
  */
 export async function openDiskStorage(options: DiskStorageOptions): Promise<StorageOnDisk> {
   const dataDirectory = resolve(options.dataDirectory)
@@ -51,7 +51,8 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
     })
     try {
       const identity = claimDirectory(dataDirectory, options, options.random)
-      // Only now: a directory that is another's, or in use, must stay as it is.
+      // Open the journal last: a directory that is in use or belongs to another node must not be
+      // modified.
       const { logEvent = () => {} } = options
       const { clusterId, directoryId } = identity
       const files = await JournalFiles.open({
@@ -94,7 +95,10 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
   }
 }
 
-/** Opens an empty database for the sake of its lock, which the kernel releases with the process. Node has no flock. */
+/**
+ * Node has no flock, so this opens an empty LevelDB database for its lock, which the kernel
+ * releases on exit.
+ */
 async function lockDirectory(directory: string): Promise<() => Promise<void>> {
   const lock = await LevelQuorumStore.open({
     directory: join(directory, '.lock'),
@@ -103,7 +107,7 @@ async function lockDirectory(directory: string): Promise<() => Promise<void>> {
   return () => lock.close()
 }
 
-/** What a node in memory keeps between a kill and a restart, as its disk would. */
+/** The storage of an in-memory node. Like a disk, it survives a kill and restart. */
 export class MemoryStorage {
   readonly #identity: DirectoryIdentity
   readonly #disk = new MemoryDisk()

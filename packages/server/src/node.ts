@@ -65,16 +65,21 @@ import { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 
 export type { ClusterNodeOptions } from './node/node-options.ts'
 
-/** Container runtimes kill ten seconds after they asked for a stop; half of that is left for closing the logs. */
+/**
+ * Container runtimes send SIGKILL ten seconds after SIGTERM. Half of that time is left for closing
+ * the logs.
+ */
 const handOverMaxMs = 5_000
 
 /**
- * One node: quorum, controller and broker, wired over the ports. It has no sockets and no rules. Production and the
- * simulator build this same class.
+ * One node: wires the Raft quorum, controller and broker to the injected ports. It has no sockets
+ * and no protocol logic, so production and the simulator use the same class.
  *
- *   links ──▶ raft ──committed──▶ loader ──▶ broker ──▶ logs
- *     │        ▲                    └──────▶ controller
- *     └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch, transactions)
+ * ```
+ * links ──▶ raft ──committed──▶ loader ──▶ broker ──▶ logs
+ *   │        ▲                    └──────▶ controller
+ *   └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch, transactions)
+ * ```
  */
 export class ClusterNode {
   readonly raft: RaftDriver
@@ -86,7 +91,7 @@ export class ClusterNode {
   readonly #events: NodeEvents
   readonly #options: ClusterNodeOptions
   readonly #failStop: FailStop
-  /** The ports that the parts get. They fall silent when the node halts. */
+  /** The ports given to the components. They become no-ops when the node halts. */
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
     readonly hashing: Hashing
     readonly threads: Threads
@@ -190,22 +195,22 @@ export class ClusterNode {
     return this.#loader.image
   }
 
-  /** The way to the active controller, for requests that do not come from a client. */
+  /** The channel to the active controller, for requests that do not come from a client. */
   get controllerChannel(): ControllerChannel {
     return this.#channel
   }
 
-  /** False until the broker serves clients for the first time since the start. */
+  /** False until the broker first starts serving clients. */
   get hasBeenAdmitted(): boolean {
     return this.#gate.isOpen
   }
 
-  /** The nodes that this one has not reached for some seconds. */
+  /** The peers that have been unreachable for several seconds. */
   get unreachable(): readonly UnreachablePeer[] {
     return this.#options.links.unreachable?.() ?? []
   }
 
-  /** What keeps the node from being ready. Only a node with sockets looks into that. */
+  /** The unmet readiness conditions. Only a node with sockets tracks them. */
   get waits(): readonly Wait[] {
     return this.#options.waits?.() ?? []
   }
@@ -222,7 +227,7 @@ export class ClusterNode {
     return this.#logs?.wasCleanShutdown ?? false
   }
 
-  /** Resolves as soon as the metadata that this node has applied fulfil the condition; never after a halt. */
+  /** Resolves once the applied metadata satisfies the condition. Never resolves after a halt. */
   whenImage(fulfils: (image: Image) => boolean): Promise<void> {
     return this.#imageWaiters.withoutDeadline(fulfils)
   }
@@ -252,50 +257,55 @@ export class ClusterNode {
     this.#watch.start()
   }
 
-  /** Handles a client's request, without its size field. An async function would keep the frame until the response. */
+  /**
+   * Handles a client request frame (without the size prefix). Not `async`, because that would
+   * retain the frame until the response.
+   */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const isAtController = connection.listenerName === this.#options.config.controllerListenerName
     const part = isAtController ? this.#endpoint : this.broker
     if (this.#failStop.isHalted || part === null)
       return Promise.reject(new CloseConnection('the node is stopping'))
-    if (this.raft.standsAside) return Promise.reject(new CloseConnection('the node stands aside'))
+    if (this.raft.standsAside)
+      return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
     if (!isAtController && !this.#gate.isOpen) {
       return this.#gate.hold(() => this.handle(connection, frame))
     }
     return part.handle(connection, frame).then(response => {
-      // The response may be wrong for the same reason for which the node has halted.
+      // Whatever halted the node may also have made the response wrong.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
       return response
     })
   }
 
-  /** Has another node handle a request of this node's console. */
+  /** Forwards a request from this node's console to another node. */
   relay(to: NodeId, request: ClientRequest, timeoutMs: number): Promise<ClientResponse> {
     return relayTo(to, this.#options.links, () =>
       this.#rpc.request(to, 'clientRequest', request, timeoutMs),
     )
   }
 
-  /** Returns where another node takes links; null if that is unknown. */
+  /** Returns a peer's inter-node address, or null if it is unknown. */
   addressOf(nodeId: NodeId): HostPort | null {
     return this.#addresses.addressOf(nodeId)
   }
 
   /**
-   * Hands over its leaderships, closes its logs cleanly and leaves the quorum. It takes requests until the hand-over is
-   * done. Without `handOver` it only closes: if all nodes stop at once, none can take over.
+   * Transfers partition leadership, closes the logs cleanly and resigns as quorum leader. Requests
+   * are served until the transfer is complete. Pass `handOver: false` to skip the transfer when all
+   * nodes stop together and none can take over.
    */
   shutdown({ handOver = true }: { readonly handOver?: boolean } = {}): Promise<void> {
     this.#stopping ??= this.#shutdown(handOver)
     return this.#stopping
   }
 
-  /** Resolves when the disk has done all changes. The last ones of a halted node may still be under way. */
+  /** Resolves when all disk writes have completed. A halted node may still have some in flight. */
   diskSettled(): Promise<void> {
     return this.#disk.settled()
   }
 
-  /** Drops everything, as kill -9 does: nothing runs, is sent or is written afterwards. */
+  /** Stops immediately, as kill -9 does: nothing runs, is sent or is written afterwards. */
   halt(): void {
     this.#failStop.halt()
   }
@@ -377,7 +387,10 @@ export class ClusterNode {
     this.halt()
   }
 
-  /** Waits until a hand-over is done, but not for ever: if the other nodes stop as well, none is left to take over. */
+  /**
+   * Waits for a leadership transfer, with a timeout: if the other nodes are also stopping, none can
+   * take over.
+   */
   #handOver(done: Promise<void> | undefined): Promise<void> {
     if (done === undefined || this.#isMajorityGone()) return Promise.resolve()
     return new Promise((resolve, reject) => {
@@ -388,7 +401,7 @@ export class ClusterNode {
     })
   }
 
-  /** Returns true if so many voters are gone that no majority can form. */
+  /** Returns true if too many voters are down to form a majority. */
   #isMajorityGone(): boolean {
     const { voters } = this.raft.status
     if (voters.length === 0) return false
@@ -525,7 +538,10 @@ export class ClusterNode {
     } else this.#rpc.receive(from, envelope)
   }
 
-  /** Fails requests to the peer, then tells the quorum, and then the controller, which fences the broker. */
+  /**
+   * Fails pending requests to the peer, then notifies Raft, and then the controller, which fences
+   * the broker.
+   */
   #peerGone(nodeId: NodeId, isRefused = false): void {
     this.#events.peerGone(nodeId, isRefused)
     this.#gone.add(nodeId)

@@ -1,9 +1,9 @@
 const msPerSecond = 1000
 
-/** The largest value of the last seconds. It keeps one number per second, however many values there are. */
+/** The maximum over a sliding window of seconds. It stores one number per second. */
 export class RecentMax {
   readonly #windowSeconds: number
-  /** The oldest second comes first, because a Map keeps the order of insertion. */
+  /** Oldest second first, because a Map keeps insertion order. */
   readonly #bySecond = new Map<number, number>()
 
   constructor(windowSeconds: number) {
@@ -21,7 +21,7 @@ export class RecentMax {
     return Math.max(0, ...this.#bySecond.values())
   }
 
-  /** Returns the present second. */
+  /** Returns the current second. */
   #forgetOld(nowMs: number): number {
     const present = Math.floor(nowMs / msPerSecond)
     for (const second of this.#bySecond.keys()) {

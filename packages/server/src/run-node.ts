@@ -20,19 +20,24 @@ import { endAtOnce } from '@trimaran/runtime/end-at-once'
 import type { Logger } from '@trimaran/runtime/logger'
 
 export interface RunNodeOptions {
-  /** The path of a server.properties file. If it is null, only the environment and the overrides count. */
+  /**
+   * The path of a server.properties file. If null, only the environment and the overrides apply.
+   */
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
   readonly environment: Environment
   /** The values of `--add-scram`. */
   readonly addScram?: readonly string[] | undefined
-  /** A file that gets every line of the log as well. */
+  /** A file that receives a copy of every log line. */
   readonly logFile?: string
-  /** The file that standard output may be. If it is, it is rotated like `logFile`. */
+  /** The file to which stdout may be redirected. If it is, the file is rotated like `logFile`. */
   readonly outputFile?: string
-  /** This is called when the HTTP listener answers, which is long before a node with large logs is open. */
+  /**
+   * Called once the HTTP listener is up, which can be long before a node with large logs has
+   * started.
+   */
   readonly onHttp?: (address: HostPort) => void
-  /** What runs this node, so that the console's advice names the right commands. */
+  /** What started this node, so that the console suggests the right commands. */
   readonly startedBy?: ConsoleNode['startedBy']
   readonly onStarted?: (node: StartedNode) => void
 }
@@ -43,28 +48,31 @@ export interface StartedNode {
   readonly clusterId: string
   readonly endpoints: readonly HostPort[]
   readonly logEvent: LogEvent
-  /** Resolves when the controller has let the broker serve clients. */
+  /** Resolves when the controller has unfenced the broker. */
   whenServing(): Promise<void>
-  /** Makes the node a voter as soon as the cluster has three brokers, unless it has three voters. */
+  /**
+   * Makes the node a voter once the cluster has three brokers, unless there are already three
+   * voters.
+   */
   becomeVoter(): Promise<void>
 }
 
-/** A stop that takes longer is cut short, and the next start recovers the logs. */
+/** A shutdown that takes longer is aborted, and the next start recovers the logs. */
 const shutdownDeadlineMs = 30_000
 /**
- * How long a stop waits for a node that is still opening. Most nodes are open sooner, and then stop in order. A long
- * recovery is given up.
+ * How long a shutdown waits for a node that is still starting. Most nodes finish sooner and then
+ * shut down gracefully. A long log recovery is abandoned.
  */
 const openingGraceMs = 5_000
-/** The nodes of a quorum dial a voter that they miss every 200 ms at least. This leaves them two attempts. */
+/** Quorum members redial a missing voter at least every 200 ms. This allows two attempts. */
 const foundingDelayMs = 500
 
 /**
- * Runs one node in this process until SIGTERM or SIGINT. Resolves after a clean stop. A broken invariant, a failed
- * fsync or a second signal ends the process with a code that is not 0.
+ * Runs one node in this process until SIGTERM or SIGINT. Resolves after a clean shutdown. An
+ * invariant violation, a failed fsync or a second signal exits the process with a nonzero code.
  */
 export async function runNode(options: RunNodeOptions): Promise<void> {
-  // This comes first, so that the sources are stripped and compiled once and not at every start.
+  // Enable the cache first, so that the sources are not stripped and compiled at every start.
   module.enableCompileCache?.()
   await runConfiguredNode(await loadNodeConfig(options), options)
 }
@@ -80,7 +88,7 @@ export async function loadNodeConfig(options: RunNodeOptions): Promise<ServerCon
   })
 }
 
-/** Works like `runNode`, for a caller that looks at the configuration first. */
+/** Like `runNode`, for a caller that has already loaded the configuration. */
 export async function runConfiguredNode(
   config: ServerConfig,
   options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
@@ -89,7 +97,7 @@ export async function runConfiguredNode(
   const { joinLoggers, openLogger } = await import('@trimaran/runtime/logger')
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
   const stored = await meetingInDirectory(config)
-  // A broker without an id in its settings gets one at its first meeting.
+  // A broker without a configured ID gets one during ZooKeeper discovery.
   const nodeId = stored === null || config.meeting?.isIdGiven ? config.nodeId : stored.nodeId
   const base = {
     ...(nodeId !== null && { nodeId }),
@@ -110,7 +118,7 @@ export async function runConfiguredNode(
   const asked = stopSignal(logger)
   const opening = open(config, logger, { die, lastWords, stored, ...options }).catch(
     (error: unknown): never => {
-      // No file operation hangs here, so the process can exit in the normal way. The log says what is wrong.
+      // No file operation is hanging here, so a normal exit works.
       logger.logEvent('fatal', fatalPhrase, { err: error })
       lastWords.write(error)
       logger.flush()
@@ -119,21 +127,25 @@ export async function runConfiguredNode(
   )
   const shutdown = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
   if (shutdown === null) {
-    // The node still recovers its logs, which the next start does from the beginning.
-    logger.logEvent('info', 'node stopped before it had started')
+    // Log recovery is still running. The next start repeats it.
+    logger.logEvent('info', 'node stopped during startup')
     logger.flush()
     process.exit(0)
   }
   await asked
   await shutdown()
   logger.logEvent('info', 'node stopped')
-  // A write to a pipe that nobody reads holds a thread, for which `process.exit` would wait.
+  // A write to a pipe that nobody reads blocks a thread, and `process.exit` would wait for it.
   if (!(await logger.drained())) endAtOnce(0)
-  // What is left, such as idle timers and a monitor's connection, must not keep the process alive.
+  // Remaining handles, such as idle timers or a monitoring connection, must not keep the process
+  // alive.
   setImmediate(() => process.exit(0))
 }
 
-/** Returns null unless the node meets others at a ZooKeeper, or has done so: its settings may no longer name one. */
+/**
+ * Returns null unless the node uses ZooKeeper discovery, or did so before `zookeeper.connect` was
+ * removed.
+ */
 async function meetingInDirectory(config: ServerConfig): Promise<StoredMeeting | null> {
   if (config.meeting === null) return null
   const { storedMeeting } = await import('@trimaran/config/zookeeper')
@@ -141,17 +153,17 @@ async function meetingInDirectory(config: ServerConfig): Promise<StoredMeeting |
     const stored = storedMeeting(config)
     return stored.role === null && config.meeting.ensemble === null ? null : stored
   } catch {
-    // The claim of the directory meets the same error, when the log is open.
+    // Claiming the directory hits the same error later, when it can be logged.
     return null
   }
 }
 
-/** Threads wait for the disk most of the time, and cost little memory. */
+/** Pool threads mostly wait for the disk, and cost little memory. */
 const threadPoolSize = 16
 
 /**
- * Node reads the number when the pool is first used. With its four threads, a client that writes little would wait
- * behind the large writes of the others and behind every fsync.
+ * Node reads the size when the pool is first used. With the default of four threads, small writes
+ * would queue behind other clients' large writes and behind every fsync.
  */
 function widenThreadPool(): void {
   process.env['UV_THREADPOOL_SIZE'] ??= String(threadPoolSize)
@@ -169,12 +181,12 @@ export function readConfigFile(path: string): string {
 
 const fatalPhrase = 'node stops at once'
 
-/** Enters the error that ends the process into the journal, once that is open. */
+/** Records a fatal error in the journal. It is a no-op until the journal is open. */
 interface LastWords {
   write: (error: unknown) => void
 }
 
-/** Logs the error and ends the process. An error that nothing handles may have done any harm. */
+/** Logs unhandled errors and exits, because the process state can no longer be trusted. */
 function dieOnUnhandledErrors(logger: Logger, lastWords: LastWords): (error: unknown) => never {
   const die = (error: unknown): never => {
     logger.logEvent('fatal', fatalPhrase, { err: error })
@@ -194,7 +206,7 @@ interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'sta
   readonly stored: StoredMeeting | null
 }
 
-/** Most of a start is loading gRPC and the database. So both are loaded at once, before they are needed. */
+/** Loading gRPC and LevelDB dominates startup time, so both are loaded concurrently and early. */
 async function loadParts() {
   const [host, storage, clock, random, room, recovery] = await Promise.all([
     import('./node-host.ts'),
@@ -209,7 +221,7 @@ async function loadParts() {
   return { ...host, ...storage, ...clock, ...random, ...room, ...recovery }
 }
 
-/** Resolves with the function that stops the node in order. */
+/** Resolves to the function that shuts the node down gracefully. */
 async function open(
   given: ServerConfig,
   logger: Logger,
@@ -220,7 +232,8 @@ async function open(
   const { logEvent } = logger
   for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
   const parts = await loadParts()
-  // Until then Node keeps a copy of each module's code, 3 MB in all. And a node that is killed would leave no cache.
+  // Until the flush, Node keeps a copy of each module's code (3 MB in total), and a killed node
+  // would leave no cache.
   module.flushCompileCache?.()
   const random = parts.systemRandom()
   const room = new parts.StartRoom(given, logEvent)
@@ -228,17 +241,17 @@ async function open(
   let host: NodeHost | null = null
   let door: ConsoleDoor | null = null
   const node = (): ClusterNode | null => host?.node ?? null
-  // This comes first: a supervisor that restarts what hangs must hear from a node that waits, or recovers its logs.
+  // Start HTTP first, so that liveness probes succeed while the node waits or recovers its logs.
   const http = await answerHttp(given, { faults, node, door: () => door, logEvent, onHttp })
   const ports = { random, logEvent, host: () => host }
   const { config, clusterId } = await claim(given, stored, room, ports)
-  // A cluster id that is drawn now cannot be that of other nodes.
+  // A newly generated cluster ID cannot be shared with other nodes.
   const isAlone = given.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
     const place = { config, clusterId, random, logEvent, room, faults, isAlone }
     host = await openHost(parts, place, options)
     if (http !== null) host.warningSources.add(http)
-    // The key is written before the node serves, since `cluster up` reads it then.
+    // Write the console key before the node serves, because `cluster up` reads it at that point.
     const openDoor = await prepareConsole(config, logEvent, options.startedBy)
     const started = host.start(config.voters)
     door = openDoor(host, http?.port ?? null)
@@ -316,7 +329,7 @@ function afterStart(
   if (config.initialTopics.length > 0) void createInitialTopics(config, node, logEvent)
 }
 
-/** Settles which node of which cluster this is, and writes it into the data directory. */
+/** Determines the node ID and cluster ID, and stores them in the data directory. */
 async function claim(
   given: ServerConfig,
   stored: StoredMeeting | null,
@@ -340,7 +353,10 @@ async function claim(
   return { config, clusterId }
 }
 
-/** Resolves when the controller lets clients come to this broker; at once where there is none. */
+/**
+ * Resolves when the controller has unfenced the broker, or with the first metadata on a
+ * controller-only node.
+ */
 async function unfenced(node: ClusterNode): Promise<void> {
   await node.whenImage(() => node.broker?.isAdmitted ?? true)
 }
@@ -357,7 +373,7 @@ async function prepareConsole(
     import('./console/key-file.ts'),
   ])
   const noKey = (err: unknown): null => {
-    logEvent('warn', 'the console has no key, so no link logs in to it', { err })
+    logEvent('warn', 'cannot create the console key, so login links will not work', { err })
     return null
   }
   const key = own.hasKey ? await keepKey(config.dataDirectory).catch(noKey) : null
@@ -395,8 +411,8 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<H
   const readers = !access.trustsLoopback
     ? 'only requests with http.token'
     : access.token === null
-      ? 'this machine; others need http.token'
-      : 'this machine, and others with the token'
+      ? 'localhost; remote clients need http.token'
+      : 'localhost, and remote clients with the token'
   logEvent('info', 'http served', {
     host: httpListener.host,
     port,
@@ -415,7 +431,10 @@ async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<v
   releaseMemoryWhenQuiet(random)
 }
 
-/** Returns null if any id will do. A node that joins a cluster cannot make one up: the cluster would refuse it. */
+/**
+ * Returns null if any ID is acceptable. A joining node cannot generate one, because the cluster
+ * would reject it.
+ */
 function clusterIdToClaim(
   { bootstrapServers, clusterId, isClusterIdGiven }: ServerConfig,
   stored: string | null,
@@ -424,11 +443,11 @@ function clusterIdToClaim(
   if (bootstrapServers.length === 0 || known !== null) return known
   throw new ClusterError(
     'BAD_CONFIG',
-    'cluster.id is missing: a node that joins a cluster needs its id; `trimaran quorum status` tells it, set it as CLUSTER_ID or cluster.id',
+    'cluster.id is missing: a node that joins a cluster needs its ID; get it from `trimaran quorum status` and set it as CLUSTER_ID or cluster.id',
   )
 }
 
-/** Loads the fault switches, which only a node with `test.faults` has. */
+/** Loads fault injection, which only a node with `test.faults` has. */
 async function openFaults(logger: Logger, random: Random): Promise<FaultSwitches> {
   const { FaultSwitches: Switches } = await import('./fault-switches.ts')
   const { logEvent } = logger
@@ -436,15 +455,15 @@ async function openFaults(logger: Logger, random: Random): Promise<FaultSwitches
   const die = (): void => {
     logger.flush()
     process.kill(process.pid, 'SIGKILL')
-    // The first process of a container ignores a SIGKILL that it sends to itself.
+    // PID 1 in a container ignores a SIGKILL that it sends to itself.
     process.exit(137)
   }
   return new Switches({ random, logEvent, die })
 }
 
 /**
- * Waits until there are as many brokers as the topics want replicas, as the wurstmeister image's script does. Then it
- * tries to create each topic once.
+ * Waits until there are enough brokers for the largest replication factor, as the wurstmeister
+ * image does, then tries once to create each topic.
  */
 async function createInitialTopics(
   { initialTopics }: ServerConfig,
@@ -470,21 +489,22 @@ async function createInitialTopics(
 }
 
 /**
- * Resolves at the first SIGTERM or SIGINT; a second one ends the process at once. It listens from the beginning: the
- * first process of a container ignores signals without a handler, and would be killed during a long recovery.
+ * Resolves on the first SIGTERM or SIGINT; a second one exits immediately. The handlers are
+ * installed early, because PID 1 in a container ignores signals without a handler, and would be
+ * killed during a long recovery.
  */
 function stopSignal(logger: Logger): Promise<void> {
   return new Promise(resolve => {
     let isAsked = false
     const stop = (signal: NodeJS.Signals): void => {
       if (isAsked) {
-        logger.logEvent('warn', 'second signal, node stops at once', { signal })
+        logger.logEvent('warn', 'second signal received, exiting immediately', { signal })
         endAtOnce(130, () => logger.flush())
       }
       isAsked = true
       logger.logEvent('info', 'node is stopping', { signal })
       setTimeout(() => {
-        logger.logEvent('error', 'stop took too long', { deadlineMs: shutdownDeadlineMs })
+        logger.logEvent('error', 'shutdown timed out', { deadlineMs: shutdownDeadlineMs })
         endAtOnce(1, () => logger.flush())
       }, shutdownDeadlineMs).unref()
       resolve()

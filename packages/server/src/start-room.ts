@@ -16,8 +16,9 @@ interface Directories {
 }
 
 /**
- * Finds the room that a start needs. The logs and the quorum have a ballast each: they may be on two volumes, and on
- * one, records must not take the last bytes of the votes.
+ * Frees the disk space that startup needs. The partition logs and the metadata log each have their
+ * own ballast: they may be on different volumes, and on a shared volume records must not use the
+ * last bytes that votes need.
  */
 export class StartRoom {
   readonly ofLogs: Ballast
@@ -40,7 +41,10 @@ export class StartRoom {
     }
   }
 
-  /** Repeats `open` while it fails for lack of room. With nothing left to give up, the node waits: to end would not help. */
+  /**
+   * Retries `open` while it fails on a full disk. When nothing more can be freed it waits, because
+   * exiting would not help.
+   */
   async with<T>(open: () => T | Promise<T>): Promise<T> {
     for (let reportAtMs = 0; ;) {
       try {
@@ -53,8 +57,8 @@ export class StartRoom {
         if (await this.#removeDeleted()) continue
         if (performance.now() >= reportAtMs) {
           reportAtMs = performance.now() + reportEveryMs
-          const hint = 'free a megabyte or grow the volume; do not remove folders of partitions'
-          this.#logEvent('error', 'disk is full, the start waits for room', { err, hint })
+          const hint = 'free at least 1 MB or grow the volume; do not delete partition folders'
+          this.#logEvent('error', 'disk is full, startup is waiting for free space', { err, hint })
         }
         await sleep(retryEveryMs)
       }
@@ -71,7 +75,10 @@ export class StartRoom {
     }
   }
 
-  /** Removes the folders of deleted partitions, which the start would remove anyway. Returns true if there were any. */
+  /**
+   * Removes the folders of deleted partitions, which startup would remove anyway. Returns true if
+   * there were any.
+   */
   async #removeDeleted(): Promise<boolean> {
     const { isRetiredForDeletion } = await import('@trimaran/log/formats')
     const { dataDirectory } = this.#directories

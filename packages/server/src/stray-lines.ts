@@ -1,21 +1,22 @@
-/** Words for records that lie aside, which `cluster status`, `explain()` and `strays` share. */
+/** Text about quarantined (stray) logs, shared by `cluster status`, `explain()` and `strays`. */
 import type { NodeId } from '@trimaran/common'
+import { formatNodes } from '@trimaran/common/format'
 import { count } from '@trimaran/common/tool'
 import type { StrayReason } from '@trimaran/log'
 import type { StrayStatus } from './node/node-status.ts'
 
 export const strayReasonTexts: Readonly<Record<StrayReason, string>> = {
-  cut: 'a leader lacked committed records',
+  cut: 'a leader was missing committed records',
   uncleanElection: 'lost in an unclean election',
-  unknownTopic: 'the metadata did not know the topic',
-  tail: 'cut at a fail-over, not known as committed',
-  outdated: 'the replica was copied anew after compaction',
-  moved: 'the partition moved to other nodes',
-  damaged: 'the log was damaged',
+  unknownTopic: 'the topic was not in the metadata',
+  tail: 'truncated in a failover, not known to be committed',
+  outdated: 'the replica was rebuilt after compaction',
+  moved: 'the partition was reassigned to other nodes',
+  damaged: 'the log was corrupt',
   unidentified: 'the folder had no partition.metadata',
   leftover: 'left over from an earlier copy of the data directory',
-  replaced: 'another log took its name',
-  unknown: 'it has no note',
+  replaced: 'replaced by another log with the same name',
+  unknown: 'no reason was recorded',
 }
 
 export interface NodeStrays {
@@ -23,7 +24,7 @@ export interface NodeStrays {
   readonly strays: readonly StrayStatus[]
 }
 
-/** The first lines name this many folders. */
+/** The summary lists at most this many folders. */
 const foldersMax = 5
 
 export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'>): string | null =>
@@ -31,7 +32,10 @@ export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'
     ? null
     : `${stray.firstOffset} to ${stray.endOffset - 1}`
 
-/** Returns a heading and a line for each of the first folders with committed records; nothing if there is none. */
+/**
+ * Returns a heading and one line for each of the first folders that hold committed records, or
+ * nothing if there are none.
+ */
 export function lossLines(nodes: readonly NodeStrays[]): string[] {
   const losses = nodes
     .flatMap(({ id, strays }) => strays.filter(each => each.isLoss).map(each => ({ id, ...each })))
@@ -44,26 +48,28 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
     return `  ${what} on node ${loss.id}: ${strayReasonTexts[loss.reason]}`
   })
   return [
-    `RECORDS SET ASIDE: ${count(partitions.size, 'partition')} lost committed records, which nodes have kept`,
+    `RECORDS QUARANTINED: ${count(partitions.size, 'partition')} lost committed records, which can be restored`,
     ...lines,
     ...(losses.length > foldersMax
-      ? [`  and ${count(losses.length - foldersMax, 'folder')} more`]
+      ? [`  and ${count(losses.length - foldersMax, 'more folder')}`]
       : []),
   ]
 }
 
-/** Returns a line on the folders that are no loss and never expire; nothing if there is none. */
+/**
+ * Returns one line about the folders that hold no lost records and never expire, or nothing if
+ * there are none.
+ */
 export function otherStrayLines(nodes: readonly NodeStrays[]): string[] {
   const others = nodes.flatMap(({ id, strays }) =>
     strays.filter(each => !each.isLoss && !each.expires).map(() => id),
   )
   if (others.length === 0) return []
-  const ids = [...new Set(others)]
-  const where = `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`
-  return [`${count(others.length, 'other copy', 'other copies')} of logs set aside on ${where}`]
+  const where = formatNodes([...new Set(others)])
+  return [`${count(others.length, 'other log')} quarantined on ${where}`]
 }
 
-/** Returns the data directory that holds a node's losses; null if it has none. */
+/** Returns the data directory that holds a node's lost records, or null if it has none. */
 export function directoryOfLosses({ strays }: NodeStrays): string | null {
   const path = strays.find(each => each.isLoss)?.path
   return path?.slice(0, path.lastIndexOf('/')) ?? null

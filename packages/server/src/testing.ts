@@ -1,4 +1,4 @@
-/** Internals that the simulator of the whole cluster and the benchmarks need. */
+/** Internals for the cluster simulator and the benchmarks. */
 export { decodeEnvelope } from '@trimaran/transport/rpc/envelope'
 export type { Envelope } from '@trimaran/transport/rpc/envelope'
 export { systemClock } from '@trimaran/runtime/clock'

@@ -46,7 +46,7 @@ async function compacting(limitMiB = 0) {
   return { countPasses, warnings, set: (broker, value) => alter('broker', broker, key, value) }
 }
 
-test('a change of the table of keys holds from the next pass on', async () => {
+test('a change of the compaction key table size applies from the next pass', async () => {
   const { countPasses, set } = await compacting()
   expect(await countPasses()).toBe(1)
   await set('', '60')

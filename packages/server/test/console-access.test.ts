@@ -40,7 +40,7 @@ test.each([
     { ...closed, mechanisms: [] },
   ],
   ['a secured controller', { ...controllerOnly, ...secret }, { ...closed, mechanisms: [] }],
-])('with %s the console lets in no more than a listener does', (_, settings, wanted) => {
+])('with %s the console admits no more users than a listener does', (_, settings, wanted) => {
   expect(consoleConfigOf(configOf(1, { ...http, ...settings }))).toMatchObject(wanted)
 })
 
@@ -58,7 +58,7 @@ test.each([
   expect(JSON.stringify(config.notices)).toContain('console.anonymous.write')
 })
 
-test('a key of the console that is wrong or has no effect is named', () => {
+test('a console setting that is invalid or has no effect is reported', () => {
   const unused = settings =>
     configOf(1, settings).notices.flatMap(({ fields }) => fields?.keys ?? [])
   expect(unused({ ...http, ...sasl(), ...account })).toEqual(['console.user', 'console.password'])
@@ -71,7 +71,7 @@ test('a key of the console that is wrong or has no effect is named', () => {
 
 const directory = scratchDirectory()
 
-test('the key is for its owner alone, outlives a restart, and is replaced if it is cut short', async () => {
+test('the key is readable only by its owner, survives a restart, and is replaced if truncated', async () => {
   const file = keyFileOf(directory)
   writeFileSync(file, 'short', { mode: 0o644 })
   const key = await keepKey(directory)
@@ -93,7 +93,7 @@ test.each([
     'the link to node 2 is not secured, so its console requests are rejected',
   ],
 ])(
-  'a relayed principal needs the security that the node has for links: %s',
+  'a relayed principal requires the security that the node uses for links: %s',
   async (_, own, ofPeer, closeReason) => {
     const [receiver, sender] = await Promise.all([node(1, own), node(2, ofPeer)])
     expect(await dial(sender, receiver)).toBe('linked')
@@ -105,7 +105,7 @@ test.each([
   },
 )
 
-test('an earlier release is not asked, and no large answer waits behind another', async () => {
+test('requests are not relayed to an earlier release, and no large response waits behind another', async () => {
   const links = (quality, isUnfinished = false) => ({
     qualityOf: () => quality,
     transfer: () => ({ isUnfinished }),
@@ -127,13 +127,13 @@ test('an earlier release is not asked, and no large answer waits behind another'
   expect(await reasonOf(70e6, false)).toMatch(/has 70000000 bytes/)
 })
 
-test('a silent peer holds 256 requests of the console or 16 MiB, and no other peer waits for it', async () => {
+test('an unresponsive peer holds at most 256 console requests or 16 MiB, and does not block other peers', async () => {
   const silence = Promise.withResolvers()
   const peers = { relay: (to: number) => (to === 3 ? Promise.resolve(answered) : silence.promise) }
   const inner = new InnerRequests(null, null)
   const relay = (to: number, length = 1) => inner.relay(peers, to, { frame: { length } })
   const waiting = [...Array.from({ length: 256 }, () => relay(2)), relay(4, 16 << 20)]
-  expect((await relay(2)).closeReason).toBe('node 2 has not answered the last 256 requests')
+  expect((await relay(2)).closeReason).toBe('node 2 has not responded to the last 256 requests')
   expect((await relay(4)).closeReason).toMatch(/^node 4 has not answered/)
   expect(await relay(3)).toBe(answered)
   silence.reject(new Error('the link broke'))

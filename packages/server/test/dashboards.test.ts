@@ -45,7 +45,7 @@ async function commit(client: KafkaClient, name: string): Promise<void> {
 afterAll(killNodes)
 
 test.each(served)('a node serves what dashboards query: $source', ({ names: queried }) => {
-  // A lone node has no errors yet and waits for no replicas, so these two are missing.
+  // A single node has no errors yet and waits for no replicas, so these two are missing.
   const rare = ['errorspersec', 'remotetimems'].map(name => `kafka_network_requestmetrics_${name}`)
   expect(queried.filter(name => !names.has(name) && !rare.includes(name))).toEqual([])
 })
@@ -73,7 +73,7 @@ test('panels find the labels by which they select', () => {
   expect(text).toMatch(/requestspersec\{request="FetchConsumer"\} [1-9]/)
 })
 
-test('every query of the board in deploy/grafana asks for something that a node serves', () => {
+test('every query of the dashboard in deploy/grafana uses a series that a node serves', () => {
   const board = JSON.parse(read('deploy/grafana/trimaran.json')) as {
     panels: { title: string; targets?: { expr: string }[] }[]
     templating: { list: { definition?: string }[] }

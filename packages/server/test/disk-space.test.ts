@@ -28,7 +28,7 @@ function watched(totalMebibytes, more = {}) {
   return { space, phrases, told, metrics, stateAt }
 }
 
-test('the reserve grows with the volume, and a large disk that is 99 % full still has room', async () => {
+test('the reserve grows with the volume, and a large disk that is 99% full still accepts writes', async () => {
   const reserves = [200, 1024, 10_240, 51_200, 1_024_000].map(
     total => defaultReserveBytes(total * mebibyte) / mebibyte,
   )
@@ -37,7 +37,7 @@ test('the reserve grows with the volume, and a large disk that is 99 % full stil
   expect(await watched(102_400, { reserveBytes: 2048 * mebibyte }).stateAt(1024)).toBe('full')
 })
 
-test('a disk that hovers at its reserve changes its state once, and says so', async () => {
+test('a disk that hovers at its reserve changes state once, and logs it', async () => {
   const { stateAt, phrases, metrics, space } = watched(200)
   const states = []
   for (const free of [100, 40, 24, 26, 24, 0.1, 10]) states.push(await stateAt(free))
@@ -54,7 +54,7 @@ test('a disk that hovers at its reserve changes its state once, and says so', as
   ])
 })
 
-test('bytes that wait for the disk count before any look has seen them', async () => {
+test('queued bytes count before any free space check has seen them', async () => {
   const { stateAt, space } = watched(200)
   await stateAt(100)
   space.queued(80 * mebibyte)
@@ -65,7 +65,7 @@ test('bytes that wait for the disk count before any look has seen them', async (
   expect(await stateAt(100)).toBe('hasRoom')
 })
 
-test('a write that waits for room is not tried again by a node that was killed', async () => {
+test('a killed node does not retry a write that is waiting for free space', async () => {
   const { space } = watched(200)
   let attemptCount = 0
   const written = space.untilWritten(async () => ++attemptCount > 0)
@@ -73,7 +73,7 @@ test('a write that waits for room is not tried again by a node that was killed',
   expect([await written, attemptCount]).toEqual([false, 0])
 })
 
-test('ballast is given up to start and to vote, and not for commits', async () => {
+test('ballast is released for startup and votes, but not for commits', async () => {
   let releaseCount = 0
   const ballast = { release: () => ++releaseCount > 0, restore: () => {} }
   const { stateAt } = watched(200, { ballast })
@@ -82,11 +82,11 @@ test('ballast is given up to start and to vote, and not for commits', async () =
   expect(counts).toEqual([1, 1, 2])
 })
 
-test('a volume that says it has no size is not taken for full', async () => {
+test('a volume that reports no size is not treated as full', async () => {
   expect(await watched(0).stateAt(0)).toBe('hasRoom')
 })
 
-test('a disk that hangs is asked once', async () => {
+test('a hung disk gets only one free space check', async () => {
   let asked = 0
   const { space } = watched(200, { volume: () => new Promise(() => asked++) })
   void space.look()

@@ -26,7 +26,7 @@ function faulty(seed = 1): { disk: FaultyDisk; trouble: DiskTrouble; root: strin
 
 const seeds = Array.from({ length: 40 }, (_, at) => at + 1)
 
-test('a power cut takes only what no fsync has covered, and does take it', async () => {
+test('a power loss discards unsynced data, and nothing else', async () => {
   const lengths = new Set<number>()
   let zeroed = 0
   for (const seed of seeds) {
@@ -36,7 +36,7 @@ test('a power cut takes only what no fsync has covered, and does take it', async
     await file.sync()
     disk.syncDirectory('')
     file.append([Buffer.alloc(50, 2)])
-    // An fsync that is under way when power fails covers nothing.
+    // An fsync that is in flight when power fails covers nothing.
     const never = file.sync()
     disk.unsynced.cutPower(new Prng(seed))
     const left = fs.readFileSync(join(root, 'log'))
@@ -53,7 +53,7 @@ test('a power cut takes only what no fsync has covered, and does take it', async
   expect(zeroed).toBeGreaterThan(3)
 })
 
-test('a power cut undoes unsynced changes of names, the newest first, and keeps synced ones', async () => {
+test('a power loss undoes unsynced creates and renames, newest first, and keeps synced ones', async () => {
   const outcomes = new Set<string>()
   for (const seed of seeds) {
     const { disk, root } = faulty(seed)
@@ -71,7 +71,7 @@ test('a power cut undoes unsynced changes of names, the newest first, and keeps 
   expect([...outcomes].sort()).toEqual(['new,one', 'new,one,b/c', 'old', 'old,one'])
 })
 
-test('what was synced under another name is durable under the new one; truncated bytes are not', async () => {
+test('data synced before a rename stays durable, and truncated bytes do not', async () => {
   for (const seed of seeds) {
     const { disk, root } = faulty(seed)
     disk.makeDirectory('a')
@@ -92,7 +92,7 @@ test('what was synced under another name is durable under the new one; truncated
   }
 })
 
-test('a full disk takes half a write and says DISK_FULL, until it is repaired', () => {
+test('a full disk accepts half a write and fails with DISK_FULL until it is repaired', () => {
   const { disk, trouble, root } = faulty()
   const file = disk.open('log', { create: true })
   trouble.isFull = true
@@ -155,7 +155,7 @@ async function switches(): Promise<{
   return Object.assign(state, { storage, url: `http://127.0.0.1:${server.port}/faults` })
 }
 
-test('switches are thrown over HTTP', async () => {
+test('faults are injected over HTTP', async () => {
   const state = await switches()
   const post = async (fault: string): Promise<number> =>
     (await fetch(`${state.url}/${fault}`, { method: 'POST' })).status
@@ -177,7 +177,7 @@ test('switches are thrown over HTTP', async () => {
   expect(state.deaths).toBe(1)
 })
 
-test('other paths are not for the switches, however odd they are', async () => {
+test('other paths are not handled as faults, however odd they are', async () => {
   const { url } = await switches()
   const { port } = new URL(url)
   const get = (path: string): Promise<number | undefined> =>
@@ -195,7 +195,7 @@ test('other paths are not for the switches, however odd they are', async () => {
   expect(await get('/faults/%zz?ms=%')).toBe(405)
 })
 
-test('without the setting there are no switches', async () => {
+test('fault injection is unavailable without test.faults', async () => {
   server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => null)
   const url = `http://127.0.0.1:${server.port}/faults/power-cut`
   expect((await fetch(url, { method: 'POST' })).status).toBe(405)
@@ -203,7 +203,7 @@ test('without the setting there are no switches', async () => {
   expect(loadConfig({}).testPeerAddresses).toEqual([])
 })
 
-test('settings for tests are taken together or refused', () => {
+test('test settings are accepted together or rejected', () => {
   const peers = { 'test.peer.addresses': '2@127.0.0.1:5000' }
   expect(loadConfig({ overrides: { ...peers, 'test.faults': 'true' } })).toMatchObject({
     testFaults: true,
@@ -215,7 +215,7 @@ test('settings for tests are taken together or refused', () => {
   expect(() => loadConfig({ overrides: bad })).toThrow('test.peer.addresses')
 })
 
-test('a rename beside thousands of files does not hold up the node', () => {
+test('a rename among thousands of files does not block the node', () => {
   const unsynced = new UnsyncedWrites()
   const pathOf = (at: number): string => `/var/lib/trimaran/data/orders-${at % 16}/${at}.log`
   const states = Array.from({ length: 10_000 }, (_, at) => unsynced.opened(pathOf(at), false, at))

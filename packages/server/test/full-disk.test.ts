@@ -129,7 +129,7 @@ async function commit() {
   return response.topics[0].partitions[0].errorCode
 }
 
-test('three disks that fill together refuse producers, commit all they took, and go on after a deletion (F15)', async () => {
+test('three disks that fill together reject producers, commit all they accepted, and resume after a deletion (F15)', async () => {
   // Without fast failure detection, acks=1 lets the leader run ahead and fill its disk first.
   await cluster(3, {}, { 'silence.detection.enable': 'false' })
   await createTopic('other', [2, 3, 1])
@@ -175,7 +175,7 @@ test.each([
   ['leader', 1],
   ['follower', 2],
 ])(
-  'a %s that alone is full leaves the ISR, stays in that of the offsets, and returns by itself',
+  'a %s whose disk alone is full leaves the ISR, stays in that of the offsets topic, and rejoins automatically',
   async (_, full) => {
     await cluster(3)
     expect(await commit()).toBe(errorCodes.NONE)
@@ -198,7 +198,7 @@ test.each([
   },
 )
 
-test('a leader with room takes nothing that the full followers it needs could not copy', async () => {
+test('a leader with free space accepts nothing that its required followers are too full to replicate', async () => {
   // The leader must run ahead, so that both followers fill up before it rejects a record.
   await cluster(3, {}, { 'silence.detection.enable': 'false' })
   for (const nodeId of [2, 3]) await leaveFree(nodeId, reserveBytes * 2)
@@ -210,7 +210,7 @@ test('a leader with room takes nothing that the full followers it needs could no
   expect(replicaOf(1).highWatermark).toBe(count)
 })
 
-test('a write that finds no byte waits, and is acknowledged once there is room', async () => {
+test('a write to a completely full disk waits, and is acknowledged once there is free space', async () => {
   await cluster(1)
   expect(await commit()).toBe(errorCodes.NONE)
   await produce()
@@ -244,7 +244,7 @@ test('DeleteRecords frees the active segment too', async () => {
   expect((await produce()).errorCode).toBe(errorCodes.NONE)
 })
 
-test('compaction gives up before it makes the disk full, and is done when there is room', async () => {
+test('compaction aborts before it fills the disk, and completes when there is free space', async () => {
   await cluster(1)
   diskOf(1).capacityBytes = 16 * capacityBytes
   await createTopic('table', [1], { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '4000' })
@@ -253,7 +253,7 @@ test('compaction gives up before it makes the disk full, and is done when there 
   await leaveFree(1, 16 * reserveBytes + 2700 * kibibyte)
   await nodes.run(7000)
   const phrases = () => nodes.logged.map(({ phrase }) => phrase)
-  // The cleaner has had a dozen rounds, and tries again only if there is more room.
+  // The cleaner has run a dozen rounds, and retries only if there is more free space.
   expect([1, 2]).toContain(
     phrases().filter(phrase => phrase === 'not enough disk space to compact log').length,
   )

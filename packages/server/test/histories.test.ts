@@ -25,7 +25,7 @@ async function threeWithOrders() {
   await nodes.run(1200)
 }
 
-/** Node 1 founds the quorum alone, and the others become voters later. */
+/** Node 1 bootstraps the quorum alone, and the others become voters later. */
 async function grownWithOrders() {
   nodes.start(1, [1])
   await nodes.run(500)
@@ -61,7 +61,7 @@ function askMetadata(nodeId) {
 const leaders = () => [...nodes.running.keys()].map(id => nodes.status(id).quorum.leaderId)
 const warningsOf = nodeId => nodes.status(nodeId).warnings.join(' ')
 
-/** What each running node says of the cluster. */
+/** Each running node's view of the cluster. */
 const views = () =>
   [...nodes.running.keys()].map(id => {
     const { warnings, quorum, broker } = nodes.status(id)
@@ -69,7 +69,7 @@ const views = () =>
     return { topics: nodes.topicsOn(id), warnings, history, voters, state: broker.state }
   })
 
-/** What `views` returns if the running nodes are the voters of one cluster, and all is well. */
+/** What `views` returns if the running nodes are the voters of one healthy cluster. */
 function oneClusterWith(...topics) {
   const voters = [...nodes.running.keys()].sort((a, b) => a - b)
   const { history } = nodes.status(voters[0]).quorum
@@ -77,7 +77,7 @@ function oneClusterWith(...topics) {
 }
 
 describe('founding', () => {
-  test('two voters that have lost their disks found no quorum beside the third', async () => {
+  test('two voters that have lost their disks do not bootstrap a quorum separate from the third', async () => {
     await threeWithOrders()
     const { history } = nodes.status(1).quorum
     nodes.kill(2, 3)
@@ -88,7 +88,7 @@ describe('founding', () => {
       expect(nodes.status(id).quorum).toMatchObject({ history })
       expect(nodes.status(id).quorum.role).not.toBe('leader')
     }
-    // They remember the history, so they found none while the survivor is down, either.
+    // They remember the history, so they do not bootstrap while the survivor is down either.
     nodes.kill(1, 2, 3)
     for (const id of [2, 3]) nodes.start(id, all)
     await nodes.run(9000)
@@ -96,7 +96,7 @@ describe('founding', () => {
     expect(warningsOf(2)).toContain('trimaran quorum recover')
   })
 
-  test('new voters wait for one that is slow to answer', async () => {
+  test('new voters wait for one that is slow to respond', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
     for (const id of [2, 3]) nodes.wipe(id)
@@ -110,7 +110,7 @@ describe('founding', () => {
     expect(leaders()).toEqual([-1, -1, -1])
   })
 
-  test('the founder of a grown quorum returns with a new disk and its old settings', async () => {
+  test('the first node of a grown quorum returns with a new disk and its old settings', async () => {
     await grownWithOrders()
     nodes.kill(1)
     await nodes.run(1000)
@@ -125,7 +125,7 @@ describe('founding', () => {
     expect(views()).toEqual(oneClusterWith('orders'))
   })
 
-  test('a longer list of voters in the settings founds nothing, and every node says so', async () => {
+  test('a longer configured voter list bootstraps nothing, and every node warns about it', async () => {
     nodes.start(1, [1])
     await nodes.run(500)
     await nodes.createTopic(1, 'orders')
@@ -141,14 +141,14 @@ describe('founding', () => {
     )
   })
 
-  test('new voters found no quorum while one of theirs has another cluster id', async () => {
+  test('new voters do not bootstrap while one of them has a different cluster ID', async () => {
     for (const id of [2, 3]) nodes.start(id, all)
     for (let second = 0; second < 9; second++) {
       for (const id of [2, 3]) nodes.receiver(id).ofOtherCluster(1)
       await nodes.run(1000)
     }
     expect(leaders()).toEqual([-1, -1])
-    expect(warningsOf(2)).toContain('voter 1 has another cluster id')
+    expect(warningsOf(2)).toContain('voter 1 has a different cluster ID')
   })
 
   test.each([
@@ -166,7 +166,7 @@ describe('founding', () => {
   })
 })
 
-test('a quorum keeps its leader while large messages move, and asks for none of them again', async () => {
+test('a quorum keeps its leader while large messages are in transit, and requests none of them again', async () => {
   await threeWithOrders()
   const { leaderId, epoch } = nodes.status(1).quorum
   let fetchCount = 0
@@ -187,7 +187,7 @@ test('a quorum keeps its leader while large messages move, and asks for none of 
   expect([nodes.status(leaderId).quorum.role, fetchCount]).toEqual(['leader', 0])
 })
 
-test('followers keep a leader whose every response comes after they have asked again', async () => {
+test('followers keep a leader whose every response arrives after they have retried', async () => {
   await threeWithOrders()
   nodes.delayMs = 350
   nodes.logged.length = 0
@@ -196,7 +196,7 @@ test('followers keep a leader whose every response comes after they have asked a
 })
 
 describe('two histories', () => {
-  test('a second quorum of one node stands aside for the first, and nothing is cut', async () => {
+  test('a second single-node quorum withdraws in favor of the first, and nothing is truncated', async () => {
     await grownWithOrders()
     nodes.kill(1, 2, 3)
     nodes.wipe(1)
@@ -206,16 +206,18 @@ describe('two histories', () => {
     for (const id of [2, 3]) nodes.start(id, [1])
     await nodes.run(5000)
     expect(all.map(id => nodes.topicsOn(id))).toEqual([['written-alone'], ['orders'], ['orders']])
-    expect(warningsOf(1)).toContain('Node 1 stands aside and keeps its data')
-    expect(await askMetadata(1)).toBe('the node stands aside')
+    expect(warningsOf(1)).toContain('Node 1 has withdrawn from the quorum and keeps its data')
+    expect(await askMetadata(1)).toBe('the node has withdrawn from the quorum')
     expect(await askMetadata(2)).toBe('answered')
-    expect(warningsOf(2) + warningsOf(3)).toContain('Node 1 is in a quorum that was founded apart')
+    expect(warningsOf(2) + warningsOf(3)).toContain(
+      'Node 1 is in a quorum that was bootstrapped separately',
+    )
     expect(nodes.logged).toContainEqual(
-      expect.objectContaining({ level: 'error', phrase: 'node stands aside' }),
+      expect.objectContaining({ level: 'error', phrase: 'node withdrew from the quorum' }),
     )
   })
 
-  test('a second quorum stands aside also if its clock says that it came first', async () => {
+  test('a second quorum withdraws even if its clock says that it came first', async () => {
     await grownWithOrders()
     nodes.kill(1, 2, 3)
     nodes.wipe(1)
@@ -229,7 +231,7 @@ describe('two histories', () => {
     expect(all.map(id => nodes.running.get(id).raft.standsAside)).toEqual([true, false, false])
   })
 
-  test('the survivor does not follow voters that founded a quorum while it was down', async () => {
+  test('the survivor does not follow voters that bootstrapped a quorum while it was down', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
     const before = nodes.backupOfStore(1)
@@ -240,10 +242,10 @@ describe('two histories', () => {
     nodes.start(1, all)
     await nodes.run(3000)
     expect(nodes.machine(1).store.entries).toEqual(before.entries)
-    expect(warningsOf(1)).toContain('founded apart')
+    expect(warningsOf(1)).toContain('bootstrapped separately')
   })
 
-  test('a request from another history is refused', async () => {
+  test('a request from another history is rejected', async () => {
     await threeWithOrders()
     const answers = []
     nodes.onTheWay = (_from, to, frame) => {
@@ -265,12 +267,15 @@ describe('two histories', () => {
       nodes.kill(id)
     }
     nodes.machine(1).store = nodes.machine(2).store
-    expect(() => nodes.start(1, [1])).toThrow('belong to the quorum with the history')
+    expect(() => nodes.start(1, [1])).toThrow('belong to quorum history')
   })
 })
 
-describe('a store that has lost what it promised', () => {
-  /** Nodes 1 and 2 commit a topic while node 3 is down. Then `harm` strikes node 2, and 2 and 3 start first. */
+describe('a store that has lost acknowledged writes', () => {
+  /**
+   * Nodes 1 and 2 commit a topic while node 3 is down. Then `harm` is applied to node 2, and nodes
+   * 2 and 3 start first.
+   */
   async function harmedAfterCommit(harm) {
     await threeWithOrders()
     nodes.kill(3)
@@ -297,7 +302,7 @@ describe('a store that has lost what it promised', () => {
     expect(nodes.running.get(2).raft.status.directoryId).not.toBe(nodes.machine(2).directoryId)
   })
 
-  test('a voter that is restored as a whole cannot know it, and the one with more cuts nothing', async () => {
+  test('a fully restored voter cannot detect the restore, and the voter with more metadata truncates nothing', async () => {
     await harmedAfterCommit((machine, { backup, checkpoint }) => {
       machine.store = backup
       machine.disk.writeFileAtomic('logs/.trimaran_quorum', checkpoint)
@@ -306,11 +311,11 @@ describe('a store that has lost what it promised', () => {
     nodes.start(1, all)
     await nodes.run(3000)
     expect(nodes.machine(1).store.entries).toEqual(before.entries)
-    expect(warningsOf(1)).toContain('without metadata that were committed')
+    expect(warningsOf(1)).toContain('is missing committed metadata')
   })
 
   test.each(['its log', 'its snapshot'])(
-    'an epoch that restored voters hold a second time is told from the first by %s',
+    'an epoch that restored voters repeat is distinguished from the original by %s',
     async where => {
       await threeWithOrders()
       nodes.kill(1, 2, 3)
@@ -335,7 +340,7 @@ describe('a store that has lost what it promised', () => {
       expect(nodes.status(2).quorum.epoch).toBe(epoch)
       nodes.start(1, all)
       await nodes.run(2000)
-      expect(warningsOf(1)).toContain('without metadata that were committed')
+      expect(warningsOf(1)).toContain('is missing committed metadata')
     },
   )
 
@@ -343,7 +348,7 @@ describe('a store that has lost what it promised', () => {
     ['gone', () => new DurableLog()],
     ['from a backup', backup => backup],
   ])(
-    'a single node whose store is %s does not go on as if nothing had happened',
+    'a single node whose store is %s does not continue as if nothing had happened',
     async (_, storeOf) => {
       nodes.start(1, [1])
       await nodes.run(500)
@@ -359,7 +364,7 @@ describe('a store that has lost what it promised', () => {
     },
   )
 
-  test('partitions of format 1 beside an empty store show that there was a quorum', async () => {
+  test('format 1 partitions next to an empty store show that there was a quorum', async () => {
     const { disk } = nodes.machine(1)
     disk.makeDirectory('logs/orders-0')
     disk.writeFileAtomic(
@@ -371,7 +376,7 @@ describe('a store that has lost what it promised', () => {
     expect(leaders()).toEqual([-1])
   })
 
-  test('a directory that was emptied but for its hidden files is a new one', async () => {
+  test('a directory that was emptied except for its hidden files counts as new', async () => {
     nodes.start(1, [1])
     await nodes.run(500)
     nodes.kill(1)
@@ -402,7 +407,7 @@ describe('recovery', () => {
     expect(nodes.status(1).partitions[0].leaderEpoch).toBeGreaterThan(leaderEpoch + 1000)
   })
 
-  test('a survivor calls the emptied voters, whose settings name only the founder', async () => {
+  test('a survivor contacts the emptied voters, whose settings list only the first node', async () => {
     await grownWithOrders()
     nodes.kill(1, 2, 3)
     for (const id of [1, 3]) nodes.wipe(id)
@@ -413,14 +418,14 @@ describe('recovery', () => {
     expect(views()).toEqual(oneClusterWith('orders'))
   })
 
-  test('a majority that was given up returns, and follows instead of electing its own leader', async () => {
+  test('a majority that was presumed lost returns, and follows instead of electing its own leader', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
     recoverFrom(1)
     nodes.start(1, all)
     await nodes.run(1000)
     await nodes.createTopic(1, 'payments')
-    // They hear of the recovery, and lose the survivor before they have its snapshot.
+    // They see the recovery, but lose the survivor before they have its snapshot.
     nodes.onTheWay = (from, to, frame) =>
       (from === 1 ? decodeEnvelope(frame).message?.kind === 'history' : to === 1) ? frame : null
     for (const id of [2, 3]) nodes.start(id, all)
@@ -433,7 +438,7 @@ describe('recovery', () => {
     expect(views()).toEqual(oneClusterWith('orders', 'payments'))
   })
 
-  test('a node that knows more than the survivor stands aside, until its store is taken away', async () => {
+  test('a node with more metadata than the survivor withdraws until its store is removed', async () => {
     await threeWithOrders()
     nodes.kill(1)
     await nodes.run(1000)
@@ -452,21 +457,21 @@ describe('recovery', () => {
   })
 })
 
-describe('a broker that starts', () => {
-  test('answers no client before it knows the metadata', async () => {
+describe('a starting broker', () => {
+  test('responds to no client before it has loaded the metadata', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
     nodes.start(1, all)
     const early = askMetadata(1)
     await nodes.run(2100)
-    expect(await early).toBe('the broker does not know the metadata yet')
+    expect(await early).toBe('the broker has not loaded the metadata yet')
     nodes.start(2, all)
     const held = askMetadata(1)
     await nodes.run(1900)
     expect(await held).toBe('answered')
   })
 
-  test('denies no topic on the controller listener either', async () => {
+  test('reports no existing topic as unknown on the controller listener either', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
     const node = nodes.start(1, all, { controllerListenerName: 'CONTROLLER' })
@@ -483,8 +488,8 @@ describe('a broker that starts', () => {
   })
 })
 
-describe('the format of the metadata', () => {
-  /** Makes the node's fetches look like those of a release that names no format. */
+describe('the metadata format version', () => {
+  /** Makes the node's fetches look like those of a release that reports no format version. */
   const asOld = oldId => (from, _to, frame) => {
     const { message } = decodeEnvelope(frame)
     if (from !== oldId || message?.kind !== 'fetchRequest') return frame
@@ -493,14 +498,14 @@ describe('the format of the metadata', () => {
     )
   }
 
-  test('rises only when every node has said that it reads it, also one that is down', async () => {
+  test('rises only when every node has reported support for it, including one that is down', async () => {
     nodes.onTheWay = asOld(2)
     for (const id of [1, 2])
       nodes.start(id, [1], { roles: { broker: id === 2, controller: id === 1 } })
     nodes.start(3, [1], { roles: { broker: true, controller: false } })
     await nodes.run(2000)
     expect(nodes.status(3)).toMatchObject({ formatVersion: 1, broker: { state: 'RUNNING' } })
-    // A new controller has heard nothing of the broker that is down.
+    // A new controller knows nothing about the broker that is down.
     nodes.kill(1, 2)
     nodes.start(1, [1], { roles: { broker: false, controller: true } })
     await nodes.run(3000)

@@ -24,7 +24,7 @@ const open = await accessOf({
 const withoutToken = await accessOf(authorizer)
 const secured = await accessOf({ 'http.token': token })
 
-/** Returns the status of the refusal, or 200. */
+/** Returns the status of the rejection, or 200. */
 function statusOf(
   access,
   url,
@@ -72,7 +72,7 @@ test.for([
   'xcorp.example.org',
   'a b.c',
 ])(
-  'the host %s gets only the health, and the metrics of a port that is not bound to loopback',
+  'the host %s gets only health probes, and metrics if the port is not bound to loopback',
   host => {
     const paths = [
       '/livez',
@@ -108,7 +108,7 @@ test.for([
 })
 
 test.for(['/status', '/metrics', '/jolokia/list', '/profile'])(
-  'a secured node gives %s to its own machine and for the token',
+  'a secured node serves %s to localhost and to requests with the token',
   path => {
     const basic = { authorization: `Basic ${Buffer.from(`monitor:${token}`).toString('base64')}` }
     expect([
@@ -190,17 +190,17 @@ async function serve(access, faults = null) {
   return { ask, port: server.port }
 }
 
-test('the health of a secured node names no topic and no host to a stranger', async () => {
+test('the health endpoint of a secured node reveals no topic or host to unauthenticated clients', async () => {
   const { ask } = await serve(secured)
   const proxied = { 'x-forwarded-for': '192.0.2.7' }
   expect(await ask('/healthz?verbose', proxied)).toMatch(
-    /^503 (?!.*hidden).* this node takes no part in the quorum\n$/s,
+    /^503 (?!.*hidden).* this node has withdrawn from the quorum\n$/s,
   )
   expect(await ask('/status', proxied)).toMatch(/^401 .*"www-authenticate":"Bearer".*http.token/)
   expect(await ask('/healthz', { ...proxied, ...bearer })).toMatch(/hidden-topic.*hidden-host/s)
 })
 
-test('neither a foreign page nor a proxy makes a node fail', async () => {
+test('neither a cross-site page nor a proxy can inject faults', async () => {
   let count = 0
   const { ask } = await serve(open, (_request, response) => Boolean(response.end(String(++count))))
   for (const headers of [
@@ -212,7 +212,7 @@ test('neither a foreign page nor a proxy makes a node fail', async () => {
   expect(await ask('/faults/slow-disk', {}, 'POST')).toMatch(/^200 .* 1$/)
 })
 
-test('/livez answers however many connections idle (bound: connections to the HTTP port)', async () => {
+test('/livez responds however many connections are idle (bound: connections to the HTTP port)', async () => {
   const { ask, port } = await serve(open)
   let closedCount = 0
   for (let count = 0; count < 300; count++) {

@@ -21,7 +21,7 @@ async function idleCluster(overrides = {}) {
   return { nodes, volumes, looks }
 }
 
-/** Returns the requests and the quorum's messages of that time, each under its name. */
+/** Returns the requests and Raft messages sent in that time, by name. */
 async function sentWithin(nodes, forMs) {
   const sent = {}
   nodes.onTheWay = (from, _to, frame) => {
@@ -49,10 +49,11 @@ test('an idle cluster sends few messages, and its timers fire together', async (
     })
   looks[0].mockClear()
   const sent = await sentWithin(nodes, 20_000)
-  // Two followers of the quorum hear its leader twice a second, and six fetchers follow.
+  // Two quorum followers get a fetch response twice a second, and there are six replica fetchers.
   expect(countsOf(sent)).toEqual({ quorum: 160, heartbeat: 20, replicaFetch: 12 })
   expect(looks[0]).toHaveBeenCalledTimes(4)
-  // Each second has two ends of parked fetches, one of them at the tick, and two looks of each silence detector.
+  // Each second has two expirations of parked fetches, one of them on the tick, and two checks of
+  // each failure detector.
   expect(instants.size / 20).toBeLessThan(8)
 })
 
@@ -63,12 +64,12 @@ test.each([
   [{ 'replica.fetch.wait.max.ms': '500' }, 'replicaFetch', 60],
   [{ 'replica.fetch.min.bytes': '100' }, 'replicaFetch', 60],
   [{ 'replica.lag.time.max.ms': '3000' }, 'replicaFetch', 30],
-])('with %o an idle node does not spare the %s', async (settings, call, count) => {
+])('with %o an idle node does not skip the %s', async (settings, call, count) => {
   const { nodes } = await idleCluster(settings)
   expect((await sentWithin(nodes, 5050))[call].length).toBeGreaterThanOrEqual(count)
 })
 
-test('an idle node tells its leaders at once of a full disk, and the controller within a second', async () => {
+test('an idle node reports a full disk to its leaders immediately, and to the controller within a second', async () => {
   const { nodes, volumes } = await idleCluster()
   const id = ids.find(each => nodes.running.get(each).raft.status.role === 'follower')
   volumes[id - 1].usableBytes = 4 * gibibyte

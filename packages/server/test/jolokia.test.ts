@@ -22,7 +22,7 @@ const post = async (body: unknown): Promise<unknown> =>
   (await fetch(`${url}/`, { method: 'POST', body: JSON.stringify(body) })).json()
 const messagesIn = 'kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec'
 
-test('a bean is read whole, by one attribute, and by several', async () => {
+test('a bean can be read in full, by one attribute, or by several', async () => {
   const one = `${messagesIn},topic=orders`
   expect(await get(`/read/${one}`)).toMatchObject({
     request: { type: 'read', mbean: one },
@@ -39,7 +39,7 @@ test('a bean is read whole, by one attribute, and by several', async () => {
   })
 })
 
-test('a pattern reads all that it covers, under names that can be read again', async () => {
+test('a pattern reads all matching beans, under names that can be read again', async () => {
   const response = await get('/read/kafka.log:type=Log,name=LogEndOffset,*/Value')
   const name = 'kafka.log:name=LogEndOffset,partition=0,topic=orders,type=Log'
   expect(response).toMatchObject({ value: { [name]: { Value: 1 } } })
@@ -53,7 +53,7 @@ test('a pattern reads all that it covers, under names that can be read again', a
   expect(await get('/search/nothing:*')).toMatchObject({ value: [], status: 200 })
 })
 
-test('several requests are answered in their order, each with its own status', async () => {
+test('bulk responses are in request order, each with its own status', async () => {
   const responses = (await post([
     { type: 'version' },
     { type: 'read', mbean: 'java.lang:type=Memory', attribute: 'HeapMemoryUsage', path: 'used' },
@@ -109,7 +109,7 @@ test('the beans that CMAK reads are there', async () => {
   expect(responses.map(({ status }) => status)).toEqual(beans.map(() => 200))
 })
 
-test('oversized and malformed requests are refused, and the node lives on', async () => {
+test('oversized and malformed requests are rejected, and the node keeps running', async () => {
   const status = async (body: string): Promise<number> =>
     (await fetch(url, { method: 'POST', body })).status
   expect(await status('{"type":')).toBe(400)
@@ -137,7 +137,7 @@ test('oversized and malformed requests are refused, and the node lives on', asyn
   expect(await get('')).toMatchObject({ request: { type: 'version' }, status: 200 })
 })
 
-test('a slash behind an exclamation mark belongs to its part', () => {
+test('an exclamation mark escapes a slash', () => {
   expect(pathParts('read/a:b=c!/d!!e/x')).toEqual(['read', 'a:b=c/d!e', 'x'])
   const asked = requestOfPath('/read/a:b=c!%2Fd/X,Y/z', new URLSearchParams())
   expect(asked).toMatchObject({ mbean: 'a:b=c/d', attributes: ['X', 'Y'], path: ['z'] })
@@ -145,7 +145,7 @@ test('a slash behind an exclamation mark belongs to its part', () => {
   expect(requestOfPath('/', query)).toMatchObject({ type: 'read', mbean: 'a:b=c' })
 })
 
-test('patterns over more beans than a node should look at are refused', () => {
+test('patterns that scan too many beans are rejected', () => {
   const registry = new MetricsRegistry()
   for (const family of ['A', 'B', 'C'])
     for (let at = 0; at < 9_000; at++)

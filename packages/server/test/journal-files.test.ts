@@ -34,7 +34,7 @@ const sizesIn = directory =>
       .map(name => [name, fs.statSync(join(directory, 'events', name)).size]),
   )
 
-test('events reach the files by themselves, and a start goes on after a torn line without repeating a replay', async () => {
+test('events are written in the background, and a restart continues after a torn line without duplicating replayed events', async () => {
   const directory = newDirectory()
   const first = await opened(directory)
   first.journal.record(replicated(5, 'topic.created'))
@@ -52,7 +52,7 @@ test('events reach the files by themselves, and a start goes on after a torn lin
   expect(await idsIn(join(directory, 'events'))).toHaveLength(4)
 })
 
-test('an event that goes on is read in its last form, and is not written at each change', async () => {
+test('an ongoing event is read in its latest form, and is not written on every change', async () => {
   const directory = newDirectory()
   const { files, tell } = await opened(directory)
   const event = {
@@ -81,7 +81,7 @@ test('a small volume has small files, of which four are kept (bound: journal fil
   expect(await idsIn(directory)).toEqual(expect.arrayContaining([ids[0], ids.at(-1)]))
 })
 
-test('pages go on from memory into the files, through a line that is longer than a block', async () => {
+test('pagination continues from memory into the files, across a line that is longer than a block', async () => {
   const directory = newDirectory()
   const first = await opened(directory)
   const nameOf = n => String(n).padEnd(n === 100 ? 200_000 : 1000, '.')
@@ -97,7 +97,7 @@ test('pages go on from memory into the files, through a line that is longer than
   await files.close()
 })
 
-test('on a full disk the folder does not grow, the reserve has the news, and the next start files them', async () => {
+test('on a full disk the folder does not grow, new events go to the reserve, and the next start appends them', async () => {
   const directory = newDirectory()
   const { files, volume, phrases, tell } = await opened(directory)
   const before = sizesIn(directory)
@@ -113,7 +113,7 @@ test('on a full disk the folder does not grow, the reserve has the news, and the
   expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8').trim()).toBe('')
 })
 
-test('what waits for room is written when there is some (bound: events queued for disk)', async () => {
+test('queued events are written once there is free space (bound: events queued for disk)', async () => {
   const directory = newDirectory()
   const { files, volume, phrases, tell } = await opened(directory)
   volume.usableBytes = 0
@@ -122,10 +122,10 @@ test('what waits for room is written when there is some (bound: events queued fo
   volume.usableBytes = 2 ** 30
   await files.close()
   expect(await idsIn(directory)).toEqual(ids.slice(-65))
-  expect(phrases.at(-1)).toBe('journal is written again')
+  expect(phrases.at(-1)).toBe('journal writes resumed')
 })
 
-test('last words are on the disk when the call returns', async () => {
+test('a fatal error is on disk when the call returns', async () => {
   const directory = newDirectory()
   const { files, tell } = await opened(directory)
   const id = tell(gone())
@@ -133,7 +133,7 @@ test('last words are on the disk when the call returns', async () => {
   expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8')).toContain(id)
 })
 
-test('a file in the place of the folder is left alone, and the journal goes on in memory', async () => {
+test("a file at the folder's path is left alone, and the journal continues in memory", async () => {
   const directory = newDirectory()
   fs.writeFileSync(join(directory, 'events'), 'mine')
   const { files, journal, phrases, tell } = await opened(directory)
@@ -145,7 +145,7 @@ test('a file in the place of the folder is left alone, and the journal goes on i
   expect(fs.readFileSync(join(directory, 'events'), 'utf8')).toBe('mine')
 })
 
-test("another cluster's journal is set aside, so that its offsets hide nothing", async () => {
+test("another cluster's journal is moved away, so that its offsets hide nothing", async () => {
   const directory = newDirectory()
   const first = await opened(directory)
   first.journal.record(replicated(900, 'topic.created'))
@@ -157,7 +157,7 @@ test("another cluster's journal is set aside, so that its offsets hide nothing",
   expect(await idsIn(join(directory, 'events', 'former'))).toEqual(['m900.0'])
 })
 
-test('a directory that is refused gets no journal', async () => {
+test('a rejected directory gets no journal', async () => {
   const dataDirectory = newDirectory()
   fs.writeFileSync(join(dataDirectory, 'meta.properties'), 'version=1\nnode.id=7\ncluster.id=c\n')
   const metadataDirectory = join(dataDirectory, 'quorum')

@@ -7,7 +7,7 @@ import { about, allPages, begun, gone, moved, replicated } from './support/journ
 
 const kindsOf = journal => journal.events().map(({ kind }) => kind)
 
-test('a line of the log names its event and its cause, and only the line has the details', () => {
+test('a log line names its event and its cause, and only the log line has the details', () => {
   const { journal, lines, tell } = begun()
   const facts = { reason: 'corrupt', code: 'CORRUPT' }
   const details = { err: new Error('bad crc') }
@@ -20,7 +20,7 @@ test('a line of the log names its event and its cause, and only the line has the
   expect(journal.events()[0]).not.toHaveProperty('details')
 })
 
-test('only the process that has decided logs a replicated event, in a line of bounded length', () => {
+test('only the deciding process logs a replicated event, in a line of bounded length', () => {
   const { journal, clock, lines } = begun()
   const time = clock.wallMs()
   const fenced = { about: { nodes: [2] }, facts: { reason: 'linkBroken' } }
@@ -44,7 +44,7 @@ test('two processes that start in the same millisecond give different ids', () =
   expect(begun(journal, clock).tell(gone())).not.toBe(first)
 })
 
-test('the fifth repeat within a minute takes in the rest, and the next minute begins anew', async () => {
+test('the fifth repeat within a minute absorbs the rest, and the count restarts in the next minute', async () => {
   const { journal, clock, tell } = begun()
   for (let second = 0; second < 61; second++) {
     tell(gone())
@@ -56,7 +56,7 @@ test('the fifth repeat within a minute takes in the rest, and the next minute be
   expect(events[4].lastTime - events[4].time).toBe(55_000)
 })
 
-test('10,000 logs that are cut for one election are one event with that cause', () => {
+test('10,000 logs truncated for one election are one event with that cause', () => {
   const { journal, tell } = begun()
   const topics = [{ name: 'a', partitions: [[0, 9999]] }]
   journal.record(replicated(7, 'partition.leader', { about: { topics } }))
@@ -175,7 +175,7 @@ function life(journal = undefined, unreachable = []) {
   return { ...rest, clock, events: new NodeEvents(1, rest.journal, links, { clock, tell }) }
 }
 
-test('a start tells how the process before has ended and which numbers have changed, but no text', () => {
+test('a start reports how the previous process ended and which numeric settings changed, but no strings', () => {
   const secrets = { 'ssl.key.password': '1234', 'my.pin': '1234', 'broker.rack': '1234' }
   const { journal, events } = life()
   events.started(new Map(Object.entries({ 'num.partitions': '3' })))
@@ -188,7 +188,7 @@ test('a start tells how the process before has ended and which numbers have chan
   expect(second.facts.changedSettings).toEqual([{ key: 'num.partitions', from: '3', to: '6' }])
 })
 
-test('a peer that stays away is told once, and its return says for how long', async () => {
+test('an unreachable peer is reported once, and its return reports the duration', async () => {
   const unreachable = [{ nodeId: 2, reason: 'refused', forMs: 5000 }]
   const { journal, clock, events } = life(undefined, unreachable)
   events.started(new Map(), following)
@@ -203,7 +203,7 @@ test('a peer that stays away is told once, and its return says for how long', as
   ])
 })
 
-test('a process that stood still says so', () => {
+test('a process pause is reported', () => {
   const { journal, tell } = begun()
   let [nowMs, look] = [0, null]
   const clock = { monotonicMs: () => nowMs, wakeAt: (_, wake) => (look = wake) }
@@ -231,7 +231,7 @@ test("a leader's snapshot leaves a gap, and the node's own does not if its journ
   ])
 })
 
-test('a disk that fills is told at each halving, with the time that is left', async () => {
+test('a filling disk is reported each time free space halves, with the time left', async () => {
   const { journal, clock, tell } = begun()
   const events = new DiskEvents({ nodeId: 1, clock, tell })
   const sizes = usableBytes => ({ totalBytes: 100_000, reserveBytes: 100, usableBytes })
@@ -248,7 +248,7 @@ test('a disk that fills is told at each halving, with the time that is left', as
   expect(all[1].facts.fullInMs).toBe(1485)
 })
 
-test('a slow disk is told without its path, and so is its end', async () => {
+test('a slow disk is reported without its path, and so is its recovery', async () => {
   const { journal, clock, lines, tell } = begun()
   const watch = new DiskWatch({ nodeId: 1, clock, tell, metrics: new MetricsRegistry() })
   const work = watch.begin('append', 'payroll-0/0.log')

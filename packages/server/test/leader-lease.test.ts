@@ -210,7 +210,7 @@ test('acks=1 ignores min.insync.replicas, but needs the lease while the ELR has 
   expect(await load(50)).toEqual([Infinity])
 })
 
-test('acks=1 times out on a leader that hears of a controller that it cannot reach', async () => {
+test('acks=1 times out on a leader that knows of a controller that it cannot reach', async () => {
   const cluster = await start()
   cluster.drop(faults['loses one link'](cluster))
   const sent = await cluster.settled(cluster.send(), 15_100)

@@ -6,7 +6,7 @@ import { processMetricsText, watchNode } from '../src/metrics.ts'
 const sampleCount = () =>
   Number(/eventloop_delay_seconds_count (\d+)/.exec(processMetricsText())[1])
 
-test('the delay of the loop is sampled once a second, and ten times while there are clients or work', () => {
+test('event loop delay is sampled once a second, and ten times a second while there are clients or work', () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 })
   onTestFinished(() => void vi.useRealTimers().restoreAllMocks())
   const loop = { utilization: 0.01 }

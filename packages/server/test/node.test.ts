@@ -13,7 +13,7 @@ import { MemoryQuorumStore } from '../../storage/src/quorum-store/memory-quorum-
 import { decodeEnvelope, encodeEnvelope, type Envelope } from '../../transport/src/rpc/envelope.ts'
 import type { PeerReceiver } from '../../transport/src/rpc/peer-links.ts'
 
-/** One node in virtual time, without sockets: what the simulator does, as small as it can be. */
+/** One node in virtual time, without sockets: a minimal version of the simulator. */
 class World {
   readonly clock = new SimClock()
   readonly medium: MemoryQuorumStore
@@ -107,7 +107,7 @@ test('a broken invariant halts the node: it is reported once, and nothing runs o
   )
 })
 
-test('a peer that speaks for another broker is refused (R1g)', async () => {
+test('a peer that acts for another broker is rejected (R1g)', async () => {
   const world = await new World().started()
   const body = {
     brokerId: 3,
@@ -131,7 +131,7 @@ test('a peer that speaks for another broker is refused (R1g)', async () => {
   expect(world.fatal).toEqual([])
 })
 
-test('bytes that are no envelope are dropped, and nothing else happens', async () => {
+test('an undecodable frame is dropped, and nothing else happens', async () => {
   const world = await new World().started()
   const prng = new Prng(9)
   for (let round = 0; round < 500; round++)
@@ -141,7 +141,7 @@ test('bytes that are no envelope are dropped, and nothing else happens', async (
   expect(world.node.status().controllerId).toBe(1)
 })
 
-test('the metadata log is cut by a snapshot once it has grown by as much as is configured, and read back from it', async () => {
+test('a snapshot truncates the metadata log at the configured size, and is loaded on restart', async () => {
   const world = await new World({
     'metadata.log.max.record.bytes.between.snapshots': '2000',
   }).started()
@@ -169,7 +169,7 @@ test('the metadata log is cut by a snapshot once it has grown by as much as is c
   expect(again.node.image.topicsByName.size).toBe(60)
 })
 
-test('a node that halts while it answers tells its clients nothing any more', async () => {
+test('a node that halts while handling a request sends no response', async () => {
   const world = await new World().started()
   const context = new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
   const header = { correlationId: 7, clientId: 'test' }
@@ -193,15 +193,15 @@ test('a halted node leaves no timer behind, so that its process can exit', async
   expect(world.clock.step()).toBe(false)
 })
 
-test('a stop that is under way when the node halts comes to its end', async () => {
+test('a shutdown in progress completes if the node halts', async () => {
   const world = await new World().started()
-  // The hand-over waits for an answer that will not come any more.
+  // The leadership transfer waits for a response that will never arrive.
   const stopped = world.node.shutdown()
   world.node.halt()
   await expect(Promise.race([stopped.then(() => 'ended'), world.run(500)])).resolves.toBe('ended')
 })
 
-/** Gives a disk and its files the method names of 0.1.0, and notes which of those are called. */
+/** Gives a disk and its files the method names of 0.1.0, and records which of them are called. */
 function spelledAsFormerly(diskOrFile, called) {
   const present = key => String(key).replace(/Later$/, 'Async')
   const wrap = result =>

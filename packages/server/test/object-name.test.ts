@@ -16,7 +16,7 @@ const parsed = (text: string): ObjectName => {
   return result.name
 }
 
-test('names and patterns are told apart', () => {
+test('names and patterns are distinguished', () => {
   expect(parsed('kafka.server:type=ReplicaManager,name=LeaderCount')).toEqual({
     domain: 'kafka.server',
     properties: [
@@ -43,7 +43,7 @@ test.each([
   ['a:b="c', 'value'],
   ['a:b="c"d', 'value'],
   ['a:b=c=d', 'value'],
-])('%j is no name of a bean', (text, why) => {
+])('%j is not a valid object name', (text, why) => {
   const result = parseObjectName(text)
   expect(result.ok ? 'parsed' : result.why).toContain(why)
 })
@@ -51,7 +51,7 @@ test.each([
 const word = (prng: Prng, letters: string, lengthMax: number): string =>
   Array.from({ length: prng.between(0, lengthMax) }, () => prng.pick(letters.split(''))).join('')
 
-test('any property is read as it was written, and found by patterns that cover it', () => {
+test('any property round-trips, and is found by matching patterns', () => {
   const prng = new Prng(11)
   const letters = 'ab.-,=:"*?\\\n é'
   for (let round = 0; round < 5_000; round++) {
@@ -69,7 +69,7 @@ test('any property is read as it was written, and found by patterns that cover i
   }
 })
 
-test('wildcards cover what an expression of the same meaning covers', () => {
+test('wildcards match what the equivalent regular expression matches', () => {
   const prng = new Prng(12)
   for (let round = 0; round < 20_000; round++) {
     const [text, pattern] = [word(prng, 'ab', 9), word(prng, 'ab*?', 6)]
@@ -80,11 +80,11 @@ test('wildcards cover what an expression of the same meaning covers', () => {
       new RegExp(`^${expression}$`).test(text),
     ])
   }
-  // A regular expression would practically never end here.
+  // A regular expression would practically never finish here.
   expect(isLike('a'.repeat(5_000), `${'*a'.repeat(500)}*b`)).toBe(false)
 })
 
-test('no text makes the parser fail in another way than by saying why', () => {
+test('the parser reports invalid input with a reason and never throws', () => {
   const prng = new Prng(13)
   const letters = 'ab.-,=:"*?\\\n é'
   for (let round = 0; round < 20_000; round++) {

@@ -9,7 +9,7 @@ afterEach(() => {
   server = null
 })
 
-/** Serves without a node, because a start that takes long is worth a profile as well. */
+/** Serves without a node, because a slow startup is also worth profiling. */
 async function serve(host: string): Promise<number> {
   server = await serveHttp({ host, port: 0 }, () => null)
   return server.port
@@ -75,14 +75,14 @@ test('one profile is taken at a time, and it ends when its client disconnects', 
     .toBe(200)
 })
 
-test.each(['0', '121', '-1', '1.5', 'x', ''])('seconds=%s is refused', async seconds => {
+test.each(['0', '121', '-1', '1.5', 'x', ''])('seconds=%s is rejected', async seconds => {
   const port = await serve('127.0.0.1')
   const response = await fetch(`http://127.0.0.1:${port}/profile?seconds=${seconds}`)
   expect(response.status).toBe(400)
   expect(await response.text()).toContain('from 1 to 120')
 })
 
-test('other machines are refused', async () => {
+test('remote clients are rejected', async () => {
   for (const near of ['127.0.0.1', '127.1.2.3', '::1', '::ffff:127.0.0.1'])
     expect(isLoopback(near)).toBe(true)
   for (const far of [
@@ -96,10 +96,10 @@ test('other machines are refused', async () => {
     expect(isLoopback(far)).toBe(false)
   const addresses = Object.values(networkInterfaces()).flatMap(each => each ?? [])
   const own = addresses.find(({ family, internal }) => family === 'IPv4' && !internal)
-  // A machine without a network has no other address to ask from.
+  // A machine without a network has no other address to connect from.
   if (own === undefined) return
   const port = await serve('0.0.0.0')
   const response = await fetch(`http://${own.address}:${port}/profile?seconds=1`)
   expect(response.status).toBe(403)
-  expect(await response.text()).toContain('this machine only')
+  expect(await response.text()).toContain('only from localhost')
 })

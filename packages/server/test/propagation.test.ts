@@ -5,7 +5,10 @@ import { TestClient } from '../../broker/test/support/client.ts'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
-/** Starts three nodes. `asked` takes the requests of a client, and `other` is a third node beside the controller. */
+/**
+ * Starts three nodes. `asked` receives the client requests, and `other` is the node that is neither
+ * `asked` nor the controller.
+ */
 async function threeNodes(onTheWay = (_from, _to, frame) => frame) {
   const nodes = new Nodes()
   nodes.onTheWay = onTheWay
@@ -14,7 +17,7 @@ async function threeNodes(onTheWay = (_from, _to, frame) => frame) {
   const { leaderId } = nodes.running.get(1).raft.status
   const [asked, other] = [1, 2, 3].filter(nodeId => nodeId !== leaderId)
   const client = new TestClient(nodes.running.get(asked))
-  /** Returns how long the answer took. */
+  /** Returns the response time. */
   const call = async (api, version, request) => {
     const startMs = nodes.clock.monotonicMs()
     let isAnswered = false
@@ -36,7 +39,7 @@ async function threeNodes(onTheWay = (_from, _to, frame) => frame) {
   return { nodes, other, call, create, delayMetadata }
 }
 
-test('a change is known to a broker that lags when the admin request is answered', async () => {
+test('a lagging broker has applied a change by the time the admin request completes', async () => {
   const { nodes, other, call, create, delayMetadata } = await threeNodes()
   const image = () => nodes.running.get(other).image
   delayMetadata(100)
@@ -55,7 +58,7 @@ test('a change is known to a broker that lags when the admin request is answered
   expect(nodes.topicsOn(other)).toEqual(['automatic'])
 })
 
-test('a silent broker holds up one answer for a second, and is waited for again when it has caught up', async () => {
+test('an unresponsive broker delays one response by a second, and is waited for again once it has caught up', async () => {
   const { nodes, other, create, delayMetadata } = await threeNodes()
   delayMetadata(1500)
   expect(await create('first')).toBeLessThan(1100)
@@ -67,7 +70,7 @@ test('a silent broker holds up one answer for a second, and is waited for again 
   expect(nodes.topicsOn(other)).toEqual(['first', 'second', 'third'])
 })
 
-test('a dead broker holds up no answer', async () => {
+test('a dead broker delays no response', async () => {
   const { nodes, other, create } = await threeNodes()
   nodes.kill(other)
   expect(await create('orders')).toBeLessThan(100)

@@ -1,6 +1,7 @@
 /**
- * Names that published dashboards for Kafka query, as lists. A name stands with the first of its sources; `labels` are
- * those by which panels select or group, besides what Prometheus adds itself.
+ * The metric names that published Kafka dashboards query. Each name is listed under its first
+ * source. `labels` are those by which panels select or group, apart from those that Prometheus
+ * adds.
  */
 export interface PublishedBoards {
   readonly source: string
@@ -113,7 +114,10 @@ export const served: readonly PublishedBoards[] = [
   },
 ]
 
-/** What the same boards query and `/metrics` does not have: docs/reference/metrics.md says why. */
+/**
+ * Names that the same dashboards query but `/metrics` lacks. docs/reference/metrics.md explains
+ * why.
+ */
 export const withoutCounterpart: readonly string[] = words(`
   java_lang_ jvm_ kafka_connect_ kafka_consumer_lag_millis kafka_consumergroup_uncommitted_offsets
   kafka_controller_controllereventmanager_ kafka_controller_controllerstats_uncleanleaderelections

@@ -9,7 +9,7 @@ import { Nodes } from './support/nodes.ts'
 const voters = [1, 2, 3]
 const controllerOnly = { roles: { broker: false, controller: true } }
 
-/** Starts the node, and returns a function that says what it waits for. */
+/** Starts the node, and returns a function that lists its unmet readiness conditions. */
 function watch(nodes, nodeId, { more = {}, ...options } = {}) {
   const readiness = new Readiness({
     nodeId,
@@ -23,7 +23,7 @@ function watch(nodes, nodeId, { more = {}, ...options } = {}) {
   return () => readiness.waits.map(wait => waitText(wait))
 }
 
-/** Node 3 is the first replica of orders-0, and is down. */
+/** Node 3 is the preferred leader of orders-0, and is down. */
 async function withoutNode3() {
   const nodes = new Nodes()
   for (const id of voters) nodes.start(id, voters)
@@ -73,7 +73,7 @@ test('a node waits for a link to a live broker, and not to one that is fenced', 
   expect(waits()).toEqual([])
 })
 
-test('a broker waits for a link to a controller that lives, and not to one that is down', async () => {
+test('a broker waits for a link to a live controller, but not to one that is down', async () => {
   const nodes = new Nodes()
   const ofControllers = voters.map(id => watch(nodes, id, { more: controllerOnly }))
   await nodes.run(2000)
@@ -112,7 +112,7 @@ test.each([
   expect(isBehind({ brokers }, 3, partition, expectsElections)).toBe(holdsUp)
 })
 
-test('/readyz tells the progress to anybody, and names only to those that may see them', async () => {
+test('/readyz shows progress to anyone, and names only to authorized clients', async () => {
   const behind = [{ topic: 'orders', partition: 0 }]
   const node = { waits: [replicasWait(behind, { of: 4, lag: 70, isDiskFull: true })] }
   const access = { ...openAccess, isSecured: true }

@@ -92,7 +92,7 @@ describe('nodes that move stay in their cluster', slow, () => {
     ['static voters', site => site.voters()],
     ['bootstrap servers that name one voter', site => site.bootstrap([1])],
     ['a load balancer', site => forwarder(() => site.port(2))],
-  ])('all at once, with %s', async (_, settingsOf) => {
+  ])('all together, with %s', async (_, settingsOf) => {
     const [, moved] = await backedUp()
     const settings = await settingsOf(moved)
     await moved.start(all, settings)

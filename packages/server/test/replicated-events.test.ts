@@ -31,12 +31,12 @@ function rig() {
 
 const format = version => ({ kind: 'formatVersion', version })
 
-test('a stamp that makes no sense costs its events, and neither the metadata nor later events', () => {
+test('an invalid stamp loses its own events, but neither the metadata nor later events', () => {
   const { events, lines, loader, commit } = rig()
   commit({ events: 7 }, [format(2)])
   commit({ events: [{ kind: 'leaders.rebalanced', about: {}, facts: {} }] })
   expect(loader.image.formatVersion).toBe(2)
-  expect(lines).toEqual(['events of a metadata entry are left out'])
+  expect(lines).toEqual(['cannot derive events from a metadata entry'])
   expect(events.map(({ id }) => id)).toEqual(['m1.0'])
 })
 
@@ -49,7 +49,7 @@ test('an entry of an earlier release gives no event, and ends a change that was 
   expect(events).toMatchObject([{ id: 'm1.0', kind: 'format.raised', time: 5 }])
 })
 
-test('a snapshot waits for the end of a change and for the stamp of an election, but not for ever', () => {
+test('a snapshot waits for the end of a change and for the stamp of an election, but not forever', () => {
   const { snapshots, commit } = rig()
   commit({ goesOn: true })
   commit({ first: 0 }, [], 1)
@@ -80,7 +80,7 @@ test('a large snapshot is encoded in slices, and has nothing that was committed 
   expect([configs.size, formatVersion]).toEqual([2.5 * snapshotSliceRecords, 1])
 })
 
-test("the leader's snapshot ends the encoding of the node's own", () => {
+test("the leader's snapshot cancels the encoding of the node's own", () => {
   const { snapshots, clock, log, commit } = rig()
   commit({}, settingsOfGroups(snapshotSliceRecords))
   log.snapshotLoaded({ state: encodeRecords([]), id: { endOffset: 9, epoch: 1 } })

@@ -13,7 +13,7 @@ import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 const scratch = scratchDirectory()
 afterEach(killNodes)
 
-test('a node runs from a file, tells its health, refuses a second one on its data, and stops in order', async () => {
+test('a node runs from a file, reports its health, locks its data against a second node, and shuts down gracefully', async () => {
   const directory = join(scratch, 'one')
   const file = join(scratch, 'server.properties')
   writeFileSync(
@@ -65,11 +65,12 @@ test('a node runs from a file, tells its health, refuses a second one on its dat
   expect(await node.exited).toBe(0)
   client.close()
   expect(existsSync(join(directory, '.kafka_cleanshutdown'))).toBe(true)
-  // This need not be the last line: one that was being written may follow what is flushed at the end.
+  // This need not be the last line: one that was being written may follow what is flushed at the
+  // end.
   expect(node.lines.slice(-3).map(({ msg }) => msg)).toContain('node stopped')
 })
 
-test('a configuration that cannot be used ends the process with a message, before anything is touched', async () => {
+test('an invalid configuration exits the process with a message, before anything is modified', async () => {
   const directory = join(scratch, 'untouched')
   const node = new NodeProcess({ 'log.dirs': directory, 'num.partitions': 'many' })
   expect(await node.exited).toBe(1)
@@ -77,7 +78,7 @@ test('a configuration that cannot be used ends the process with a message, befor
   expect(existsSync(directory)).toBe(false)
 })
 
-test('a node that is asked to stop while it starts stops in order', async () => {
+test('a node that is signalled during startup shuts down gracefully', async () => {
   const directory = join(scratch, 'brief')
   const node = new NodeProcess({ ...anyPorts, 'log.dirs': directory, 'unknown.key': 'x' })
   await node.logged('unknown configuration key ignored')
@@ -87,7 +88,7 @@ test('a node that is asked to stop while it starts stops in order', async () => 
   expect(existsSync(join(directory, '.kafka_cleanshutdown'))).toBe(true)
 })
 
-test('an error that ends the process is the last event of its journal', async () => {
+test('a fatal error is the last event in the journal', async () => {
   const directory = join(scratch, 'dying')
   const prelude = "process.on('SIGUSR2', () => { throw new RangeError('out of luck') })"
   const node = new NodeProcess({ ...anyPorts, 'log.dirs': directory }, {}, prelude)
@@ -100,7 +101,7 @@ test('an error that ends the process is the last event of its journal', async ()
   expect(events.map(({ facts }) => facts.error)).toEqual([undefined, 'out of luck'])
 })
 
-test('a port that is taken ends the process with a code and a reason', async () => {
+test('a port conflict exits the process with a code and a reason', async () => {
   const first = new NodeProcess({ ...anyPorts, 'log.dirs': join(scratch, 'first') })
   const port = portOf(await first.logged('node started'))
   const second = new NodeProcess({
@@ -111,7 +112,7 @@ test('a port that is taken ends the process with a code and a reason', async () 
   expect(JSON.stringify(second.lines)).toContain('EADDRINUSE')
 })
 
-test('a node with the role controller alone and one with the role broker alone are a cluster', async () => {
+test('a controller-only node and a broker-only node form a cluster', async () => {
   const port = await allocatePorts()
   const voters = `100@127.0.0.1:${port}`
   const common = { 'controller.quorum.voters': voters, 'offsets.topic.replication.factor': '1' }
@@ -150,7 +151,7 @@ const broker = (id: number): Record<string, string> => ({
   'log.dirs': join(scratch, `joining-${id}`),
 })
 
-test('a node that joins a cluster needs its id, and is a broker of it then', async () => {
+test('a node needs the cluster ID to join, and then becomes a broker', async () => {
   const first = new NodeProcess({ ...broker(1), 'cluster.id': 'of-the-first' })
   const started = await first.logged('node started')
   const servers = `127.0.0.1:${String(started['nodePort'])}`
@@ -193,7 +194,7 @@ test.each([
   expect(await node.logged('flags')).toMatchObject({ isChanged })
 })
 
-test('a node keeps its cluster id when the list of voters that it followed from grows', async () => {
+test('a node keeps its cluster ID when the voter list that it was derived from grows', async () => {
   const start = async (voters: string) => {
     const settings = {
       ...anyPorts,

@@ -63,10 +63,11 @@ const upsertions = [
 ]
 const newToken = { renewers: [], maxLifetimeMs: -1 }
 
-test('requests about ACLs, quotas, users and tokens are answered as by Kafka 4.3.1', async () => {
+test('ACL, quota, user and token requests get the same responses as from Kafka 4.3.1', async () => {
   const { nodes, call } = await start([1, 2, 3])
   const kafka = readFileSync(`${import.meta.dirname}/security-answers.txt`, 'utf8')
-    // Kafka throws at ANY or MATCH in a new ACL, and forgets the names in a denied request for users.
+    // Kafka throws at ANY or MATCH in a new ACL, and forgets the names in a denied request for
+    // users.
     .replaceAll('errorCode:-1', 'errorCode:42')
     .replace('user:,', 'user:a,')
   expect(await securityAnswers(call, () => nodes.clock.wallMs())).toEqual(kafka.trim().split('\n'))
@@ -77,7 +78,7 @@ test('requests about ACLs, quotas, users and tokens are answered as by Kafka 4.3
   })
 })
 
-test('a change is known to a broker that lags when it is answered, and no secret is in a frame or the log', async () => {
+test('a lagging broker has applied a change by the time of the response, and no secret is in a frame or the log', async () => {
   const { nodes, leaderId, other, call } = await start([1, 2, 3], {
     overrides: { ...secured, 'delegation.token.secret.key': 'MARK' },
   })
@@ -113,7 +114,7 @@ test('a change is known to a broker that lags when it is answered, and no secret
   expect(JSON.stringify(nodes.logged)).not.toContain('MARK')
 })
 
-test('a deletion whose answer is lost with the controller is a success', async () => {
+test('a deletion whose response is lost in a controller failover succeeds', async () => {
   const { nodes, leaderId, call } = await start([1, 2, 3])
   await call('admin', apis.alterUserScramCredentials, 0, { deletions: [], upsertions })
   nodes.onTheWay = (_from, _to, frame) => {
@@ -135,7 +136,7 @@ test('a deletion whose answer is lost with the controller is a success', async (
   expect([nodes.running.has(leaderId), results[0].errorCode]).toEqual([false, errorCodes.NONE])
 })
 
-test('while nodes are of format 1, a change is refused in words and the controller is not asked', async () => {
+test('while nodes use format 1, a change is rejected with a message and never reaches the controller', async () => {
   const calls = new Set()
   const onTheWay = (_from, _to, frame) => {
     const { call: kind, message } = decodeEnvelope(frame)
@@ -156,7 +157,7 @@ test('while nodes are of format 1, a change is refused in words and the controll
   expect(calls).not.toContain('createAcls')
 })
 
-test('tokens are only for clients that have proved who they are, and need the key', async () => {
+test('delegation tokens require an authenticated client and the secret key', async () => {
   const { call } = await start([1])
   const codeOf = async more =>
     (await call('alice', apis.createDelegationToken, 3, newToken, more)).errorCode

@@ -34,7 +34,7 @@ async function cluster(overrides = {}) {
   }
 }
 
-test('a silent follower is out of the ISR within 1.7 s, and returns when it is heard again', async () => {
+test('an unresponsive follower leaves the ISR within 1.7 s, and rejoins when it responds again', async () => {
   const { nodes, follower, fences, isr, cut, heal } = await cluster()
   cut(follower)
   await nodes.run(1700)
@@ -46,7 +46,7 @@ test('a silent follower is out of the ISR within 1.7 s, and returns when it is h
   expect(fences).toHaveLength(1)
 })
 
-test('a silent leader of the quorum is replaced and fenced side by side, and fences nobody itself', async () => {
+test('an unresponsive quorum leader is replaced and fenced concurrently, and fences nobody itself', async () => {
   const { nodes, leader, leaderNow, fences, elections, isr, cut } = await cluster()
   const { logEndOffset } = nodes.running.get(leader).raft.status
   cut(leader)
@@ -58,7 +58,7 @@ test('a silent leader of the quorum is replaced and fenced side by side, and fen
   expect(nodes.running.get(leader).raft.status.logEndOffset).toBe(logEndOffset)
 })
 
-test('a node that sends nothing of its own, as behind a disk that hangs, stays because it answers probes', async () => {
+test('a node that sends nothing on its own, as with a hung disk, stays because it responds to probes', async () => {
   const { nodes, follower, fences } = await cluster()
   nodes.onTheWay = (from, _to, frame) =>
     from === follower && decodeEnvelope(frame).kind !== 'failure' ? null : frame
@@ -67,7 +67,7 @@ test('a node that sends nothing of its own, as behind a disk that hangs, stays b
 })
 
 test.each([{ 'broker.session.timeout.ms': '9000' }, { 'silence.detection.enable': 'false' }])(
-  'with %o a silent broker has its whole session',
+  'with %o an unresponsive broker gets its full session timeout',
   async settings => {
     const { nodes, follower, fences, cut } = await cluster(settings)
     cut(follower)
@@ -78,7 +78,7 @@ test.each([{ 'broker.session.timeout.ms': '9000' }, { 'silence.detection.enable'
   },
 )
 
-test('a fetch time-out in the settings is what the voters wait for their leader', async () => {
+test('a configured fetch timeout determines how long voters wait for their leader', async () => {
   const settings = { 'controller.quorum.fetch.timeout.ms': '4000' }
   const { nodes, leader, leaderNow, fences, cut } = await cluster(settings)
   cut(leader)
@@ -88,7 +88,7 @@ test('a fetch time-out in the settings is what the voters wait for their leader'
   expect(fences).toMatchObject([{ node: leader, reason: 'silent' }])
 })
 
-test('nodes that sleep together, as in a laptop, fence nobody when they wake', async () => {
+test('nodes that are suspended together, as on a laptop, fence nobody when they resume', async () => {
   const { nodes, fences } = await cluster()
   nodes.clock.nowMs += 3_600_000
   await nodes.run(5000)

@@ -26,7 +26,10 @@ const frameOf = (api, version, body) =>
 let isOver = false
 afterEach(() => (isOver = true))
 
-/** A node in virtual time behind real sockets. The listener's clock moves only when the test says so. */
+/**
+ * A node in virtual time behind real sockets. The listener's clock advances only under test
+ * control.
+ */
 async function served(limits) {
   const nodes = new Nodes()
   const node = nodes.start(1, [1])
@@ -66,7 +69,7 @@ test('a client that connects behind a crowd of consumers does not wait for all t
   expect(handled.indexOf(apis.apiVersions.key)).toBeLessThan(20)
 })
 
-test('consumers that do not read hold no more than the limit, hold up no other request, and are closed (bound: unread responses)', async () => {
+test('consumers that do not read hold no more than the limit, delay no other request, and are disconnected (bound: unread responses)', async () => {
   const { dial, listener, client, clock, state, log } = await served({ unreadMaxBytes: 8 * MiB })
   for (let at = 0; at < 6; at++)
     expect(await client.produce('busy', 0, 'x'.repeat(700 * KiB), 0)).toMatchObject({
@@ -92,7 +95,7 @@ test('consumers that do not read hold no more than the limit, hold up no other r
   await expect.poll(() => listener.unreadBytes + listener.requestBytes).toBe(0)
 }, 60_000)
 
-test('long polls that wake together are answered as far as there is room, and all in the end (bound: records in responses)', async () => {
+test('long polls that wake together complete as memory allows, and all eventually (bound: records in responses)', async () => {
   const nodes = new Nodes()
   const node = nodes.start(1, [1])
   await nodes.run(1_000)
@@ -128,7 +131,7 @@ test('long polls that wake together are answered as far as there is room, and al
   }
 })
 
-test('a share fetch takes turns with a fetch for the room of its connection, and gives it back', async () => {
+test("a share fetch alternates with a fetch for its connection's memory budget, and releases it", async () => {
   const held = []
   const { dial, listener } = await listening(async (from, frame) => {
     held.push(listener.unreadBytes)
@@ -146,7 +149,7 @@ test('a share fetch takes turns with a fetch for the room of its connection, and
   await expect.poll(() => listener.unreadBytes).toBe(0)
 })
 
-test('the heartbeats of all types of groups are answered while the node has no room', async () => {
+test('heartbeats of all group types are served while the memory budget is exhausted', async () => {
   const { dial } = await listening(
     (from, frame) => {
       if (frame[1] !== apis.fetch.key) return echo(from, frame)
@@ -166,14 +169,14 @@ test('the heartbeats of all types of groups are answered while the node has no r
   }
 })
 
-test('a fetch reserves room for a whole batch, and fetches get less as the room fills', () => {
+test('a fetch reserves memory for a full batch, and fetches get less as the budget fills', () => {
   const budget = new ResponseBudget(64 * MiB)
   const reserve = batchBytes => new Reservation(budget).reserve(4 * MiB, batchBytes, () => {})
   const granted = Array.from({ length: 5 }, () => reserve(2 ** 31))
   expect(granted.map(bytes => bytes / MiB)).toEqual([4, 4, 3.5, 1.75, 0])
 })
 
-test('requests that have waited for room are handled one by one, so that each response is counted', async () => {
+test('requests that waited for memory are handled one by one, so that each response is counted', async () => {
   const budget = new ResponseBudget(100)
   budget.change(100)
   let handled = 0
@@ -188,7 +191,7 @@ test('requests that have waited for room are handled one by one, so that each re
   expect(handled).toBe(2)
 })
 
-test('clients that send half a frame hold up others only once they fill the room, then no small request, and are closed together (bound: unfinished requests)', async () => {
+test('clients that send half a frame delay others only once they exhaust the budget, never delay small requests, and are disconnected together (bound: unfinished requests)', async () => {
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs }
   const { dial, listener, log } = await listening(echo, { queuedMaxBytes: 2 * MiB }, { clock })
   const whole = framed(Buffer.alloc(400 * KiB, 1))

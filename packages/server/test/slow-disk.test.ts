@@ -46,7 +46,7 @@ function slowed<T extends object>(target: T, isSlow: () => boolean): T {
   })
 }
 
-/** Notes the calls of node:fs that block the event loop for as long as the device takes, whichever code makes them. */
+/** Records all blocking node:fs calls, regardless of the caller. */
 function noteBlockingCalls(): { readonly calls: string[]; readonly end: () => void } {
   const calls: string[] = []
   const real = { ...fs }
@@ -66,7 +66,7 @@ function noteBlockingCalls(): { readonly calls: string[]; readonly end: () => vo
   return { calls, end }
 }
 
-/** Returns how long this thread has waited for a processor that other programs had; 0 where the system does not tell. */
+/** Returns how long this thread has waited for a CPU; 0 if the system does not report it. */
 const queuedMs = (() => {
   const path = '/proc/thread-self/schedstat'
   const { existsSync, openSync, readSync } = fs
@@ -77,7 +77,10 @@ const queuedMs = (() => {
     Number(text.toString('latin1', 0, readSync(file, text, 0, 100, 0)).split(' ')[1]) / 1e6
 })()
 
-/** Returns the longest time between two turns of the loop during the work. Tests that run beside it do not count. */
+/**
+ * Returns the longest gap between two event loop iterations during the work, excluding delays
+ * caused by concurrent tests.
+ */
 async function longestLagMs(work: () => Promise<void>): Promise<number> {
   const ownMs = (): number => performance.now() - queuedMs()
   let lastMs = ownMs()
@@ -104,7 +107,8 @@ async function useTopic(client: KafkaClient, name: string): Promise<void> {
     await sleep(5)
   }
   for (const { errorCode } of await Promise.all(responses)) expect(errorCode).toBe(errorCodes.NONE)
-  // The second segment is the oldest that retention leaves, and the log's tail does not reach its start.
+  // The second segment is the oldest that retention leaves, and the log's tail does not reach its
+  // start.
   expect((await client.consume(name, 0, 5)).values).toHaveLength(5)
   const { topics } = await client.request(apis.listOffsets, 7, {
     replicaId: -1,
@@ -165,7 +169,7 @@ test(
     await useTopic(client, 'warm')
     isSlow = true
     const blocking = noteBlockingCalls()
-    // A wait for the disk comes in every round. A pause of the machine, or a collection of the heap, does not.
+    // Blocking on the disk would occur in every round, unlike a machine pause or a GC.
     const lagsMs: number[] = []
     do lagsMs.push(await longestLagMs(() => useTopic(client, `round-${lagsMs.length}`)))
     while (Math.min(...lagsMs) >= lagMsMax && lagsMs.length < 5)

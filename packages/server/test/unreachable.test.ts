@@ -5,7 +5,7 @@ import { unreachableLines } from '../src/warning-lines.ts'
 const unreachable = [{ nodeId: 3, address: 'c:9093', reason: 'connection refused', forMs: 6000 }]
 const text = 'node 3 at c:9093 is unreachable: connection refused'
 
-test('/healthz names unreachable peers, and a node that serves still answers 200 and ok', async () => {
+test('/healthz lists unreachable peers, and a serving node still responds with 200 and ok', async () => {
   const status = { leaderId: 2, role: 'follower', asideBecause: null }
   const node = { raft: { status }, broker: null, unreachable }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node)
@@ -17,11 +17,11 @@ test('/healthz names unreachable peers, and a node that serves still answers 200
   expect(await ask('/healthz')).toEqual([200, 'ok\n', text])
   expect(await ask('/healthz?verbose')).toEqual([200, `ok\n${text}\n`, text])
   status.leaderId = null
-  expect(await ask('/healthz')).toEqual([503, `no leader of the quorum is known\n${text}\n`, text])
+  expect(await ask('/healthz')).toEqual([503, `no quorum leader is known\n${text}\n`, text])
 })
 
-test('nodes that miss the same peer for the same reason share a line', () => {
+test('nodes that cannot reach the same peer for the same reason share a line', () => {
   expect(unreachableLines([1, 2].map(id => ({ id, unreachable })))).toEqual([
-    'node 3 at c:9093 is unreachable from nodes 1, 2: connection refused',
+    'node 3 at c:9093 is unreachable from nodes 1 and 2: connection refused',
   ])
 })

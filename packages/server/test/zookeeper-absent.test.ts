@@ -35,14 +35,19 @@ const header = (code: number): Buffer => {
 }
 
 test.each([
-  ['speaks HTTP', (socket: Socket) => socket.write('HTTP/1.1 400\r\n\r\n'), 'gone', 'not that of'],
+  [
+    'speaks HTTP',
+    (socket: Socket) => socket.write('HTTP/1.1 400\r\n\r\n'),
+    'gone',
+    'not from a ZooKeeper',
+  ],
   [
     'names a negative size',
     (socket: Socket) => socket.write(Buffer.alloc(9, 255)),
     'gone',
-    'not that of',
+    'not from a ZooKeeper',
   ],
-  ['cuts its reply short', replying(frame(header(0))), 'gone', 'not that of'],
+  ['cuts its reply short', replying(frame(header(0))), 'gone', 'not from a ZooKeeper'],
   ['wants a login', replying(frame(header(-102))), 'denied', 'requires authentication'],
   ['enforces SASL', replying(frame(header(-124))), 'denied', 'requires authentication'],
   ['is read-only', replying(frame(header(-119))), 'present', 'error -119'],
@@ -70,7 +75,7 @@ test.each([
   expect(startsAlone(meeting, { ...absence, waitedMs: Infinity })).toBe(false)
 })
 
-test('a single broker starts beside a port that is only open, and nodes join it where clients connect', async () => {
+test('a single broker starts if the ZooKeeper port is open but unresponsive, and nodes join it on its client port', async () => {
   const port = await allocatePorts()
   const first = new NodeProcess({
     'zookeeper.connect': `${host}:${await serve(socket => socket.resume())}`,
@@ -78,7 +83,7 @@ test('a single broker starts beside a port that is only open, and nodes join it 
     'offsets.topic.num.partitions': '1',
     'log.dirs': join(scratch, 'first'),
   })
-  await first.logged('no zookeeper answers: this node is a cluster of its own')
+  await first.logged('zookeeper is unreachable, starting as a single-node cluster')
   const { clusterId } = await first.logged('node started')
   const client = new KafkaClient(port)
   onTestFinished(() => client.close())

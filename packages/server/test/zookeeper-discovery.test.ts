@@ -26,7 +26,7 @@ const newcomer = (nodeId: number | null, host = `kafka${nodeId}`): Newcomer => (
   port: 9092,
 })
 
-/** A ZooKeeper that brokers visit one after the other. Each roll goes through its stored form. */
+/** A fake ZooKeeper that brokers poll sequentially. Each roster is encoded and decoded. */
 class Place {
   roll = emptyRoll
 
@@ -80,7 +80,7 @@ const broker = (nodeId: number, isLive: boolean) => ({
 })
 
 describe('new brokers', () => {
-  test('found exactly one cluster, and the founder admits the others when it has a quorum', () => {
+  test('bootstrap exactly one cluster, and the first node admits the others when it has a quorum', () => {
     const place = new Place()
     const [one, two, three] = [newcomer(1), newcomer(2), newcomer(3)]
     for (const each of [one, two, three]) expect(place.arrive(each, answerMs - 1).kind).toBe('wait')
@@ -102,7 +102,7 @@ describe('new brokers', () => {
       })
   })
 
-  test('wait for a founder that has died after its claim, which founds when it is back', () => {
+  test('wait for a first node that died after its claim, which bootstraps when it is back', () => {
     const place = new Place()
     const two = newcomer(2)
     place.arrive(newcomer(1), answerMs)
@@ -112,7 +112,7 @@ describe('new brokers', () => {
     expect(place.admission(two)?.role).toBe('joiner')
   })
 
-  test('found nothing while any member may have its disk, and begin anew when none has', () => {
+  test('do not bootstrap while any member may have its disk, and start over when none has', () => {
     const place = Place.of(1, 2, 3)
     expect(place.arrive(newcomer(1), Infinity).kind).toBe('wait')
     expect(place.arrive(newcomer(4), Infinity).kind).toBe('wait')
@@ -132,7 +132,7 @@ describe('new brokers', () => {
     expect(place.arrive(newcomer(2), Infinity)).toMatchObject({ missing: [{ nodeId: 1 }] })
   })
 
-  test('are refused with the id of a member that runs, and no other member admits them', () => {
+  test('are rejected if they have the ID of a running member, and no other member admits them', () => {
     const place = Place.of(1, 2)
     const twin = newcomer(2, 'elsewhere')
     place.arrive(twin)
@@ -161,7 +161,7 @@ describe('new brokers', () => {
     expect(place.admission(again)?.nodeId).toBe(1002)
   })
 
-  test('without an id or a name replace such a member only after a long silence', () => {
+  test('without an ID or a host name replace such a member only after a long timeout', () => {
     const place = new Place()
     place.arrive(newcomer(null, '0123456789ab'), answerMs)
     const next = newcomer(null, 'ba9876543210')
@@ -171,7 +171,7 @@ describe('new brokers', () => {
 })
 
 describe('a member', () => {
-  test('writes a lost roll again, with the brokers that are down', () => {
+  test('recreates a lost roster, including the brokers that are down', () => {
     const place = new Place()
     place.attend(2, { brokers: [broker(1, false), broker(2, true), broker(3, false)] })
     expect(place.roll.clusterId).toBe('kept')
@@ -180,7 +180,7 @@ describe('a member', () => {
     })
   })
 
-  test('tells its new address, which older metadata of the others do not overwrite', () => {
+  test("publishes its new address, which the others' older metadata does not overwrite", () => {
     const place = Place.of(1, 2)
     place.attend(2, { self: { nodeId: 2, host: 'moved', port: 9093 } })
     expect(place.attend(1, { brokers: [broker(2, true)] })).toMatchObject({
@@ -188,7 +188,7 @@ describe('a member', () => {
     })
   })
 
-  test('leaves the roll of another cluster as it is', () => {
+  test('does not modify the roster of another cluster', () => {
     const place = Place.of(1)
     const { roll } = place
     expect(place.attend(1, { clusterId: 'mine' })).toEqual({
@@ -205,7 +205,7 @@ test.each([
   encodeRoll(emptyRoll).replace('"version":1', '"version":2'),
   encodeRoll({ ...emptyRoll, clusterId: 'a\nnode.id=7' }),
   encodeRoll({ ...emptyRoll, clusterId: 'a', members: [{ nodeId: 1, host: 'a', port: 70_000 }] }),
-])('%j is no roll', text => expect(decodeRoll(text)).toBeNull())
+])('%j is not a valid roster', text => expect(decodeRoll(text)).toBeNull())
 
 test.each([
   // settings, in a container, ZooKeeper, the wait

@@ -4,18 +4,24 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Ballast } from './ballast.ts'
 
-/** LevelDB turns up to 4 MiB of its log into a table when it opens. A small volume gives a 64th of itself. */
+/**
+ * On open, LevelDB converts up to 4 MiB of its log into a table. On a small volume the ballast is
+ * 1/64 of the capacity.
+ */
 const ballastBytesMax = 4 * 1024 * 1024
 const volumeShare = 1 / 64
-/** A smaller rest is given up whole. */
+/** A smaller remainder is released completely. */
 const restBytesMin = 128 * 1024
 const chunkBytes = 256 * 1024
-/** Under a quota the volume seems to have room when it has none, so a ballast that was needed is not taken back at once. */
+/**
+ * Under a quota, a full volume still reports free space, so released ballast is not restored
+ * immediately.
+ */
 const restorePauseMs = 10_000
 
 /**
- * The file `.ballast` of a directory. Each release frees half of it, so that some is left when the other program fills
- * the volume again, or for the next start. Its bytes mean nothing, and it may be missing.
+ * The `.ballast` file of a directory. Each release frees half of it, so that some remains if the
+ * volume fills again, or for the next start. Its content is meaningless, and it may be missing.
  */
 export class BallastFile implements Ballast {
   readonly #directory: string
@@ -29,7 +35,7 @@ export class BallastFile implements Ballast {
     this.#path = join(directory, '.ballast')
   }
 
-  /** It waits for the disk on the event loop, which happens a few times in the life of a volume. */
+  /** Blocks the event loop on disk I/O, which is acceptable because releases are very rare. */
   release(): boolean {
     this.#isWhole = false
     this.#restoreAtMs = performance.now() + restorePauseMs
@@ -60,7 +66,7 @@ export class BallastFile implements Ballast {
     try {
       let { size } = await file.stat()
       while (size < wantedBytes && restoreAtMs === this.#restoreAtMs) {
-        // A file system that compresses would store zeros in no room.
+        // Random bytes, because zeros would take no space on a compressing file system.
         const chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, wantedBytes - size))
         await promisify(randomFill)(chunk)
         size += (await file.write(chunk)).bytesWritten

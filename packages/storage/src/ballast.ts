@@ -1,7 +1,10 @@
-/** A file that takes up room, so that there is some to give when another program has filled the volume. */
+/**
+ * A file that reserves disk space, which can be released when another program has filled the
+ * volume.
+ */
 export interface Ballast {
-  /** Frees a part of it before it returns. Returns false if nothing is left. */
+  /** Synchronously frees part of it. Returns false if nothing is left. */
   release(): boolean
-  /** Grows it back in the background, if the volume has room to spare. */
+  /** Regrows it in the background, if the volume has enough free space. */
   restore(): void
 }

@@ -1,18 +1,18 @@
 import { ClusterError } from '@trimaran/common'
 
 const noRoomCodes = new Set(['DISK_FULL', 'ENOSPC', 'EDQUOT'])
-/** LevelDB passes on only the text of the system's error. */
+/** LevelDB reports only the text of the system error. */
 const noRoomText = /^IO error: .*(No space left on device|quota exceeded|not enough space)/i
 
-/** True if more room would have let the call succeed. */
+/** True if the call failed for lack of disk space or quota. */
 export function isNoRoom(error: unknown): boolean {
   const { code = '', message = '' } = (error ?? {}) as NodeJS.ErrnoException
   return noRoomCodes.has(code) || noRoomText.test(message)
 }
 
 /**
- * Turns an error of the file system into DISK_FULL or DISK_FAILED. After DISK_FAILED nothing on the device can be
- * trusted: a second fsync may report success for pages that the first one lost.
+ * Converts a file system error to DISK_FULL or DISK_FAILED. After DISK_FAILED nothing on the device
+ * can be trusted: a second fsync may report success for pages that the first one lost.
  */
 export function diskError(doing: string, path: string, cause: unknown): ClusterError {
   const error = cause as NodeJS.ErrnoException

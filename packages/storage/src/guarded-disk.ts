@@ -2,10 +2,10 @@ import { ClusterError } from '@trimaran/common'
 import type { ServingDisk, ServingFile, OpenOptions, VolumeSize } from '@trimaran/common'
 
 /**
- * A node's disk, whose use ends in two cases. When the node is halted, its open files are closed and later calls fail.
- * When a write fails, it is unknown what is stored, and a broker has only this one log directory; so the node must stop
- * and let others lead (docs/internals/decisions.md, 14). A failed read does not stop the node, because the file may just not
- * exist.
+ * Enforces fail-stop on a node's disk. When the node halts, its open files are closed and later
+ * calls fail. When a write fails, the stored state is unknown and a broker has only one log
+ * directory, so the node must stop and let other replicas lead (docs/internals/decisions.md, 14). A
+ * failed read does not stop the node, because the file may simply not exist.
  */
 export class GuardedDisk implements ServingDisk {
   readonly #disk: ServingDisk
@@ -30,7 +30,7 @@ export class GuardedDisk implements ServingDisk {
       try {
         file.close()
       } catch {
-        // The file is closed already, or the disk has failed.
+        // The file is already closed, or the disk has failed.
       }
     }
     this.#open.clear()
@@ -208,7 +208,7 @@ class GuardedFile implements ServingFile {
       this.#guards.failed(error)
       throw error
     }
-    // The data are durable, but the node may have been halted meanwhile.
+    // The data is durable, but the node may have halted meanwhile.
     this.#guards.check()
   }
 

@@ -2,11 +2,16 @@ import type { Clock, EventId, NodeId, Tell } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { DiskStall } from '@trimaran/metadata'
 
-/** Each kind can hang alone: the page cache may still accept writes, or still serve reads. */
+/**
+ * Each kind can hang independently: the page cache may still accept writes, or still serve reads.
+ */
 export type IoKind = 'write' | 'sync' | 'read' | 'metadata write'
 
 const checkIntervalMs = 500
-/** While other operations of its kind complete, an operation gets this many timeouts. */
+/**
+ * While other operations of its kind complete, an operation is allowed this multiple of the
+ * timeout.
+ */
 const timeoutsWithProgress = 3
 
 interface Operation {
@@ -28,7 +33,7 @@ interface Options {
 /** Detects I/O that does not return. It sets no timer while the disk is idle. */
 export class HungDiskDetector {
   readonly #options: Options
-  /** In the order in which they began. */
+  /** Oldest first. */
   readonly #pending = new Set<Operation>()
   readonly #completedMs = new Map<IoKind, number>()
   /** Advances by one interval per check, so that a process pause does not count as disk time. */
@@ -51,7 +56,7 @@ export class HungDiskDetector {
     return waitMs > 0 ? { waitMs, isHung: this.#hung !== null } : null
   }
 
-  /** True from half the timeout on, before followers that wait for the read count as lagging. */
+  /** True after half the timeout, before the followers that wait for the read count as lagging. */
   get areReadsStalled(): boolean {
     return this.#areReadsStalled
   }

@@ -1,10 +1,13 @@
 import { assert, ClusterError, type Disk, type DiskFile } from '@trimaran/common'
 
-/** A file grows by doubling blocks: small files stay small, large ones waste at most one block. */
+/**
+ * A file grows in blocks of doubling size: small files stay small, and large ones waste at most one
+ * block.
+ */
 const smallestBlockBytes = 512
 const largestBlockBytes = 1024 * 1024
 
-/** Files in memory, for clusters that live as long as a test. They outlast the node that wrote them, not the process. */
+/** An in-memory disk for test clusters. Its files survive a node restart, but not the process. */
 export class MemoryDisk implements Disk {
   readonly #files = new Map<string, MemoryContent>()
   readonly #directories = new Map<string, Set<string>>([['', new Set()]])
@@ -86,7 +89,7 @@ export class MemoryDisk implements Disk {
     return Promise.resolve()
   }
 
-  /** What is written here outlasts every node of the process. */
+  /** Constant, because unsynced data survives every node restart within the process. */
   pageCacheId(_path: string): string {
     return 'memory'
   }
@@ -124,7 +127,7 @@ export class MemoryDisk implements Disk {
   }
 }
 
-/** The bytes of a file. As on a real disk, open handles can still read a file that was removed. */
+/** The content of a file. As on a real disk, open handles can still read a deleted file. */
 class MemoryContent {
   readonly #blocks: { readonly start: number; readonly bytes: Uint8Array }[] = []
   sizeBytes = 0

@@ -9,9 +9,12 @@ import { type Write, writeInPool } from './small-writes/write-thread.ts'
 import { diskError } from './disk-errors.ts'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from './sync-directory.ts'
 
-/** Linux takes no more parts than this in one writev (IOV_MAX). */
+/** Linux's limit on the number of buffers in one writev (IOV_MAX). */
 const partsPerWriteMax = 1024
-/** Smaller reads use Node's pool. Larger ones get their own buffer, so that keeping one retains nothing else. */
+/**
+ * Smaller reads use Node's buffer pool. Larger ones get their own buffer, so that retaining one
+ * retains nothing else.
+ */
 const pooledReadBytes = 1024
 
 const fileMode = 0o644
@@ -19,14 +22,14 @@ const fileMode = 0o644
 const openFlags = (options: OpenOptions | undefined): number =>
   fs.constants.O_RDWR | (options?.create === true ? fs.constants.O_CREAT : 0)
 
-/** These take plain descriptors, because a FileHandle costs twice as much for each call. */
+/** These use plain file descriptors, because each call on a FileHandle costs twice as much. */
 const later = {
   open: promisify(fs.open),
   fstat: promisify(fs.fstat),
   ftruncate: promisify(fs.ftruncate),
 }
 
-/** Linux has an id for each boot, and a container has that of its host. Returns null on other systems. */
+/** Returns Linux's boot ID, which a container shares with its host; null on other systems. */
 function currentBootId(): string | null {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
@@ -39,7 +42,7 @@ export class NodeDisk implements AsyncDisk {
   readonly #root: string
   readonly #write: (write: Write) => void
 
-  /** Without `smallWrites`, Node's pool makes every write. */
+  /** Without `smallWrites`, every write uses the libuv thread pool. */
   constructor(root: string, smallWrites?: SmallWrites) {
     this.#root = root
     this.#write = smallWrites === undefined ? writeInPool : write => smallWrites.write(write)
@@ -170,13 +173,14 @@ export class NodeDisk implements AsyncDisk {
   }
 
   /**
-   * Identifies the boot of the kernel and the file. A copy may get the file's inode number, but not its time of birth.
+   * Identifies the kernel boot and the file. A copy may reuse the file's inode number, but not its
+   * birth time.
    */
   pageCacheId(path: string): string | null {
     const bootId = currentBootId()
     if (bootId === null) return null
     const full = this.#resolve(path)
-    const { dev, ino, birthtimeMs } = attempt('look at', full, () => fs.statSync(full))
+    const { dev, ino, birthtimeMs } = attempt('stat', full, () => fs.statSync(full))
     return `${bootId} ${dev} ${ino} ${birthtimeMs}`
   }
 
@@ -191,12 +195,12 @@ export class NodeDisk implements AsyncDisk {
 
   modifiedAtMs(path: string): number {
     const full = this.#resolve(path)
-    return attempt('look at', full, () => fs.statSync(full)).mtimeMs
+    return attempt('stat', full, () => fs.statSync(full)).mtimeMs
   }
 
   async modifiedAtMsAsync(path: string): Promise<number> {
     const full = this.#resolve(path)
-    return (await attemptAsync('look at', full, () => fs.promises.stat(full))).mtimeMs
+    return (await attemptAsync('stat', full, () => fs.promises.stat(full))).mtimeMs
   }
 
   #resolve(path: string): string {
@@ -210,7 +214,10 @@ class NodeDiskFile implements AsyncFile {
   readonly #fd: number
   readonly #write: (write: Write) => void
   #sizeBytes: number
-  /** Operations under way. They need the descriptor: if it was closed now, another file could get its number. */
+  /**
+   * Operations in flight. The descriptor must stay open for them, or another file could reuse its
+   * number.
+   */
   #busy = 0
   #closed = false
 
@@ -280,7 +287,7 @@ class NodeDiskFile implements AsyncFile {
     })
   }
 
-  /** Makes a single promise, because it is called thousands of times a second. */
+  /** Allocates only one promise, because it is called thousands of times a second. */
   appendAsync(parts: readonly Uint8Array[]): Promise<void> {
     this.#open()
     this.#busy++
@@ -297,7 +304,8 @@ class NodeDiskFile implements AsyncFile {
               return
             }
           }
-          // What was written remains as a torn tail, and the size must include it. The node is about to stop.
+          // What was written remains as a torn tail, and the size must include it. The node is
+          // about to stop.
           else this.#sizeBytes = sizeOr(this.#fd, this.#sizeBytes)
           this.#idle()
           if (error === null) resolve()
@@ -363,8 +371,8 @@ class NodeDiskFile implements AsyncFile {
   }
 
   /**
-   * Closes off the event loop, because closing a removed file frees its blocks. The result is ignored: failed writes
-   * are known from their syncs.
+   * Closes asynchronously, because closing a deleted file frees its blocks. The result is ignored,
+   * because fsync reports failed writes.
    */
   #release(): void {
     fs.close(this.#fd, () => {})
@@ -375,7 +383,7 @@ class NodeDiskFile implements AsyncFile {
   }
 }
 
-/** Loops over short writes: one call may take less than it was given. Returns the bytes written. */
+/** Retries short writes until everything is written. Returns the number of bytes. */
 function writeAll(fd: number, parts: readonly Uint8Array[], position: number): number {
   let pending = parts
   let written = 0
@@ -387,7 +395,7 @@ function writeAll(fd: number, parts: readonly Uint8Array[], position: number): n
   return written
 }
 
-/** Returns the rest of the parts after so many bytes of them are written. */
+/** Returns what remains of the parts after the first `written` bytes. */
 function after(parts: readonly Uint8Array[], written: number): readonly Uint8Array[] {
   let count = written
   let done = 0

@@ -3,12 +3,12 @@ import { rm, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isNoRoom } from './disk-errors.ts'
 
-/** This much holds the small files that LevelDB and the logs write when they open. */
+/** Enough for the small files that LevelDB and the logs write when they open. */
 const probeBytes = 128 * 1024
 
 /**
- * Returns false if the directory's volume takes next to nothing. A write decides where `statfs` says so, because some
- * file systems keep blocks for root, and some tell no size.
+ * Returns false if the directory's volume is practically full. A test write confirms what `statfs`
+ * reports, because some file systems reserve blocks for root and some report no size.
  */
 export async function hasSomeRoom(directory: string): Promise<boolean> {
   const path = join(directory, '.probe')
@@ -18,7 +18,7 @@ export async function hasSomeRoom(directory: string): Promise<boolean> {
     await writeFile(path, randomBytes(probeBytes)).finally(() => rm(path, { force: true }))
     return true
   } catch (error) {
-    // What else is wrong with the directory shows when it is opened.
+    // Any other problem with the directory is reported when it is opened.
     return !isNoRoom(error)
   }
 }

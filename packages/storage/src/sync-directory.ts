@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 export const syncHandle = (handle: fs.promises.FileHandle): Promise<void> =>
   promisify(fs.fsync)(handle.fd)
 
-/** Windows refuses to sync a directory that is open for reading. Kafka leaves the step out there, too. */
+/** Windows cannot fsync a directory that is open for reading. Kafka also skips the step there. */
 const syncsDirectories = (): boolean => process.platform !== 'win32'
 
 export function syncDirectoryAt(path: string): void {

@@ -42,7 +42,7 @@ function faulty(): DiskUnderTest<AsyncDisk> {
 function simulated(): DiskUnderTest<AsyncDisk> {
   const later = (complete: () => void) => void setImmediate(complete)
   const disk = new SimDisk({ random: new Prng(1), afterSync: later, afterWork: later })
-  // The suite also reads on the event loop, which a node that serves must not.
+  // The suite also reads synchronously, which a serving node must not do.
   disk.mayWait = () => {}
   const after = (mode: CrashMode) => () => {
     disk.crash(mode)
@@ -65,7 +65,10 @@ function writeBehind(disk: AsyncDisk): WriteBehindDisk {
 
 const guarded = disk => new GuardedDisk(writeBehind(disk), () => {})
 
-/** Returns the disk as a user could write it for 0.1.0: without the optional methods, and in the spelling of then. */
+/**
+ * Returns the disk as a user could have written it for 0.1.0: without the optional methods, and
+ * with the old method names.
+ */
 function released(diskOrFile, isAsync: boolean) {
   const left = /^(pageCacheId|modifiedAtMs|modifiedAtMsAsync|volume|readFileAsync)$/
   const required = /^(read|syncDirectory)Async$/
@@ -124,7 +127,7 @@ test("a user's disk that writes behind by itself is still waited for", async () 
   expect(calls).toEqual(['inOrder x', 'settled x'])
 })
 
-test('the disk of a halted node refuses further calls', async () => {
+test('the disk of a halted node rejects further calls', async () => {
   const medium = new MemoryDisk()
   const disk = new GuardedDisk(writeThrough(medium), () => {})
   const file = disk.open('log', { create: true })
@@ -136,7 +139,7 @@ test('the disk of a halted node refuses further calls', async () => {
   expect(Buffer.from(medium.readFile('log')).toString()).toBe('before')
 })
 
-test('a copy of a file is not taken for the file that the page cache has', () => {
+test('a copy of a file has a different page cache ID', () => {
   const root = newRoot()
   const disk = new NodeDisk(root)
   disk.writeFileAtomic('life', Buffer.from('one'))
@@ -149,7 +152,7 @@ test('a copy of a file is not taken for the file that the page cache has', () =>
   expect(disk.pageCacheId('life') === before).toBe(before === null)
 })
 
-test('the disk tells when a file was written last', () => {
+test('the disk reports when a file was last modified', () => {
   const disk = new GuardedDisk(writeThrough(new NodeDisk(newRoot())), () => {})
   disk.replaceFile('a', Buffer.from('one'))
   expect(Math.abs((disk.modifiedAtMs('a') ?? 0) - Date.now())).toBeLessThan(60_000)
@@ -169,9 +172,9 @@ test('a failed write is reported as a failure of the disk, a missing file is not
   full.close()
 })
 
-test('a file system without room says DISK_FULL, one that fails otherwise DISK_FAILED (F15)', () => {
+test('a full file system fails with DISK_FULL, and any other failure with DISK_FAILED (F15)', () => {
   const disk = new NodeDisk(newRoot())
-  // This device of Linux is always full.
+  // On Linux this device is always full.
   const full = disk.open('/dev/full')
   expect(() => full.append([Buffer.from('x')])).toThrow(errorWith('DISK_FULL'))
   full.close()

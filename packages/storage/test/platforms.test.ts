@@ -17,7 +17,7 @@ test('on Windows a directory is not opened for a sync', async () => {
   await syncDirectoryAsyncAt(missing)
 })
 
-test('a system without a binary of LevelDB is told so, with a way out', async () => {
+test('a platform without a LevelDB binary gets an error with a suggested fix', async () => {
   const load = () => Promise.reject(new Error('Error relocating classic-level.armv8.node\nmore'))
   await expect(loadLevel(load)).rejects.toThrow(/^LevelDB.*Error relocating.*node:24-slim/)
 })

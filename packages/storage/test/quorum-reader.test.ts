@@ -45,7 +45,7 @@ async function read(directory: string): Promise<string[]> {
 const entriesFrom = (first: number): string[] =>
   Array.from({ length: 10 - first }, (_, number) => `entry ${first + number}`)
 
-test('the log is read while its store is open, and the store goes on', async () => {
+test('the log can be read while its store is open, and the store keeps working', async () => {
   const { directory, store } = await filled('open')
   expect(await read(directory)).toEqual(['state', 'voters, state', ...entriesFrom(3)])
   await new Promise<void>(done => {
@@ -54,7 +54,7 @@ test('the log is read while its store is open, and the store goes on', async () 
   await store.close()
 })
 
-test('damaged and missing entries are reported, and the others are read', async () => {
+test('corrupt and missing entries are reported, and the others are read', async () => {
   const { directory, store } = await filled('damaged')
   await store.close()
   const db = new Level<string, Buffer>(join(directory, 'level'), { valueEncoding: 'buffer' })
@@ -74,6 +74,6 @@ test('damaged and missing entries are reported, and the others are read', async 
   ])
 })
 
-test('a directory without a quorum log is refused', async () => {
-  await expect(read(scratch)).rejects.toThrow('has no log of a metadata quorum')
+test('a directory without a metadata log is rejected', async () => {
+  await expect(read(scratch)).rejects.toThrow('contains no metadata log')
 })

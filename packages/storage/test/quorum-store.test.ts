@@ -116,7 +116,7 @@ test('a bit that flips anywhere in the write-ahead log is never a shorter log', 
     flipBit(log as string, Math.floor((size - 1) * part))
     const error = await failure(directory)
     expect(error.code, `at ${part}: ${error.message}`).toBe('CORRUPT')
-    expect(error.message).toContain('start it empty while a majority')
+    expect(error.message).toContain('restart it while a majority')
   }
 })
 
@@ -129,7 +129,7 @@ test('a bit that flips in a sorted table is found', async () => {
   expect((await failure(directory)).code).toBe('CORRUPT')
 })
 
-test('a write-ahead log that is cut at the end has lost what was promised', async () => {
+test('a truncated write-ahead log is detected as having lost acknowledged writes', async () => {
   const directory = await filled()
   const [log] = levelFiles(directory, '.log')
   fs.truncateSync(log as string, fs.statSync(log as string).size - 200)
@@ -138,13 +138,13 @@ test('a write-ahead log that is cut at the end has lost what was promised', asyn
   expect(error.message).toContain('was durable')
 })
 
-test('a database that vanished beside its marker is not an empty log', async () => {
+test('a missing database whose marker exists is not an empty log', async () => {
   const directory = await filled()
   fs.rmSync(join(directory, 'level'), { recursive: true })
   expect((await failure(directory)).code).toBe('CORRUPT')
 })
 
-test('a database without its marker is refused', async () => {
+test('a database without its marker is rejected', async () => {
   const directory = await filled()
   fs.rmSync(join(directory, 'last-durable'))
   expect((await failure(directory)).message).toContain('last-durable is missing')
@@ -167,7 +167,7 @@ test('a missing CURRENT or manifest is an error or the whole log, never a shorte
   }
 })
 
-test('a marker with one torn slot still counts by the other', async () => {
+test('a marker with one torn slot is read from the other', async () => {
   const directory = await filled()
   const marker = join(directory, 'last-durable')
   for (const slot of [0, 512]) {
@@ -183,7 +183,7 @@ test('a marker with one torn slot still counts by the other', async () => {
   expect((await failure(directory)).code).toBe('CORRUPT')
 })
 
-test('a directory in use by another process is refused', async () => {
+test('a directory in use by another process is rejected', async () => {
   const directory = newDirectory()
   const store = await open(directory)
   expect((await failure(directory)).code).toBe('WRONG_DIRECTORY')
@@ -208,7 +208,7 @@ test('writes that queue up behind one share the next, and complete in order', as
   await again.close()
 })
 
-test('a snapshot of several chunks comes back whole, and a damaged one is found', async () => {
+test('a snapshot of several chunks is read back intact, and a corrupt one is detected', async () => {
   const directory = newDirectory()
   const store = await open(directory)
   await write(store, append(0, 'a', 'b', 'c'))

@@ -38,7 +38,10 @@ const write = (thread, fd, bytes, position) =>
     thread.write({ fd, parts, sizeBytes: bytes.length, position, done })
   })
 
-/** Writes pieces of one size side by side into a new file, and checks the file as soon as all are reported. */
+/**
+ * Writes equally sized chunks concurrently to a new file, and checks the file once all have
+ * completed.
+ */
 async function fill(thread, count, sizeBytes, meanwhile = () => {}) {
   const path = join(root, `${count}-${sizeBytes}`)
   const fd = openSync(path, 'w')
@@ -49,7 +52,7 @@ async function fill(thread, count, sizeBytes, meanwhile = () => {}) {
   expect(readFileSync(path).equals(Buffer.concat(pieces))).toBe(true)
 }
 
-test('the writes of a turn wake the thread once, and as often as needed if they overfill a batch', async () => {
+test('the writes of one iteration wake the thread once, or as often as needed if they overflow a batch', async () => {
   const thread = await readyThread()
   const notify = vi.spyOn(Atomics, 'notify')
   await fill(thread, writesMax, 10)
@@ -59,7 +62,7 @@ test('the writes of a turn wake the thread once, and as often as needed if they 
   expect(notify).toHaveBeenCalledTimes(5)
 })
 
-test('a write that fails gets the error of the system and is not repeated, and the others of its batch are made', async () => {
+test('a failed write gets the system error and is not retried, and the rest of its batch is written', async () => {
   const thread = await readyThread()
   const path = join(root, 'a')
   const fds = [openSync(path, 'w'), openSync(path, 'r'), openSync(path, 'r+')]
@@ -72,7 +75,7 @@ test('a write that fails gets the error of the system and is not repeated, and t
   expect(begun).not.toContain('FSREQCALLBACK')
 })
 
-test('no write is lost with a thread that ends', async () => {
+test('no write is lost when the thread is terminated', async () => {
   const logEvent = vi.fn<() => void>()
   const thread = await readyThread(logEvent)
   await fill(thread, 10 * writesMax, 100, () => setImmediate(() => thread.end()))
@@ -80,17 +83,17 @@ test('no write is lost with a thread that ends', async () => {
   expect(logEvent).not.toHaveBeenCalled()
 })
 
-test('no write is lost with a thread that dies, and the log tells of it', async () => {
+test('no write is lost when the thread dies, and the failure is logged', async () => {
   const logEvent = vi.fn<() => void>()
   const [[worker], thread] = await Promise.all([once(process, 'worker'), readyThread(logEvent)])
   await fill(thread, 10 * writesMax, 100, () => setImmediate(() => void worker.terminate()))
   expect(thread.isReady).toBe(false)
   expect(logEvent.mock.calls).toEqual([
-    ['warn', "write thread failed, Node's pool makes its writes", { err: undefined }],
+    ['warn', 'write thread failed, falling back to the thread pool', { err: undefined }],
   ])
 })
 
-test('only many small writes at a time start a thread, which rests when they have become few, and ends two minutes later', async () => {
+test('only many concurrent small writes start a thread, which idles when they become few and exits two minutes later', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout'] })
   const start = vi.spyOn(WriteThread, 'start')
   const smallWrites = new SmallWrites(() => {})

@@ -18,7 +18,7 @@ import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 const root = 'logs'
 const directories = ['logs/a-0', 'logs/b-0', 'logs/c-0']
 
-/** A disk whose answers come when the test lets them, in an order that the seed decides. */
+/** A disk whose operations complete under test control, in an order determined by the seed. */
 function slowDisk(seed: number) {
   const random = new Prng(seed)
   const waiting: (() => void)[] = []
@@ -84,7 +84,8 @@ function step(
   } else if (kind === 8 && isThere && !open.has(path)) each(disk => disk.removeFile(path))
   else if (kind === 9) each(disk => disk.replaceFile(`${directory}/epochs.txt`, text))
   else if (kind === 12 && disks[0]?.exists(`${directory}/epochs.txt`) === true) {
-    // Renames the file twice in a row, perhaps before its content is written, as happens to retired segments.
+    // Renames the file twice in a row, perhaps before its content is written, as happens to retired
+    // segments.
     each(disk => disk.rename(`${directory}/epochs.txt`, `${directory}/old.txt`))
     each(disk => disk.rename(`${directory}/old.txt`, `${directory}/${text}.txt`))
     const [late, plain] = disks.map(disk => disk.open(`${directory}/${text}.txt`))
@@ -102,9 +103,9 @@ function step(
   }
 }
 
-describe('a late disk', () => {
+describe('a write-behind disk', () => {
   test.each(Array.from({ length: 60 }, (_, seed) => seed))(
-    'shows at once what it does later, and has done it all in the end (seed %i)',
+    'makes changes visible immediately, and eventually writes them all (seed %i)',
     async seed => {
       const { random, disk, late, failures, answerOne } = slowDisk(seed)
       const plain = new SimDisk({ random: new Prng(seed) })
@@ -175,10 +176,10 @@ describe('a late disk', () => {
     expect(late.exists('logs/a-0/0.log')).toBe(false)
     expect(late.list('logs/a-0')).toEqual([])
     expect(late.exists('logs/a-0-delete/0.log')).toBe(true)
-    expect(() => late.rename('logs/a-0/0.log', 'logs/other')).toThrow('it is not there')
+    expect(() => late.rename('logs/a-0/0.log', 'logs/other')).toThrow('no such file or directory')
   })
 
-  test('what comes while a file is written goes with the next write, and is told as written after it', async () => {
+  test('appends during a write join the next write, and are reported as written after it', async () => {
     const { disk, late, waiting, answerOne } = slowDisk(1)
     late.makeDirectory(root)
     late.startWriteBehind()
@@ -201,7 +202,7 @@ describe('a late disk', () => {
     expect(Buffer.from(disk.content(`${root}/a-0`)).toString()).toBe('abcd')
   })
 
-  test('after a failure nothing is told as written, and nothing more is done', async () => {
+  test('after a failure nothing is reported as written, and nothing more is done', async () => {
     const { disk, late, failures, answerOne } = slowDisk(2)
     late.makeDirectory(root)
     late.startWriteBehind()
@@ -219,7 +220,7 @@ describe('a late disk', () => {
   })
 })
 
-describe('checkpoints on a late disk', () => {
+describe('checkpoints on a write-behind disk', () => {
   const config = { ...defaultLogConfig, cleanupCompact: true }
   const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0 }
   const records = [{ timestampMs: 1, key: Buffer.from('key'), value: Buffer.from('value') }]
@@ -266,7 +267,7 @@ describe('checkpoints on a late disk', () => {
     }
   })
 
-  test('a new log is not on the disk while a checkpoint still tells of the one that had its name', async () => {
+  test('a new log does not reach the disk while a checkpoint still refers to the previous log of that name', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const { disk, late, answerOne } = slowDisk(seed)
       const logs = open(late)
@@ -287,7 +288,7 @@ describe('checkpoints on a late disk', () => {
   })
 
   test.each(['delete', 'setAside'] as const)(
-    'a directory that %s takes away is not missed after a kill',
+    'a directory that %s removes is not reported missing after a kill',
     async remove => {
       for (let seed = 0; seed < 10; seed++) {
         const { disk, late, answerOne } = slowDisk(seed)
@@ -295,7 +296,7 @@ describe('checkpoints on a late disk', () => {
         logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
         const inventory = late.open('logs/.trimaran_logs')
         late.startWriteBehind()
-        // This keeps the inventory busy, so that its note is written late.
+        // This keeps the inventory busy, so that its entry is written late.
         for (let count = 0; count < 20; count++) inventory.queueSync()
         logs[remove](identity.topicId, 0)
         while (disk.exists('logs/a-0')) await answerOne()
@@ -305,7 +306,7 @@ describe('checkpoints on a late disk', () => {
     },
   )
 
-  test('a log that begins anew claims its new start only when a killed process would find it', async () => {
+  test('a log that is reset reports its new start only once that would survive a kill', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const { disk, late, answerOne } = slowDisk(seed)
       const log = open(late).create({ ...identity, config })
@@ -330,7 +331,7 @@ describe('checkpoints on a late disk', () => {
       while (pass.step());
       logs.checkpointRecoveryPoints()
       while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await answerOne()
-      // Recovery takes a short segment below the checkpoint for a compacted one, and not for one that lost its end.
+      // Recovery treats a short segment below the checkpoint as compacted, not as truncated.
       disk.crash('process')
       const recovered = open(writeThrough(disk)).log(identity.topicId, 0)
       expect(recovered?.logEndOffset).toBe(3)
@@ -347,7 +348,7 @@ test('nothing keeps the unfinished work of a failed disk in memory', async () =>
   expect(unfinished.deref()).toBeUndefined()
 })
 
-test('the time of a file is asked for after the rename that gives it its name', async () => {
+test("a file's modification time is read after the rename that gives it its name", async () => {
   const { disk, late, answerOne } = slowDisk(1)
   late.makeDirectory('logs/a-0')
   late.replaceFile('logs/a-0/old.log', new Uint8Array(1))

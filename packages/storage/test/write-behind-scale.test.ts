@@ -63,7 +63,7 @@ test(
   { retry: 1 },
   () => {
     const processorMs = (count: number): number => {
-      // The disk never answers, so that every change stays pending.
+      // The disk never completes an operation, so that every change stays pending.
       const disk = new SimDisk({ random: new Prng(1), afterSync: () => {}, afterWork: () => {} })
       disk.makeDirectory(root)
       const serving = new WriteBehindDisk({ disk, root, failed, openFileCountMax: 16 })
@@ -100,7 +100,7 @@ function twoFiles(onFailure: (error: unknown) => void) {
   return { disk, serving, files }
 }
 
-test('a change that waits for its slot does not begin after a failure', async () => {
+test('a change that is waiting for its slot does not start after a failure', async () => {
   const failure = Promise.withResolvers()
   const { disk, files } = twoFiles(failure.resolve)
   disk.fault = (_, path) => (path.includes('/a/') ? 'DISK_FAILED' : null)
@@ -110,7 +110,7 @@ test('a change that waits for its slot does not begin after a failure', async ()
   expect(disk.readFile(`${root}/b/log`)).toHaveLength(0)
 })
 
-test('a directory is renamed and removed while writes that wait for room have all slots', async () => {
+test('a directory is renamed and removed while writes that wait for free space hold all slots', async () => {
   const { disk, serving } = twoFiles(failed)
   disk.writeFileAtomicAsync = () => new Promise(() => {})
   serving.replaceFile(`${root}/a/epochs`, Buffer.from('x'))

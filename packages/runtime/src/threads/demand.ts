@@ -1,19 +1,25 @@
 /** Jobs are timed over windows of this length. */
 const windowMs = 500
-/** Handing a job to a thread and taking its result costs the loop about this much, so a shorter job gains nothing. */
+/**
+ * Dispatching a job to a thread and receiving its result costs the event loop about this much, so
+ * offloading a shorter job gains nothing.
+ */
 const handOverMs = 0.02
-/** Jobs are worth a thread, which takes 20 MB and up to a quarter of a second to start, from this share of a window on. */
+/**
+ * Jobs must take this share of a window to justify a thread, which needs 20 MB and up to 250 ms to
+ * start.
+ */
 const worthShare = 0.2
-/** A thread that is busy for more than this share of the time lets jobs wait. */
+/** Above this utilization of a thread, jobs start to queue. */
 const fullShare = 0.7
-/** One thread stays in use for so long after jobs were last worth it, because loads come in bursts. */
+/** One thread stays in use for this long after demand drops, because load comes in bursts. */
 const lingerMs = 10_000
 
-/** Says how many threads the jobs of a node could use, by the time that they have taken lately. It has no timer. */
+/** Estimates from recent job durations how many worker threads a node needs. It uses no timer. */
 export class Demand {
   #windowStartMs = -Infinity
   #busyMs = 0
-  /** The threads that the last window has needed. */
+  /** The number of threads that the previous window needed. */
   #neededCount = 0
   #worthUntilMs = -Infinity
 
@@ -22,7 +28,7 @@ export class Demand {
     return nowMs < this.#worthUntilMs ? Math.max(this.#neededCount, 1) : 0
   }
 
-  /** A job has ended, on the loop or in a thread. */
+  /** Records a finished job, whether it ran on the event loop or in a thread. */
   ran(elapsedMs: number, nowMs: number): void {
     this.#moveWindow(nowMs)
     this.#busyMs += Math.max(elapsedMs - handOverMs, 0)

@@ -3,7 +3,7 @@ import type { Job, LateResult, Parcel } from '@trimaran/common'
 import { lightThread } from './light-thread.ts'
 import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
 
-/** A job that waits for a thread, or for its outcome. */
+/** A job that is queued or running. */
 export interface Task {
   readonly job: Job<unknown, unknown>
   readonly input: Parcel<unknown>
@@ -14,11 +14,11 @@ export interface Task {
 export interface ThreadEvents {
   hasRoom(): void
   finished(task: Task, outcome: Parcel<Outcome>): void
-  /** The thread has ended, by itself if there is an error. */
+  /** The thread has exited. `error` is null unless the exit was unexpected. */
   ended(unfinished: readonly Task[], error: unknown): void
 }
 
-/** One worker thread, with the messages that it has not answered. It ends itself when it has been idle for `idleMs`. */
+/** One worker thread and its pending messages. It terminates after being idle for `idleMs`. */
 export class JobThread {
   readonly #worker: Worker
   readonly #events: ThreadEvents
@@ -32,7 +32,7 @@ export class JobThread {
     this.#worker = new Worker(entry, { ...lightThread(), name: 'jobs' })
     this.#worker.on('message', message => this.#hear(message as Message<Outcome> | typeof ready))
     this.#worker.on('error', error => this.end(error))
-    this.#worker.on('exit', code => this.end(new Error(`the thread has exited with ${code}`)))
+    this.#worker.on('exit', code => this.end(new Error(`worker thread exited with code ${code}`)))
     this.#worker.unref()
     this.#idle = setTimeout(() => {
       if (this.#isReady && this.#unanswered.length === 0) this.end()
@@ -56,7 +56,7 @@ export class JobThread {
     this.#unanswered.push(tasks)
   }
 
-  /** Does not wait for the job that runs. */
+  /** Terminates the thread without waiting for the running job. */
   end(error: unknown = null): void {
     if (this.#hasEnded) return
     this.#hasEnded = true

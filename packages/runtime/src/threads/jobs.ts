@@ -1,4 +1,4 @@
-/** The module that each thread of the pool runs. It lists all kinds of jobs, and should load little else. */
+/** Entry point of each worker thread. It lists all job types and should import little else. */
 import { digestKeys, rewriteBatches } from '@trimaran/log/compaction-jobs'
 import { checkBatches } from '@trimaran/protocol/check-batches'
 import { serveJobs } from './serve-jobs.ts'

@@ -1,9 +1,10 @@
 import module from 'node:module'
 import type { WorkerOptions } from 'node:worker_threads'
 
-/** Returns the options of a thread that keeps nothing from one piece of work to the next. */
+/** Returns the options for a worker that keeps no state between jobs. */
 export function lightThread(): WorkerOptions {
-  // A thread does not inherit the compile cache, without which it would strip the types of the sources again.
+  // Workers do not inherit the compile cache, and without it they would strip types from the
+  // sources again.
   const cache = module.getCompileCacheDir?.()
   return {
     execArgv: [],

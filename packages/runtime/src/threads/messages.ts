@@ -1,4 +1,7 @@
-/** What the pool and its threads say to each other. A message has many jobs, and one buffer with the bytes of all. */
+/**
+ * A message between the pool and a worker. It carries several jobs, with all their bytes in one
+ * buffer.
+ */
 import type { MessagePort } from 'node:worker_threads'
 import { type Parcel, totalLength } from '@trimaran/common'
 
@@ -12,15 +15,18 @@ export interface Order {
   readonly input: unknown
 }
 
-/** This is null if the job has thrown. */
+/** Null if the job threw. */
 export type Outcome = { readonly output: unknown; readonly elapsedMs: number } | null
 
-/** The first message of a thread. */
+/** The first message that a worker sends. */
 export const ready = 'ready'
 
 export const sizeOf = ({ bytes }: Parcel<unknown>): number => totalLength(bytes)
 
-/** Copies the bytes once and moves the copy. A clone of a view would have the whole buffer behind the view. */
+/**
+ * Copies the bytes once and transfers the copy. Cloning a view would copy its entire underlying
+ * buffer.
+ */
 export function post<T>(
   port: Pick<MessagePort, 'postMessage'>,
   parcels: readonly Parcel<T>[],

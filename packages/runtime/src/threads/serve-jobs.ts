@@ -2,10 +2,10 @@ import { parentPort } from 'node:worker_threads'
 import type { Job, Parcel } from '@trimaran/common'
 import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
 
-/** Makes this thread one of a pool: it answers each message with the outcomes of its jobs. */
+/** Runs the worker side of the pool: responds to each message with the results of its jobs. */
 export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
   const port = parentPort
-  if (port === null) throw new Error('jobs are served only in a thread of the pool')
+  if (port === null) throw new Error('serveJobs must be called in a worker thread')
   const byName = new Map(jobs.map(job => [job.name, job]))
   const run = ({ data: { name, input }, bytes }: Parcel<Order>): Parcel<Outcome> => {
     const job = byName.get(name)
@@ -16,13 +16,14 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
       const elapsedMs = performance.now() - startMs
       return { data: { output: result.data, elapsedMs }, bytes: result.bytes }
     } catch {
-      // A clone of the error would lose its class. The pool runs the job again, and gets the error itself.
+      // Cloning the error would lose its class. The pool reruns the job on the event loop to get
+      // the original error.
       return { data: null, bytes: [] }
     }
   }
   port.on('message', (message: Message<Order>) => {
     post(port, parcelsOf(message).map(run))
-    // The next message takes this memory, without a collection.
+    // Detaching frees the memory for the next message without waiting for a GC.
     message.buffer.transfer(0)
   })
   port.postMessage(ready)

@@ -7,35 +7,45 @@ import { type Outcome, sizeOf } from './messages.ts'
 export interface ThreadPoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly logEvent: LogEvent
-  /** It is asked again while there is work, since a setting may change. With 0 every job runs on the loop. */
+  /**
+   * Called repeatedly, because the setting can change. With 0, every job runs on the event loop.
+   */
   readonly threadCountMax: () => number
-  /** Tests have jobs of their own, and do not wait as long for an idle thread to end. */
+  /** Lets tests supply their own jobs and a shorter idle timeout. */
   readonly entry?: URL
   readonly idleMs?: number
 }
 
 const defaultIdleMs = 30_000
-/** What has ended one thread may end the next, and each start costs processor time. */
+/** Backoff after a thread fails: the next one may fail too, and each start costs CPU time. */
 const restartMs = 10_000
-/** A thread finds its next message waiting when it has answered one. */
+/**
+ * With two messages per thread, the next one is already queued when a thread finishes the first.
+ */
 const messagesPerThread = 2
-/** A message takes no further job from this size on. That is about 2 ms of work, and its first job waits for the last. */
+/**
+ * A message is full at this size, which is about 2 ms of work. Its first job has to wait for its
+ * last.
+ */
 const messageBytes = 256 * 1024
 
 /**
- * The port `Threads` of a real node. Jobs run on the loop until they are worth a thread, and while that starts. Then
- * those of one turn of the loop are handed over together. Whatever a thread cannot finish is done on the loop, so no
- * caller learns of its death.
+ * The production implementation of `Threads`. Jobs run on the event loop until demand justifies a
+ * thread, and while that thread starts. After that, the jobs of one event loop iteration are
+ * dispatched together. Jobs that a thread cannot finish are rerun on the event loop, so callers
+ * never see a thread failure.
  *
- * The queue needs no limit: the input of a job is held, and counted, by its caller.
+ * The queue needs no limit, because each caller holds and accounts for its job's input.
  */
 export class ThreadPool implements Threads {
   readonly #options: ThreadPoolOptions
   readonly #demand = new Demand()
-  /** The oldest come first and get the work, so that the others end when there is less of it. */
+  /**
+   * Oldest first. Older threads get work first, so that the newer ones time out when load drops.
+   */
   readonly #threads: JobThread[] = []
   #waiting: Task[] = []
-  /** These run on the loop, one in each turn. */
+  /** Jobs that fell back to the event loop. One runs per iteration. */
   #returned: Task[] = []
   #isTurnPlanned = false
   #startsAgainMs = -Infinity
@@ -68,7 +78,7 @@ export class ThreadPool implements Threads {
     return result as Promise<LateResult<Output>>
   }
 
-  /** Ends the threads without waiting for them. Unfinished jobs never settle. */
+  /** Terminates the threads without waiting for them. Unfinished jobs never settle. */
   close(): void {
     this.#isClosed = true
     for (const thread of this.#threads.slice()) thread.end()
@@ -111,7 +121,9 @@ export class ThreadPool implements Threads {
 
   #failed(err: unknown): void {
     this.#startsAgainMs = this.#nowMs + restartMs
-    this.#options.logEvent('warn', 'thread failed, the event loop does its work', { err })
+    this.#options.logEvent('warn', 'worker thread failed, running its jobs on the event loop', {
+      err,
+    })
   }
 
   #finished(task: Task, { data, bytes }: Parcel<Outcome>): void {

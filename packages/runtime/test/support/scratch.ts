@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll } from 'vitest'
 
-/** Makes a directory that is removed after the tests of the calling file. */
+/** Creates a directory that is removed after the tests of the calling file. */
 export function scratchDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-server-'))
   afterAll(() => rmSync(directory, { recursive: true, force: true }))

@@ -3,7 +3,7 @@ import { serveJobs } from '../../src/threads/serve-jobs.ts'
 
 export class Refusal extends Error {}
 
-/** Reverses each part, and says in which thread. `data` may ask for a mishap. */
+/** Reverses each part and reports which thread ran it. `data` can request a failure. */
 export const reverse = {
   name: 'reverse',
   run({ data, bytes }) {

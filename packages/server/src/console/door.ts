@@ -17,7 +17,10 @@ export interface ConsoleNode {
   readonly idleMs?: number | undefined
 }
 
-/** All that a node has of its console until the first visit. */
+/**
+ * Loads the console on its first request, so that a node whose console is unused pays nothing for
+ * it.
+ */
 export class ConsoleDoor {
   readonly #node: ConsoleNode
   readonly #openedMs = Date.now()
@@ -40,7 +43,7 @@ export class ConsoleDoor {
     if (this.#thread !== null) await this.#with(thread => thread.close())
   }
 
-  /** Never rejects, since a rejection would end the node. */
+  /** Never rejects, because an unhandled rejection would terminate the node. */
   async #with(use: (thread: ConsoleThread) => unknown): Promise<boolean> {
     try {
       this.#thread ??= import('./visited/console-thread.ts').then(

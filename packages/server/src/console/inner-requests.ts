@@ -1,4 +1,7 @@
-/** Handles the requests of a console, this node's or another's, as if they had come over a client's connection. */
+/**
+ * Handles Kafka requests from a local or remote console as if they had arrived on a client
+ * connection.
+ */
 import { type Ceiling, CloseConnection } from '@trimaran/broker'
 import { anonymous, free, type NodeId, totalLength, usesSasl } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
@@ -12,20 +15,31 @@ import {
   closedFor,
 } from '@trimaran/transport/rpc/client-request'
 
-/** Replication shares the link, and the lanes take turns. A first batch that is larger still comes whole. */
+/**
+ * Relayed responses share the link with replication, so they are kept small. A larger first batch
+ * is still returned in full.
+ */
 const relayedRecordBytesMax = 256 << 10
 const ownRecordBytesMax = 1 << 20
-/** A console has 128 requests of pages at once, and several nodes may have visitors. */
+/**
+ * A console serves up to 128 page requests concurrently, and several nodes' consoles may be in use.
+ */
 const requestsMax = 512
-/** This is longer than a change may take. It ends a long poll whose sender has gone. */
+/** Longer than any admin operation may take. It ends a long poll whose sender has disconnected. */
 const innerRequestMs = 40_000
-/** A silent peer keeps each request for that long. The node's own calls to it share a limit of 4,096, and one of bytes. */
+/**
+ * An unresponsive peer holds each request until the timeout. Relayed requests must not exhaust the
+ * per-peer limits (4,096 requests, and bytes) that the node's own RPCs share.
+ */
 const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
 const observersCeiling: Ceiling = new Set(['describe', 'describeConfigs'])
 
-/** A token's HMAC is a password that no node stores, so not even the word of a node is enough for one. */
+/**
+ * A delegation token's HMAC is a password that no node stores, so even a principal asserted by a
+ * node must not obtain one.
+ */
 const tokenKeys: ReadonlySet<number> = new Set(
   [
     apis.createDelegationToken,
@@ -40,7 +54,7 @@ export class InnerRequests {
   readonly #listener: KafkaListener
   readonly #open = new Set<ClosableContext>()
   readonly #relayed = new Map<NodeId, { count: number; sizeBytes: number }>()
-  /** The listener numbers its connections from 1 upwards. */
+  /** Counts downwards, because the listener numbers its connections from 1 upwards. */
   #lastId = 0
 
   constructor(config: ServerConfig, listener: KafkaListener) {
@@ -48,7 +62,10 @@ export class InnerRequests {
     this.#listener = listener
   }
 
-  /** `ended` is that of this node's console; a request of another node has none. Never rejects. */
+  /**
+   * `ended` aborts a request from the local console; it is null for a relayed request. Never
+   * rejects.
+   */
   async answer(request: ClientRequest, ended: AbortSignal | null): Promise<ClientResponse> {
     const refusal = this.#refusalOf(request)
     if (refusal !== null) return closedFor(refusal)
@@ -67,7 +84,8 @@ export class InnerRequests {
     ended?.addEventListener('abort', close)
     this.#open.add(context)
     try {
-      // The log may keep the records of a produce, and a link's frame is not its to keep.
+      // The log may retain the records of a produce request, so a frame that the link owns is
+      // copied.
       return await (ended === null
         ? this.handle(context, Buffer.from(frame), relayedRecordBytesMax)
         : this.handle(context, frame))
@@ -79,7 +97,7 @@ export class InnerRequests {
     }
   }
 
-  /** Has another node answer. Never rejects. */
+  /** Forwards the request to another node. Never rejects. */
   async relay(
     node: Pick<ClusterNode, 'relay'>,
     to: NodeId,
@@ -88,7 +106,7 @@ export class InnerRequests {
     const { length } = request.frame
     const waiting = this.#relayed.get(to) ?? { count: 0, sizeBytes: 0 }
     if (waiting.count >= relayedMax || waiting.sizeBytes + length > relayedBytesMax)
-      return closedFor(`node ${to} has not answered the last ${waiting.count} requests`)
+      return closedFor(`node ${to} has not responded to the last ${waiting.count} requests`)
     this.#relayed.set(to, waiting)
     waiting.count += 1
     waiting.sizeBytes += length
@@ -100,14 +118,14 @@ export class InnerRequests {
     return answer
   }
 
-  /** Returns a connection on which a login can take place, and nothing else until it has. */
+  /** Returns a connection context that allows only authentication until that has succeeded. */
   beginLogin(listenerName: string, remoteAddress: string): ClosableContext {
     const context = this.#contextOf(listenerName, remoteAddress)
     this.#listener.sasl?.begin(context)
     return context
   }
 
-  /** Never rejects. The frame of the response has a buffer of its own. */
+  /** Never rejects. The response frame has its own buffer. */
   async handle(
     context: ClosableContext,
     frame: Uint8Array,
@@ -145,22 +163,23 @@ export class InnerRequests {
 
   #refusalOf({ listenerName, principal, isObserver, frame }: ClientRequest): string | null {
     const { listeners, securityProtocols } = this.#config
-    if (this.#open.size >= requestsMax) return `${requestsMax} requests of consoles are under way`
+    if (this.#open.size >= requestsMax)
+      return `too many concurrent console requests (the limit is ${requestsMax})`
     if (tokenKeys.has(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)))
-      return 'a console gets no delegation tokens'
+      return 'delegation token requests are not allowed from the console'
     if (principal === '') return 'the request has no principal'
     if (listenerName === '') return null
     if (!listeners.some(({ name }) => name === listenerName))
       return `this node has no listener ${listenerName}`
-    // While a cluster is secured node by node, the sender may still be open.
+    // While security is being enabled node by node, the sender may not require authentication yet.
     const wantsLogin = usesSasl(securityProtocols.get(listenerName) ?? 'PLAINTEXT')
     return wantsLogin && principal === anonymous && !isObserver
-      ? `the listener ${listenerName} of this node needs a login`
+      ? `listener ${listenerName} of this node requires authentication`
       : null
   }
 }
 
-/** Copies the parts and frees them, as a socket does that has written them. */
+/** Concatenates the parts and frees them, as a socket does after writing them. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(totalLength(parts))
   let at = 0

@@ -4,7 +4,9 @@ import { newSecret } from '@trimaran/security/link-codes'
 
 export const keyFileOf = (dataDirectory: string): string => join(dataDirectory, 'console.key')
 
-/** Returns null unless the file holds a whole key. Rejects if it is there and cannot be read. */
+/**
+ * Returns null unless the file holds a complete key. Rejects if the file exists but is unreadable.
+ */
 export async function readKey(dataDirectory: string): Promise<string | null> {
   const text = await readFile(keyFileOf(dataDirectory), 'utf8').catch(
     (error: NodeJS.ErrnoException) => {
@@ -15,12 +17,12 @@ export async function readKey(dataDirectory: string): Promise<string | null> {
   return /^[\w-]{43,}$/.exec(text.trim())?.[0] ?? null
 }
 
-/** Returns the node's key, and makes one if there is none. A key that is lost or cut short is simply replaced. */
+/** Returns the node's console key. A missing or truncated key is replaced with a new one. */
 export async function keepKey(dataDirectory: string): Promise<string> {
   const known = await readKey(dataDirectory)
   if (known !== null) return known
   const key = newSecret()
-  // The mode counts only for a new file.
+  // `mode` applies only to a newly created file.
   await rm(keyFileOf(dataDirectory), { force: true })
   await writeFile(keyFileOf(dataDirectory), `${key}\n`, { mode: 0o600, flag: 'wx' })
   return key

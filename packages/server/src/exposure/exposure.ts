@@ -17,7 +17,7 @@ export interface ExposedSocket extends Omit<NodeSocket, 'services'> {
 }
 
 export interface Exposure {
-  /** Whether the configuration asks for any security. */
+  /** Whether the configuration enables any security. */
   readonly isSecured: boolean
   readonly sockets: readonly ExposedSocket[]
   readonly findings: readonly Finding[]
@@ -41,7 +41,7 @@ export function exposureOf(config: ServerConfig, links: LinkSecurity): Exposure 
   })
   const { isAsked, principals, isAnythingSecured } = config.links
   if (!isAsked && principals !== null) {
-    const message = 'node.link.principals has no effect, since the links are not secured'
+    const message = 'node.link.principals has no effect, because inter-node links are not secured'
     findings.push(finding('warning', 'configuration', message, { hint: secureLinksHint }))
   }
   return { isSecured: isAnythingSecured || principals !== null, sockets, findings }

@@ -73,6 +73,6 @@ const faultInjection = finding(
 const anonymousConsole = finding(
   'error',
   'console-anonymous-write',
-  'console needs no login from any client that sends a localhost Host header',
+  'console skips authentication for any client that sends a localhost Host header',
   { hint: 'remove console.anonymous.write, or publish the port on loopback only' },
 )

@@ -10,7 +10,7 @@ export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessm
     case 'open': {
       const hint = plan.mode === 'none' ? 'node.link.security is none' : secureLinksHint
       const message =
-        'links between nodes are not secured: whoever reaches the node port can vote, and read and change everything'
+        'links between nodes are not secured: anyone who can reach the inter-node port can vote, and read and modify all data'
       const findings = [finding('error', 'inter-node-open', message, { hint })]
       return { ...bare, authentication: 'none', findings }
     }
@@ -24,7 +24,7 @@ export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessm
   }
 }
 
-/** The peer chooses among the methods, so the weakest one decides. */
+/** The peer chooses the method, so the weakest one determines the protection. */
 function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Assessment {
   const isOptional = plan.mode === 'accept'
   const withoutTls = methods.filter(({ tls }) => tls === null).map(({ name }) => name)
@@ -56,10 +56,10 @@ function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Asse
 function clientsAsNodes(plan: LinkPlan, open: readonly LinkAuthMethod[]): Finding {
   const who = [...new Set(open.map(({ openTo }) => openTo))].join(', and ')
   const report = (severity: Finding['severity'], reason: string): Finding =>
-    finding(severity, 'clients-as-nodes', 'clients may count as nodes', {
+    finding(severity, 'clients-as-nodes', 'clients can authenticate as nodes', {
       who,
       reason,
-      hint: 'name the nodes in node.link.principals',
+      hint: 'list the node principals in node.link.principals',
     })
   if (open.some(({ keys, tls }) => keys.length === 0 && tls?.material.options.ca === undefined))
     return report('error', 'without ssl.truststore.location, every public CA is trusted')

@@ -1,6 +1,6 @@
 /**
  * The sockets that a node binds. To add a listener, add its `Service` and its socket here. The
- * compiler then asks for its protection in exposure.ts.
+ * compiler then requires a case for it in exposure.ts.
  */
 import { consoleConfigOf } from '@trimaran/config/console-config'
 import { httpListenerName } from '@trimaran/config/http-tls'
@@ -15,7 +15,10 @@ export interface NodeSocket extends BindAddress {
   /** The listener name, which selects the settings of the `kafka` service. */
   readonly name: string
   readonly services: readonly Service[]
-  /** When the actual socket differs from this one, for reasons outside the configuration. */
+  /**
+   * Explains when the actual socket may differ from this one, for reasons outside the
+   * configuration.
+   */
   readonly note?: string
 }
 

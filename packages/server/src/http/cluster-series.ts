@@ -21,8 +21,8 @@ const clusterFamilies: readonly ItemFamily<Image>[] = [
 ]
 
 /**
- * Returns the series that kafka_exporter has for a cluster as a whole. Only the active controller's node serves them,
- * so that they appear once, however many nodes are scraped.
+ * Returns the cluster-wide series of kafka_exporter. Only the active controller serves them, so
+ * that they appear once regardless of how many nodes are scraped.
  */
 export function clusterText(image: Image): string {
   const addressOf = ({ id, endpoints: [endpoint] }: BrokerImage): string =>

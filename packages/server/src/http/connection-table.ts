@@ -1,12 +1,12 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 
-/** Monitoring asks every few seconds, and a browser opens six connections. */
+/** Monitoring polls every few seconds, and a browser opens six connections. */
 const connectionsMax = 256
 
 /**
- * Bounds the connections of the HTTP port. A new one is never refused, since it may be the probe that decides whether the
- * node is restarted. It takes the place of the one whose last request is the oldest.
+ * Limits the connections on the HTTP port. A new connection is never rejected, because it may be a
+ * liveness probe. It evicts the least recently used connection instead.
  */
 export class ConnectionTable {
   /** The least recently used connection comes first. */
@@ -33,7 +33,7 @@ export class ConnectionTable {
     for (const socket of this.#sockets) socket.destroy()
   }
 
-  /** Notes a request. The connection stays until the end of `longResponse`. */
+  /** Records a request. The connection is exempt from eviction until `longResponse` closes. */
   used(socket: Socket, longResponse: ServerResponse | null): void {
     if (this.#sockets.delete(socket)) this.#sockets.add(socket)
     if (longResponse === null) return

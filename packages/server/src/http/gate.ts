@@ -11,7 +11,7 @@ import {
 import type { Https } from './https.ts'
 
 export interface HttpAccess extends Sites {
-  /** Other machines need the token for everything but the node's health. */
+  /** Remote clients need the token for everything except health probes. */
   readonly isSecured: boolean
   readonly token: string | null
   /** If false, no request counts as local. */
@@ -35,9 +35,9 @@ export interface Visit {
     readonly text: string
     readonly location?: string
   } | null
-  /** The request comes from this machine, or has the token. */
+  /** The request is local or carries the token. */
   readonly isTrusted: boolean
-  /** The answer may name topics, groups and nodes. */
+  /** The response may include the names of topics, groups and nodes. */
   readonly maySeeNames: boolean
 }
 
@@ -45,13 +45,13 @@ export const isConsolePath = (path: string): boolean => /^\/(?:$|assets\/|api\/)
 
 export const isJolokiaPath = (path: string): boolean => /^\/jolokia(?:\/|$)/.test(path)
 
-/** Decides what a request may have. `boundAddress` is the address on which the server listens. */
+/** Authorizes an HTTP request. `boundAddress` is the address on which the server listens. */
 export function admit(request: IncomingMessage, access: HttpAccess, boundAddress: string): Visit {
   const { headers } = request
   const path = (request.url ?? '/').split('?', 1)[0] ?? ''
   const hasToken = access.token !== null && isEqual(tokenOf(headers), access.token)
   const isKnownHost = hasToken || isOwnHost(headers.host, access)
-  // Prometheus links to its targets.
+  // Links from other sites are allowed, because Prometheus links to its targets.
   const mayBeLinked = !/^\/(?:profile$|faults\/|api\/)/.test(path)
   const isForeignSite = isFromForeignSite(request, access, mayBeLinked)
   const isLocal = access.trustsLoopback && isLocalRequest(request)
@@ -68,13 +68,13 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
     if (url === null) return refuse(400, text)
     return { ...visit, refusal: { status: 307, text, location: `${url.origin}/` } }
   }
-  // Monitors find a node under names that it cannot know.
+  // Monitoring systems reach a node under host names that it cannot know.
   const isForMonitors = (path === '/metrics' || isJolokiaPath(path)) && !isLoopback(boundAddress)
   if (!isKnownHost && !isForMonitors)
-    return refuse(421, 'this node does not know that host name; add it to http.allowed.hosts')
+    return refuse(421, 'unknown host name; add it to http.allowed.hosts')
   if (isForeignSite)
-    return refuse(403, 'pages of other sites may not ask; name the site in http.allowed.hosts')
-  // The console has logins of its own, and its page is the form for them.
+    return refuse(403, 'cross-site requests are not allowed; add the site to http.allowed.hosts')
+  // The console has its own authentication, and must be able to serve its login page.
   if (maySeeNames || isConsolePath(path)) return visit
   const orLocally = access.trustsLoopback ? ', or connect to localhost without a proxy' : ''
   return refuse(
@@ -83,7 +83,10 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
   )
 }
 
-/** Clients of Jolokia know only Basic, so the token may be the password of any user. */
+/**
+ * Jolokia clients support only Basic authentication, so the token is also accepted as the password
+ * of any user.
+ */
 function tokenOf({ authorization = '' }: IncomingHttpHeaders): string {
   const [, scheme = '', value = ''] = /^(\w+) +(.*)$/.exec(authorization) ?? []
   if (scheme.toLowerCase() === 'bearer') return Buffer.from(value, 'latin1').toString()

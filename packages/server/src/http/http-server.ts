@@ -24,7 +24,10 @@ import { waitText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
 import { answerProfile } from './profile.ts'
 
-/** An `import` of this module reads every export, and so loads WebSockets: 45 ms and 14 MB for nothing. */
+/**
+ * An `import` of this module evaluates every export and so loads WebSocket support, which wastes 45
+ * ms and 14 MB.
+ */
 const { createServer } = process.getBuiltinModule('node:http')
 const requestTimeoutMs = 5_000
 
@@ -34,14 +37,15 @@ export interface HttpServer {
   close(): void
 }
 
-/** Answers the requests that it knows, and returns whether it did. */
+/** Returns true if it has handled the request. */
 type Answerer = (request: IncomingMessage, response: ServerResponse) => boolean
 
 /**
- * Serves /healthz for load balancers, /livez for supervisors that restart what hangs, /readyz for rolling restarts,
- * /metrics for Prometheus, /jolokia for monitors of Kafka's JMX, /status for the CLI and for people, and /profile for
- * viewers of CPU profiles. All of these only read. `faults` answers the commands that make a node under test fail.
- * `door` leads to the console, once the node has started; a node without a console has none.
+ * Serves the read-only endpoints: /healthz for load balancers, /livez for liveness probes, /readyz
+ * for rolling restarts, /metrics for Prometheus, /jolokia for JMX monitoring, /status for the CLI
+ * and operators, and /profile for CPU profiles. `faults` handles fault injection requests.
+ * `getConsole` returns the console once the node has started, and is null if the console is
+ * disabled.
  */
 export async function serveHttp(
   address: BindAddress,
@@ -51,7 +55,8 @@ export async function serveHttp(
   door: (() => ConsoleDoor | null) | null = null,
 ): Promise<HttpServer> {
   const connections = new ConnectionTable()
-  // By default Node looks for late requests only every 30 s. By then they could hold all connections.
+  // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
+  // connections.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
     const boundAddress = (server.address() as AddressInfo | null)?.address ?? ''
     const visit = admit(request, access, boundAddress)
@@ -62,14 +67,15 @@ export async function serveHttp(
     if (visit.refusal !== null) {
       const { status, text, location } = visit.refusal
       if (location !== undefined) response.setHeader('location', location)
-      // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
+      // Never challenge with Basic: a browser would then also send the password on cross-site
+      // requests.
       if (status === 401) response.setHeader('www-authenticate', 'Bearer')
       respond(response, status, textType, `${text}\n`)
     } else if (console !== null)
       console.serve(request, response, access.trustsLoopback && isLoopback(boundAddress))
     else if (isForConsole && door !== null) respond(response, 503, textType, 'starting\n')
     else if (!visit.isTrusted && visit.path.startsWith('/faults/') && faults !== null)
-      respond(response, 403, textType, 'faults are for this machine only\n')
+      respond(response, 403, textType, 'fault injection is allowed only from localhost\n')
     else if (faults?.(request, response) !== true) answer(request, response, node(), visit)
   })
   access.https?.attach(server, connections)
@@ -136,27 +142,32 @@ function answer(
   const isJolokia = isJolokiaPath(path)
   const isRead = request.method === 'GET' || request.method === 'HEAD'
   if (!isRead && !(isJolokia && request.method === 'POST')) {
-    send(405, textType, isJolokia ? 'only GET and POST\n' : 'only GET\n')
+    send(
+      405,
+      textType,
+      isJolokia ? 'method not allowed; use GET or POST\n' : 'method not allowed; use GET\n',
+    )
     return
   }
   if (path === '/healthz') {
     const ill = node === null ? 'starting' : unhealthyReason(node, maySeeNames)
     const peers = maySeeNames ? (node?.unreachable ?? []).map(unreachableText) : []
     if (peers.length > 0) response.setHeader('trimaran-unreachable', asHeader(peers))
-    // Scripts compare the body with `ok`. They must not take all nodes for ill because one is down.
+    // Scripts compare the body with `ok`, and must not consider every node unhealthy because one is
+    // down.
     const isVerbose = ill !== null || /[?&]verbose\b/.test(request.url ?? '')
     const lines = [ill ?? 'ok', ...(isVerbose ? peers : [])]
     send(ill === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
   }
-  // The answer is false only until the node is ready for the first time, and at its stop.
+  // A node is unready only before it first becomes ready, and during shutdown.
   else if (path === '/readyz') {
     const waits = node?.waits ?? [{ what: 'its ports and logs to open' }]
     const lines = waits.map(wait => `waits for ${waitText(wait, maySeeNames)}\n`)
     send(waits.length === 0 ? 200 : 503, textType, lines.join('') || 'ok\n')
   } else if (path === '/livez' && node?.isDiskHung === true) send(503, textType, 'disk is hung\n')
-  // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
+  // /livez ignores the quorum: a restart would not restore it, and would lose in-memory state.
   else if (path === '/livez') send(200, textType, 'ok\n')
-  // This is CMAK's path and word.
+  // The path and response that CMAK uses.
   else if (path === '/api/health') send(200, textType, 'healthy')
   else if (path === '/profile') answerProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
@@ -168,24 +179,26 @@ function answer(
     send(404, textType, 'try /healthz, /livez, /readyz, /metrics, /jolokia, /status or /profile\n')
 }
 
-/** A header takes only printable ASCII, and clients limit its length. */
+/** Headers allow only printable ASCII, and clients limit their length. */
 const asHeader = (texts: readonly string[]): string =>
   texts
     .join('; ')
     .replaceAll(/[^ -~]/g, '?')
     .slice(0, 2_000)
 
-/** Returns why the node does not serve clients; null if it does. */
+/** Returns why the node cannot serve clients, or null if it can. */
 function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null {
   if (node.isDiskHung) return 'disk is hung'
   const { leaderId, role, asideBecause } = node.raft.status
   if (asideBecause !== null)
-    return maySeeNames ? node.status().warnings.join(' ') : 'this node takes no part in the quorum'
-  // A node that stands for election still remembers the leader that it has lost, so its role is checked first.
+    return maySeeNames
+      ? node.status().warnings.join(' ')
+      : 'this node has withdrawn from the quorum'
+  // A candidate still remembers its previous leader, so check the role first.
   if (role === 'prospective' || role === 'candidate') {
-    return 'no quorum: this node stands for election'
+    return 'no quorum: a leader election is in progress'
   }
-  if (leaderId === null) return 'no leader of the quorum is known'
+  if (leaderId === null) return 'no quorum leader is known'
   const { broker } = node
   if (broker === null) return null
   if (broker.state !== 'running') return `broker is ${broker.state}`

@@ -3,17 +3,19 @@ import type { Session } from 'node:inspector/promises'
 import type { Profiler } from 'node:inspector'
 import { systemClock } from '@trimaran/runtime/clock'
 
-/** Bounds the memory of a profile: some 8 bytes a sample, a thousand samples a second, kept until it is sent. */
+/** Bounds a profile's memory: about 8 bytes per sample, at 1,000 samples per second. */
 const secondsMax = 120
 const secondsDefault = 10
-/** Elements that are turned into text at once, so that a long profile does not stop the event loop for long. */
+/** Elements serialized per chunk, so that a long profile does not block the event loop. */
 const chunkElements = 2000
 const textType = 'text/plain; charset=utf-8'
 
-/** The inspector profiles the whole thread, so all nodes of a process together take one profile at a time. */
+/** The inspector profiles the entire thread, so only one profile can run per process. */
 let isProfiling = false
 
-/** Answers with a CPU profile of this process over the next seconds, as a `.cpuprofile` file. */
+/**
+ * Profiles this process for the requested number of seconds and responds with a `.cpuprofile` file.
+ */
 export function answerProfile(
   request: IncomingMessage,
   response: ServerResponse,
@@ -25,20 +27,20 @@ export function answerProfile(
       .end(`${text}\n`)
   }
   if (request.method !== 'GET') {
-    refuse(405, 'only GET')
+    refuse(405, 'method not allowed; use GET')
     return
   }
   if (!isTrusted) {
-    refuse(403, 'profiles are given to this machine only: ask at 127.0.0.1 or ::1')
+    refuse(403, 'profiling is allowed only from localhost (127.0.0.1 or ::1) or with http.token')
     return
   }
   const seconds = secondsOf(request.url ?? '')
   if (seconds === null) {
-    refuse(400, `seconds must be a whole number from 1 to ${secondsMax}`)
+    refuse(400, `seconds must be an integer from 1 to ${secondsMax}`)
     return
   }
   if (isProfiling) {
-    refuse(409, 'a profile is being taken already; ask again when it is over')
+    refuse(409, 'a profile is already running; retry when it has finished')
     return
   }
   isProfiling = true

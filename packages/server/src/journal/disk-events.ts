@@ -1,11 +1,11 @@
 import type { Clock, DiskFacts, DiskState, EventId, NodeId, Tell } from '@trimaran/common'
 
-/** Tells how a disk fills up and is freed, each event as the cause of the next. */
+/** Emits events as a disk fills up and is freed. Each event names the previous one as its cause. */
 export class DiskEvents {
   readonly #options: { readonly nodeId: NodeId; readonly clock: Clock; readonly tell: Tell }
-  /** The last event since the disk had plenty of room. */
+  /** The last event since the disk had ample free space. */
   #cause: EventId | null = null
-  /** The next `disk.low` is told below this many reserves: 4, 2, and then none. */
+  /** The next `disk.low` is emitted below this multiple of the reserve: 4, then 2, then never. */
   #nextReserves = lowFromReserves
   #last: { readonly atMs: number; readonly usableBytes: number } | null = null
   #isLow = false
@@ -25,13 +25,16 @@ export class DiskEvents {
     } else this.#cause = tell({ ...common, kind: 'disk.full', facts: { ...sizes, state } })
   }
 
-  /** Takes each look at a disk that is not full. A mark is armed again at half as much room again, so none flaps. */
+  /**
+   * Handles a free space check of a disk that is not full. A threshold is rearmed at 1.5 times its
+   * value, to avoid flapping.
+   */
   looked(sizes: DiskFacts): void {
     const { totalBytes, usableBytes, reserveBytes } = sizes
     if (totalBytes === null || usableBytes === null || !reserveBytes) return
     const { nodeId, clock, tell } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
-    // Half of a small volume is no warning.
+    // A small volume that is half full deserves no warning.
     const firstMark = lowFromReserves * reserveBytes > totalBytes / 4 ? 2 : lowFromReserves
     const reserves = usableBytes / reserveBytes
     const now = { atMs: clock.monotonicMs(), usableBytes }
@@ -57,5 +60,5 @@ export class DiskEvents {
   }
 }
 
-/** That is 2 GiB of a large volume. */
+/** 2 GiB on a large volume. */
 const lowFromReserves = 4

@@ -25,28 +25,37 @@ import {
 
 const mebibyte = 1024 * 1024
 const filesPerStream = 4
-/** 4 × (8 + 4 + 4) MiB is 64 MiB. On a volume below 8 GiB the files are smaller, and take a 128th of it together. */
+/**
+ * 4 × (8 + 4 + 4) MiB is 64 MiB. On a volume below 8 GiB the files are smaller, and together take
+ * 1/128 of it.
+ */
 const fileBytesMax: Readonly<Record<Stream, number>> = {
   metadata: 8 * mebibyte,
   node: 4 * mebibyte,
   clients: 4 * mebibyte,
 }
 const fullSizeVolumeBytes = 8192 * mebibyte
-/** The last megabyte of a volume is for votes and checkpoints: it is twice the floor of `DiskSpace`. */
+/**
+ * The last megabyte of a volume is kept for votes and checkpoints. It is twice the floor of
+ * `DiskSpace`.
+ */
 const spareBytesMin = mebibyte
-/** The reserve holds about 100 events. */
+/** The reserve file holds about 100 events. */
 export const reserveBytes = 32 * 1024
-/** Lines of one stream that wait for the disk. Beyond that the oldest are dropped. */
+/** Write queue limit per stream. Beyond it, the oldest lines are dropped. */
 export const unwrittenBytesMax = 2 * mebibyte
-/** Events come in bursts, which then share a write. A process that is killed loses at most this time. */
+/**
+ * Events come in bursts, which are batched into one write. A killed process loses at most this
+ * much.
+ */
 const gatherMs = 20
 const retryMs = 1000
-/** An event that goes on is written again after a quarter of its age, so an hour of it costs some 35 lines. */
+/** An ongoing event is rewritten after a quarter of its age, so one hour costs about 35 lines. */
 const amendAfterShare = 1 / 4
 const amendedCountMax = 4096
-/** A stop does not wait longer for a disk that hangs. */
+/** The longest time that shutdown waits for a hung disk. */
 const closeMaxMs = 2000
-/** A request for old events reads this much before it answers, if only with a cursor. */
+/** A query scans at most this much before it returns, possibly with only a cursor. */
 const scanBytesMax = 4 * mebibyte
 
 export interface JournalFilesOptions {
@@ -59,15 +68,15 @@ export interface JournalFilesOptions {
 interface StreamFile {
   number: number
   sizeBytes: number
-  /** The file may end within a line: after a crash, or a write that has failed. */
+  /** The file may end in a partial line, after a crash or a failed write. */
   mayBeTorn: boolean
   readonly unwritten: string[]
   unwrittenBytes: number
 }
 
 /**
- * The folder `events` of a data directory. It is written beside the node's disk and not through it: without fsync, off
- * the event loop, and so that no failure ends the node. The caller holds the lock of the data directory.
+ * The `events` folder of a data directory. It bypasses the node's `Disk`: writes are asynchronous
+ * and not fsynced, and no failure halts the node. The caller holds the lock on the data directory.
  */
 export class JournalFiles implements JournalStore {
   readonly #options: JournalFilesOptions
@@ -91,7 +100,10 @@ export class JournalFiles implements JournalStore {
     this.#folder = join(options.dataDirectory, journalFolderName)
   }
 
-  /** Never rejects. A folder that cannot be read is left alone, and the journal then lives in memory. */
+  /**
+   * Never rejects. If the folder is unreadable, it is left untouched and events are kept in memory
+   * only.
+   */
   static async open(options: JournalFilesOptions): Promise<JournalFiles> {
     const files = new JournalFiles(options)
     await files.#load().catch((err: unknown) => {
@@ -121,7 +133,7 @@ export class JournalFiles implements JournalStore {
       for (const event of own) this.#queue(stream, lineOf(event))
     }
     this.#isClaimed = true
-    // The reserve must be there before the first thing can go wrong.
+    // Allocate the reserve file now, before the disk can fill up.
     await this.#write()
   }
 
@@ -155,7 +167,7 @@ export class JournalFiles implements JournalStore {
     this.#writeIn(Math.min(afterMs, retryMs))
   }
 
-  /** Readers take turns, so that together they hold one file and one thread of the pool. */
+  /** Reads are serialized, so that together they use one file descriptor and one pool thread. */
   read(query: EventQuery): Promise<EventPage> {
     const page = this.#reading.then(() => this.#read(query))
     this.#reading = page.then(() => {})
@@ -184,20 +196,23 @@ export class JournalFiles implements JournalStore {
     return { events, cursor: null }
   }
 
-  /** Writes what waits, and then nothing more. */
+  /** Writes the queued events and stops. */
   async close(): Promise<void> {
     this.#queueAmended(Infinity)
     this.#stop()
     await this.#atMost(Promise.resolve(this.#writing).then(() => this.#write()))
   }
 
-  /** Writes nothing more, like a process that is killed. */
+  /** Stops without writing the queued events, like a killed process. */
   async abandon(): Promise<void> {
     this.#stop()
     await this.#atMost(this.#writing ?? Promise.resolve())
   }
 
-  /** Puts what waits into the reserve before it returns. It is for a process that ends at once. */
+  /**
+   * Synchronously writes the queued events to the reserve file, for a process that is about to
+   * exit.
+   */
   writeLastWords(): void {
     if (!this.#isClaimed || this.#isClosed) return
     this.#queueAmended(Infinity)
@@ -207,7 +222,7 @@ export class JournalFiles implements JournalStore {
       writeSync(descriptor, reserveOf(this.#unwritten()), 0, reserveBytes, 0)
       closeSync(descriptor)
     } catch {
-      // The log has the same error, and the process ends.
+      // The fatal error is also in the log, and the process is exiting.
     }
   }
 
@@ -244,7 +259,7 @@ export class JournalFiles implements JournalStore {
     return streams.some(stream => this.#files[stream].unwritten.length > 0)
   }
 
-  /** One write is under way at a time, so a disk that hangs holds one thread of the pool. */
+  /** Only one write is in flight, so a hung disk blocks only one pool thread. */
   #writeIn(delayMs: number): void {
     const dueMs = performance.now() + delayMs
     if (this.#isClosed || !this.#isClaimed || this.#writing !== null) return
@@ -279,7 +294,7 @@ export class JournalFiles implements JournalStore {
       if (!this.#isReserveClean) await this.#writeReserve(reserveOf([]), O_RDWR | O_CREAT)
       this.#isReserveClean = true
       if (this.#isFailing || this.#droppedCount > 0)
-        logEvent('info', 'journal is written again', { droppedEvents: this.#droppedCount })
+        logEvent('info', 'journal writes resumed', { droppedEvents: this.#droppedCount })
       this.#isFailing = false
       this.#droppedCount = 0
     } catch (err) {
@@ -310,7 +325,8 @@ export class JournalFiles implements JournalStore {
       file.mayBeTorn = false
       file.sizeBytes += sizeBytes
       left -= lines.length
-      // The lines stay in the queue while they are written, for the last words. Some may have been dropped meanwhile.
+      // Lines stay queued during the write, for `flushOnFatalError`. Some may have been dropped
+      // meanwhile.
       const count =
         droppedBefore === this.#droppedCount
           ? lines.length
@@ -327,7 +343,7 @@ export class JournalFiles implements JournalStore {
     Object.assign(file, { number: file.number + 1, sizeBytes: 0, mayBeTorn: false })
   }
 
-  /** Overwrites the file in place, which needs no room on most file systems. */
+  /** Overwrites the file in place, which needs no free space on most file systems. */
   async #writeReserve(content: Buffer, flags: number): Promise<void> {
     const file = await fs.open(join(this.#folder, reserveFileName), flags, 0o640)
     try {
@@ -337,7 +353,7 @@ export class JournalFiles implements JournalStore {
     }
   }
 
-  /** Returns the last lines that wait, the most wanted ones last. */
+  /** Returns the newest queued lines, with the most important ones last. */
   #unwritten(): string[] {
     const order = ['clients', 'metadata', 'node'] as const
     return order.flatMap(stream => this.#files[stream].unwritten.slice(-reservedLinesMax))
@@ -346,7 +362,7 @@ export class JournalFiles implements JournalStore {
   async #volume(): Promise<{ readonly totalBytes: number; readonly usableBytes: number }> {
     if (this.#options.volume !== undefined) return this.#options.volume()
     const size = await fs.statfs(this.#options.dataDirectory).catch(() => null)
-    // Some network and FUSE file systems do not tell their size, or say that they have no bytes at all.
+    // Some network and FUSE file systems report no size, or a size of zero.
     if (size === null || size.blocks === 0) return { totalBytes: Infinity, usableBytes: Infinity }
     return { totalBytes: size.bsize * size.blocks, usableBytes: size.bsize * size.bavail }
   }
@@ -360,7 +376,7 @@ const { O_CREAT, O_RDWR } = fs.constants
 /** No line is shorter than 128 bytes. */
 const reservedLinesMax = reserveBytes / 128
 
-/** Returns the lines that fit, taken from the end of the list, and filled up with spaces. */
+/** Returns the lines that fit, taken from the end of the list and padded with spaces. */
 function reserveOf(lines: readonly string[]): Buffer {
   let text = ''
   let leftBytes = reserveBytes - 1
@@ -381,7 +397,10 @@ const newFile = (): StreamFile => ({
   unwrittenBytes: 0,
 })
 
-/** The data directory itself is never made here: one that has vanished must not come back with a journal in it. */
+/**
+ * The mkdir is not recursive, so that the journal never recreates a data directory that has
+ * vanished.
+ */
 function unlessExists(error: unknown): void {
   if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
 }

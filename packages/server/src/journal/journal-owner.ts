@@ -1,4 +1,7 @@
-/** The file that says whose journal a folder holds, and what the node last started with. */
+/**
+ * The file that records which data directory a journal belongs to, and the node's last startup
+ * settings.
+ */
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseFileName } from '@trimaran/journal/file-format'
@@ -14,8 +17,9 @@ export interface Owner {
 const ownerFileName = 'owner.json'
 
 /**
- * Returns the last start. If the data directory was emptied except for this folder, its events tell of other data or of
- * another cluster, whose offsets would hide the new ones. They go into the folder `former`, in the place of older ones.
+ * Returns the record of the previous start. If the data directory was emptied except for this
+ * folder, its events describe other data or another cluster, and their offsets would hide new
+ * events. They are moved to the subfolder `former`, replacing its content.
  */
 export async function claimFolder(
   folder: string,
@@ -39,7 +43,7 @@ export async function claimFolder(
   return null
 }
 
-/** Returns null for a file that a loss of power has left empty. */
+/** Returns null if the file is missing, or empty after a power loss. */
 async function readOwner(folder: string): Promise<Partial<Owner> | null> {
   try {
     return JSON.parse(

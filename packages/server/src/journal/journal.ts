@@ -15,20 +15,23 @@ import { causeOf } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
 import { eventOf, RecentEvents } from './recent-events.ts'
 
-/** What a start is compared with by the next one. */
+/** The version and settings of a start, which the next start compares with its own. */
 export interface StartRecord {
   readonly version: string
   readonly settings: Readonly<Record<string, string>>
 }
 
-/** Keeps events beyond the process. No method throws, and only `read` waits. */
+/** Persists events across restarts. No method throws, and only `read` is asynchronous. */
 export interface JournalStore {
-  /** Hands out, once, the newest events of earlier processes, and says whether there are older ones. */
+  /**
+   * Returns the newest events of earlier processes, and whether there are older ones. Can be called
+   * once per stream.
+   */
   takePast(stream: Stream): { readonly events: readonly ClusterEvent[]; readonly hasOlder: boolean }
-  /** Keeps this start, and returns the one before. */
+  /** Stores this start and returns the previous one. */
   swapStart(start: StartRecord): StartRecord | null
   append(event: ClusterEvent, line: string): void
-  /** The event has gone on. It is written again, but not at each change. */
+  /** Updates an ongoing event. Rewrites are rate-limited. */
   amend(event: ClusterEvent): void
   /** Reads backwards from the cursor, or from the end if that is null. */
   read(query: EventQuery): Promise<EventPage>
@@ -46,17 +49,24 @@ interface Fold {
   count: number
 }
 
-/** Bytes of lines that each stream keeps in memory: some 1,500 events, or eight times that if there are no files. */
+/**
+ * Bytes of event lines that each stream keeps in memory: about 1,500 events, or eight times as many
+ * without a store.
+ */
 export const recentBytes = 512 * 1024
 const recentBytesWithoutStore = 8 * recentBytes
-/** A page is built in one turn of the event loop, and may share a link with votes. */
+/** A page is built in one event loop iteration, and may share a link with Raft votes. */
 export const pageBytes = 256 * 1024
-/** Keys of folds have some 60 bytes. A client chooses the names in them, so they are counted by their length. */
+/**
+ * Deduplication keys are about 60 bytes. They contain client-chosen names, so the limit is in
+ * bytes.
+ */
 const foldKeyBytesMax = 256 * 1024
 
 /**
- * The journal of one node: gives events their ids and causes, folds repeats, writes the log's lines, and answers
- * readers. Without a store it lives in memory, and may serve one process of a node after the other.
+ * The event journal of one node. It assigns IDs and causes, merges repeated events, writes the log
+ * lines, and serves queries. Without a store it is in-memory, and can be reused across restarts of
+ * an in-process node.
  */
 export class Journal {
   readonly #store: JournalStore | null
@@ -70,7 +80,7 @@ export class Journal {
   #incarnation = 0
   #count = 0
   #hasDied = false
-  /** The furthest offset and the latest time of the replicated events that are known. */
+  /** The highest offset and the latest time among the known replicated events. */
   #replicated = { offset: -1, time: -Infinity }
 
   constructor(store: JournalStore | null = null) {
@@ -81,7 +91,10 @@ export class Journal {
     if (store !== null) for (const stream of streams) this.#recall(stream, store)
   }
 
-  /** A process of the node begins. Its incarnation is the time, because a counter would begin anew on a new disk. */
+  /**
+   * Starts a new incarnation of the node. The incarnation number is a timestamp, because a counter
+   * would restart on a new disk.
+   */
   begin(ports: JournalPorts): void {
     this.#ports = ports
     this.#beganMs = Math.floor(ports.clock.wallMs())
@@ -92,14 +105,14 @@ export class Journal {
     this.#foldKeyBytes = 0
   }
 
-  /** Keeps what the node starts with, and returns what it started with before. */
+  /** Stores this start and returns the previous one. */
   swapStart(start: StartRecord): StartRecord | null {
     const before = this.#store?.swapStart(start) ?? this.#lastStart
     this.#lastStart = start
     return before
   }
 
-  /** Enters an event of this node. This is the port `Tell`. */
+  /** Records a local event. This implements the `EmitEvent` port. */
   readonly tell = (told: NewEvent): EventId => {
     if (this.#ports === null) return ''
     this.#hasDied ||= told.kind === 'node.died'
@@ -116,21 +129,28 @@ export class Journal {
     return id
   }
 
-  /** Enters the end of the process, unless the node has told it. The process writes its own line into the log. */
+  /**
+   * Records a fatal error, unless the node already has. It logs nothing, because the caller logs
+   * the error.
+   */
   tellDeath(death: NewEvent): void {
     if (this.#ports === null || this.#hasDied) return
     this.#ports = { ...this.#ports, logEvent: () => {} }
     this.tell(death)
   }
 
-  /** Enters an event that was derived from the metadata log. A start replays the log, so known ones are passed over. */
+  /**
+   * Records an event derived from the metadata log. Startup replays that log, so known events are
+   * skipped.
+   */
   record(event: ClusterEvent): void {
     if (this.#recent.metadata.get(event.id)?.time === event.time) return
-    // An earlier offset with a later time belongs to a quorum that was recovered from a shorter log.
+    // An earlier offset with a later time belongs to a quorum that was recovered from a shorter
+    // log.
     const { offset, time } = this.#replicated
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#noteReplicated(event)
-    // The log has what this process has decided, and not what it replays or only learns.
+    // Log only what this process decided, not what it replays or replicates.
     if (event.node === this.#ports?.nodeId && event.time >= this.#beganMs) this.#log(event, {})
     this.#append(event)
   }
@@ -140,24 +160,27 @@ export class Journal {
     return this.#replicated.offset
   }
 
-  /** Returns the newest event in memory that fulfils the condition, to be named as a cause. */
+  /** Returns the newest in-memory event that matches, for use as a cause. */
   readonly find = (
     stream: Stream,
     fulfils: (event: ClusterEvent) => boolean,
   ): ClusterEvent | undefined => this.#recent[stream].find(fulfils)
 
-  /** Returns the events that are in memory, by their time. */
+  /** Returns the in-memory events in time order. */
   events(): ClusterEvent[] {
     return streams.flatMap(stream => this.#recent[stream].all()).sort((a, b) => a.time - b.time)
   }
 
-  /** The listener gets each new event, and again whenever it goes on or is repeated. Returns what removes it. */
+  /**
+   * The listener receives each new event, and again whenever it is updated or repeated. Returns a
+   * function that unsubscribes.
+   */
   subscribe(listener: (event: ClusterEvent) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Returns a page of a stream, the newest events first: those in memory, then those of the store. */
+  /** Returns a page of a stream, newest first: in-memory events, then stored ones. */
   async read(query: EventQuery): Promise<EventPage> {
     const { stream, sinceMs, untilMs, cursor } = query
     if (cursor !== null && !cursor.startsWith('r')) {
@@ -213,7 +236,7 @@ export class Journal {
     } as ClusterEvent
   }
 
-  /** Returns the earlier event that takes this one in, if there is one. */
+  /** Returns the earlier event into which this one should be merged, if any. */
   #repeated(event: ClusterEvent, recent: RecentEvents, nowMs: number): ClusterEvent | undefined {
     const { key, apartCount, windowMs } = foldingOf(event)
     const fold = this.#folds.get(key)

@@ -15,9 +15,11 @@ import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { Journal, StartRecord } from './journal.ts'
 
 const lookEveryMs = 1000
-/** A look that comes this much too late shows a process that stood still. Garbage collection takes far less. */
+/** A check that runs this late means that the process was paused. GC pauses are much shorter. */
 const pausedFromMs = 1000
-/** An election takes a few seconds at worst, and a cluster's nodes are not started at the same moment. */
+/**
+ * An election takes a few seconds at worst, and the nodes of a cluster do not all start at once.
+ */
 const leaderlessLooksMax = { running: 2, starting: 10 }
 const errorLengthMax = 1000
 
@@ -29,7 +31,7 @@ interface Absence {
 
 type QuorumState = Pick<RaftStatus, 'leaderId' | 'role' | 'voters' | 'hasHeardLeader'>
 
-/** Tells the life of a node, and what it sees of its peers. */
+/** Emits events about a node's lifecycle and its view of its peers. */
 export class NodeEvents {
   readonly #nodeId: NodeId
   readonly #journal: Journal
@@ -77,7 +79,10 @@ export class NodeEvents {
     this.#tell({ kind, about: { nodes: [this.#nodeId] }, facts: {} })
   }
 
-  /** The events in the node's own snapshot were entered before it was taken, unless the journal is younger. */
+  /**
+   * Reports a gap in the journal. The events covered by the node's own snapshot are already
+   * recorded, unless the journal is newer than the snapshot.
+   */
   snapshotLoaded(loaded: { fromOffset: Offset; toOffset: Offset; isOwn: boolean }): void {
     const { lastOffset } = this.#journal
     const facts = {
@@ -124,7 +129,10 @@ export class NodeEvents {
     })
   }
 
-  /** Without a leader nothing is replicated, so only this says that the quorum was lost, or that this node was cut off. */
+  /**
+   * Nothing is replicated without a leader, so these local events are the only record of quorum
+   * loss or of a network partition.
+   */
   #tellQuorum({ leaderId, role, voters, hasHeardLeader }: QuorumState): void {
     const about = { nodes: [this.#nodeId] }
     if (leaderId !== null && (role === 'leader' || role === 'follower')) {
@@ -158,7 +166,7 @@ export class NodeEvents {
   }
 }
 
-/** How a process has ended, by the last event of its life. */
+/** How the previous process ended, by its last lifecycle event. */
 const endings: Readonly<Record<string, LocalFacts['node.started']['previous']>> = {
   'node.started': 'killed',
   'node.stopped': 'stopped',
@@ -174,7 +182,9 @@ export function deathOf(nodeId: NodeId, err: unknown): NewEvent {
 
 const plainTypes = new Set(['boolean', 'short', 'int', 'long', 'double'])
 
-/** Keeps only known keys whose values are numbers or switches. Any text may hold a secret. */
+/**
+ * Keeps only known keys with numeric or boolean values, because any string may contain a secret.
+ */
 const plainSettings = (properties: ReadonlyMap<string, string>): StartRecord['settings'] =>
   Object.fromEntries(
     [...properties].filter(

@@ -1,4 +1,4 @@
-/** Reads the files of a journal, of a running node or of a dead one. */
+/** Reads the journal files of a running or stopped node. */
 import { open, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ClusterEvent } from '@trimaran/common'
@@ -12,12 +12,12 @@ import {
   streams,
 } from '@trimaran/journal/file-format'
 
-/** The name is not that of a partition or a stray, so every release passes the folder over. */
+/** This is not a valid partition or stray directory name, so every release ignores the folder. */
 export const journalFolderName = 'events'
-/** This file has its room from the start, and takes what cannot be appended any more. */
+/** A preallocated file for events that can no longer be appended, as on a full disk. */
 export const reserveFileName = 'reserve.jsonl'
 
-/** A place between two lines. `end` is Infinity for the end of the file. */
+/** A position between two lines. `end` is Infinity for the end of the file. */
 export interface Place {
   readonly number: number
   readonly end: number
@@ -25,7 +25,7 @@ export interface Place {
 
 /** Parsing this much takes about a millisecond. */
 const blockBytes = 64 * 1024
-/** An event about 100,000 topics with long names is shorter. */
+/** Large enough for an event about 100,000 topics with long names. */
 const lineBytesMax = 32 * 1024 * 1024
 
 export const isMissing = (error: unknown): boolean =>
@@ -51,14 +51,17 @@ export const readReserve = async (folder: string): Promise<ClusterEvent[]> =>
   parseLines(await readFile(join(folder, reserveFileName), 'utf8').catch(orIfMissing('')))
 
 export interface Block {
-  /** In the order of their lines. */
+  /** In file order. */
   readonly events: readonly ClusterEvent[]
   readonly sizeBytes: number
-  /** Where the block begins. */
+  /** Where the block starts. */
   readonly place: Place
 }
 
-/** Yields the blocks of a stream before a place, the newest first. A file that is removed meanwhile is passed over. */
+/**
+ * Yields the blocks of a stream before a position, newest first. Files that are deleted meanwhile
+ * are skipped.
+ */
 export async function* blocksBefore(
   folder: string,
   stream: Stream,
@@ -93,8 +96,8 @@ export async function* blocksBefore(
 }
 
 /**
- * Returns the events in a node's data directory by their time, or none if it has no journal. The node may run or be
- * dead, and nothing is changed. The directory may also be the journal's folder itself.
+ * Returns the events in a node's data directory in time order, or none if it has no journal. It
+ * only reads, so the node may be running. The path may also be the journal folder itself.
  */
 export async function readJournal(
   dataDirectory: string,

@@ -2,22 +2,25 @@ import type { ClusterEvent, EventId } from '@trimaran/common'
 import { lastTimeOf } from '@trimaran/journal/file-format'
 
 interface Entry {
-  /** Counts the entries of this stream. */
+  /** Sequence number within the stream. */
   readonly number: number
   readonly id: EventId
   readonly time: number
   lastTime: number
   line: string
-  /** An event takes three times the room of its line, so it is kept only once a search has come to it. */
+  /**
+   * A parsed event takes three times the memory of its line, so it is cached only once a search has
+   * reached it.
+   */
   parsed: ClusterEvent | null
 }
 
 export const eventOf = ({ parsed, line }: Entry): ClusterEvent =>
   parsed ?? (JSON.parse(line) as ClusterEvent)
 
-/** The newest events of one stream, in memory, up to a number of bytes of their lines. */
+/** The newest events of one stream, kept in memory up to a byte limit. */
 export class RecentEvents {
-  /** Events that went on until this time or an earlier one may be missing here. */
+  /** Events that were last updated at or before this time may have been evicted. */
   forgottenUntilMs = -Infinity
   readonly #bytesMax: number
   readonly #entries: Entry[] = []
@@ -34,7 +37,7 @@ export class RecentEvents {
     return entry && eventOf(entry)
   }
 
-  /** Returns the newest event that fulfils the condition. */
+  /** Returns the newest matching event. */
   find(fulfils: (event: ClusterEvent) => boolean): ClusterEvent | undefined {
     return (
       this.#entries.findLast(entry => fulfils((entry.parsed = eventOf(entry))))?.parsed ?? undefined
@@ -45,14 +48,14 @@ export class RecentEvents {
     return this.#entries.map(eventOf)
   }
 
-  /** Yields the entries below a number, the newest first. */
+  /** Yields the entries below a sequence number, newest first. */
   *below(number: number): Generator<Readonly<Entry>> {
     const first = this.#nextNumber - this.#entries.length
     for (let at = Math.min(number, this.#nextNumber) - first - 1; at >= 0; at--)
       yield this.#entries[at] as Entry
   }
 
-  /** Adds an event, or replaces its earlier form. */
+  /** Adds an event, or replaces its previous version. */
   put(event: ClusterEvent, line: string): void {
     const { id, time } = event
     const lastTime = lastTimeOf(event)

@@ -3,12 +3,12 @@ import type { Controller } from '@trimaran/controller'
 import type { Image } from '@trimaran/metadata'
 import type { RaftDriver } from '@trimaran/raft'
 
-/** This is room for the requests of every broker, a few times over. */
+/** Enough for several requests from every broker. */
 const waitingMax = 10_000
 
 /**
- * The quorum's leader becomes the active controller only when it has applied its own log. Requests that reach it
- * earlier wait here.
+ * The quorum leader becomes the active controller only after it has applied its entire log.
+ * Requests that arrive earlier wait here.
  */
 export class Activation {
   readonly #nodeId: NodeId
@@ -41,7 +41,7 @@ export class Activation {
     for (const { reject } of this.#waiting.splice(0)) reject(error)
   }
 
-  /** A halted node answers nothing, not even with an error. */
+  /** A halted node sends no responses, not even errors. */
   halt(): void {
     this.#waiting.length = 0
   }

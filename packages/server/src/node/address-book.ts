@@ -5,8 +5,9 @@ import type { PeerAddress, PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { NodeConfig } from './node-options.ts'
 
 /**
- * Tells the links where to dial each peer. The configuration wins, because an address in the log may be from before a
- * move. Next comes the peer's registration as a broker, and last what the quorum knows of it.
+ * Decides which address to dial for each peer. The configuration has priority, because an address
+ * in the log may be outdated. Next comes the peer's broker registration, and last the address known
+ * to the quorum.
  */
 export class AddressBook {
   readonly #config: NodeConfig
@@ -43,7 +44,10 @@ export class AddressBook {
     this.#voters = voters
   }
 
-  /** A node that knows only its bootstrap servers, or only former voters, learns from a refusal where the leader is. */
+  /**
+   * A node that knows only bootstrap servers or removed voters gets the leader's address from a
+   * rejected fetch or vote.
+   */
   learnLeader(message: Message): void {
     if (message.kind !== 'fetchResponse' && message.kind !== 'voteResponse') return
     const { leaderId: nodeId, leaderAddress: address } = message
@@ -56,7 +60,10 @@ export class AddressBook {
     return this.#links.addressOf?.(nodeId) ?? null
   }
 
-  /** Returns true for voters and registered brokers. Until the log names voters, the configured ones count. */
+  /**
+   * Returns true for voters and registered brokers. The configured voters apply until the log has a
+   * voter set.
+   */
   isMember(nodeId: NodeId): boolean {
     const voters = this.#voters.length > 0 ? this.#voters : this.#config.voters
     return this.#brokers.has(nodeId) || voters.some(voter => voter.nodeId === nodeId)

@@ -15,12 +15,18 @@ import { DiskEvents } from '../journal/disk-events.ts'
 import type { Ballast } from '@trimaran/storage/ballast'
 
 const mebibyte = 1024 * 1024
-/** Other programs write to the volume too. The node's own writes are counted, and bring the next look forward. */
+/**
+ * Free space is polled because other programs also write to the volume. The node's own writes are
+ * counted, and can trigger an earlier check.
+ */
 const lookEveryMs = 1000
-/** Another program seldom writes this much between two of the rare looks. If one does, writes wait for room. */
+/**
+ * With this much free space, checks are less frequent. If another program fills it between two
+ * checks, writes wait for free space.
+ */
 const ampleBytes = 8 * 1024 * mebibyte
 const rareLookEveryMs = 5000
-/** How often a write that has found no room is tried again. */
+/** Retry interval for a write that failed on a full disk. */
 const retryEveryMs = 250
 /** A volume holds at least this many segments. */
 const segmentsPerVolume = 32
@@ -33,25 +39,28 @@ export interface DiskSpaceOptions {
   readonly metrics: MetricsRegistry
   readonly tell: Tell
   readonly nodeId: number
-  /** `disk.reserve.bytes`; −1 lets it follow from the size of the volume. */
+  /** `disk.reserve.bytes`; −1 derives it from the volume size. */
   readonly reserveBytes: number
   readonly ballast?: Ballast | undefined
 }
 
 /**
- * An eighth of a small volume, 128 MiB from 1 GiB on, and from 25 GiB on half a percent, up to 512 MiB. What the reserve
- * must hold depends on the load and not on the disk, so a large disk that is 99 % full still works.
+ * 1/8 of a volume below 1 GiB, 128 MiB up to 25 GiB, then 0.5% up to a maximum of 512 MiB. The
+ * reserve that is needed depends on the load, not on the disk size, so a large disk still works
+ * when it is 99% full.
  */
 export const defaultReserveBytes = (totalBytes: number): number =>
   Math.max(Math.min(totalBytes / 8, 128 * mebibyte), Math.min(totalBytes / 200, 512 * mebibyte))
 
 /**
- * Knows how much room the volume of the logs has, and decides what may use it (docs/internals/decisions.md, 14). By free bytes:
+ * Tracks the free space of the log volume and decides what may use it (docs/internals/decisions.md,
+ * 14). As free space falls below each threshold:
  *
- *   2 reserves   retention runs all the time, and deleted files go at once
- *   1 reserve    `full`: producers are refused; it ends an eighth higher
- *   1/2          followers stop copying even what their leader waits for
- *   the floor    `exhausted`: commits and markers are refused
+ * - 2 × reserve: retention runs continuously, and deleted files are removed immediately.
+ * - 1 × reserve: state `full`. Produce requests are rejected until free space reaches 9/8 of the
+ *   reserve.
+ * - 1/2 × reserve: followers stop replicating, even records that their leader is waiting for.
+ * - The floor: state `exhausted`. Offset commits and transaction markers are rejected too.
  */
 export class DiskSpace implements DiskRoom {
   state: DiskState = 'hasRoom'
@@ -59,7 +68,7 @@ export class DiskSpace implements DiskRoom {
   readonly #events: DiskEvents
   #size: VolumeSize | null = null
   #reserveBytes = 0
-  /** All bytes that the node has given to its disk, and those of them that the last look is sure to have seen. */
+  /** Total bytes queued for writing, and how many of them the last check is known to include. */
   #queuedBytes = 0
   #seenBytes = 0
   #writtenBytes = 0
@@ -77,19 +86,17 @@ export class DiskSpace implements DiskRoom {
     const gauge = (name: string, help: string, value: () => number): void =>
       options.metrics.gauge(bean('kafka.log', 'LogManager', name, help), value)
     const sizeOf = (key: keyof VolumeSize) => (): number => this.#size?.[key] ?? 0
-    gauge('VolumeTotalBytes', 'Size of the disk that holds the data', sizeOf('totalBytes'))
-    gauge(
-      'VolumeUsableBytes',
-      'Bytes of the data disk that this node can still use',
-      sizeOf('usableBytes'),
-    )
+    gauge('VolumeTotalBytes', 'Size of the data volume', sizeOf('totalBytes'))
+    gauge('VolumeUsableBytes', 'Free bytes on the data volume', sizeOf('usableBytes'))
     gauge(
       'VolumeReserveBytes',
-      'Usable bytes below which producers are refused',
+      'Free bytes below which produce requests are rejected',
       () => this.#reserveBytes,
     )
-    gauge('VolumeFull', '1 if producers are refused, 2 if commits are too', () =>
-      diskStates.indexOf(this.state),
+    gauge(
+      'VolumeFull',
+      '1 if produce requests are rejected, 2 if offset commits are also rejected',
+      () => diskStates.indexOf(this.state),
     )
   }
 
@@ -97,7 +104,7 @@ export class DiskSpace implements DiskRoom {
     return this.state !== 'hasRoom' || this.#usableBytes < 2 * this.#reserveBytes
   }
 
-  /** The sizes are −1 while the volume has not told them. */
+  /** The sizes are −1 until the volume has reported them. */
   get sizes(): VolumeSize & { readonly reserveBytes: number } {
     if (this.#size === null) return { totalBytes: -1, usableBytes: -1, reserveBytes: -1 }
     return {
@@ -115,23 +122,24 @@ export class DiskSpace implements DiskRoom {
     const left =
       this.#size === null
         ? ''
-        : ` (${inMebibytes(this.#usableBytes)} free, of which ${inMebibytes(this.#reserveBytes)} are its reserve)`
+        : ` (${inMebibytes(this.#usableBytes)} free, ${inMebibytes(this.#reserveBytes)} reserved)`
     return `The disk of node ${this.#options.nodeId} is full${left}.`
   }
 
   get warnings(): string[] {
     if (this.state === 'hasRoom') return []
-    const refused = this.state === 'full' ? 'of producers' : 'at all, not even offset commits'
-    return [`${this.refusal} It takes no records ${refused}. To make room, ${diskRemedy}.`]
+    const refused =
+      this.state === 'full' ? 'produce requests' : 'all writes, including offset commits'
+    return [`${this.refusal} It rejects ${refused}. To free space, ${diskRemedy}.`]
   }
 
   /**
-   * Returns what the controller is to hear of the disk, or null if it is well. A report is a write to the metadata log, so a
-   * disk without any room makes none.
+   * Returns the disk report for the controller, or null if the disk is healthy. A report is written
+   * to the metadata log, so an exhausted disk sends none.
    */
   report(slowWaitMs: number | null): DiskReport | null {
     if (this.state === 'exhausted') return null
-    // Elastic file systems claim 8 EiB, which no message can carry.
+    // Elastic file systems report 8 EiB, which is not a safe integer and cannot be encoded.
     const safe = (bytes = Infinity): number | null => (Number.isSafeInteger(bytes) ? bytes : null)
     const totalBytes = safe(this.#size?.totalBytes)
     const usableBytes = safe(Math.max(0, Math.round(this.#usableBytes)))
@@ -153,7 +161,8 @@ export class DiskSpace implements DiskRoom {
 
   #keptBytes(use: RoomUse): number {
     if (use !== 'compaction') return this.#reserveBytes / 2
-    // Compaction must not be what makes a disk full. Once it is full, compaction may be the only way out.
+    // Compaction must not be what fills a disk. Once the disk is full, compaction may be the only
+    // way to free space.
     if (this.state !== 'hasRoom') return (this.#reserveBytes * 3) / 4
     return this.#reserveBytes + Math.max(this.#reserveBytes / 8, compactionMarginMinBytes)
   }
@@ -162,7 +171,9 @@ export class DiskSpace implements DiskRoom {
     return (this.#size?.usableBytes ?? Infinity) - (this.#queuedBytes - this.#seenBytes)
   }
 
-  /** Half a megabyte holds thousands of votes and checkpoints. It is less than what a release of the ballast frees. */
+  /**
+   * 512 KiB holds thousands of votes and checkpoints, and is less than one ballast release frees.
+   */
   get #floorBytes(): number {
     return Math.min(this.#reserveBytes / 32, mebibyte / 2)
   }
@@ -175,42 +186,46 @@ export class DiskSpace implements DiskRoom {
     clock.wakeAt(nextRunMs(clock.monotonicMs(), intervalMs), () => this.start())
   }
 
-  /** No write is tried again: the next process may have the directory by then. */
+  /** Stops all retries, because another process may own the directory by the time they run. */
   halt(): void {
     this.#isHalted = true
     this.stop()
   }
 
-  /** Writes that wait for room get one more attempt, because a node that is to stop cannot wait. */
+  /** Writes that are waiting for free space get one last attempt, because shutdown cannot wait. */
   stop(): void {
     this.#isStopping = true
     for (const wake of this.#stopWaiters) wake()
   }
 
-  /** The node has given these bytes to its disk. They count at once, because a producer is faster than any look. */
+  /** Counts queued bytes immediately, because producers can fill the disk between two checks. */
   queued(sizeBytes: number): void {
     this.#queuedBytes += sizeBytes
     this.#judge()
     if (this.#queuedBytes >= this.#nextLookAtBytes) void this.look()
   }
 
-  /** The kernel has these of the queued bytes, so the next look sees them. */
+  /** These queued bytes have reached the kernel, so the next check includes them. */
   written(sizeBytes: number): void {
     this.#writtenBytes += sizeBytes
   }
 
-  /** Returns true if it has made some room. */
+  /** Returns true if it freed any space. */
   releaseBallast(): boolean {
     return this.#options.ballast?.release() ?? false
   }
 
-  /** Repeats a write that has failed for lack of room until `attempt` returns true. Resolves to false at a stop. */
+  /**
+   * Retries a write that failed on a full disk until `attempt` returns true. Resolves to false on
+   * shutdown.
+   */
   async untilWritten(attempt: () => Promise<boolean>): Promise<boolean> {
     if (this.#isHalted) return false
     this.#waitingCount++
     this.#judge()
     try {
-      // Only one of the writes that fail together gives up ballast. The others may fit into what that has freed.
+      // Of several writes that fail together, only one releases ballast. The others may fit into
+      // the freed space.
       if (this.#waitingCount === 1 && this.releaseBallast() && (await attempt())) return true
       while (!this.#isStopping) {
         await this.#pause()
@@ -230,23 +245,25 @@ export class DiskSpace implements DiskRoom {
   }
 
   async look(): Promise<void> {
-    // Each look at a disk that hangs would block another thread of the pool.
+    // On a hung disk, each concurrent check would block another pool thread.
     if (this.#isLooking) return
     this.#isLooking = true
     const writtenBytes = this.#writtenBytes
     const isFirst = this.#size === null
     const size = await this.#options.volume()
     this.#isLooking = false
-    // Some network and FUSE file systems say that they have no bytes at all.
+    // Some network and FUSE file systems report a size of zero.
     this.#size = size === null || size.totalBytes === 0 ? null : size
     this.#seenBytes = writtenBytes
     const { reserveBytes, ballast } = this.#options
     const totalBytes = this.#size?.totalBytes ?? 0
     this.#reserveBytes = reserveBytes >= 0 ? reserveBytes : defaultReserveBytes(totalBytes)
-    // Files take whole blocks, which the count leaves out. So the node looks more often as the reserve comes near.
+    // The byte count ignores block rounding, so check more often as free space approaches the
+    // reserve.
     const stepBytes = Math.max(this.#usableBytes - this.#reserveBytes, this.#reserveBytes) / 8
     this.#nextLookAtBytes = this.#queuedBytes + stepBytes
-    // Commits stop at the floor, so they never use up the ballast. Only a start lifts the node over it.
+    // Commits are rejected at the floor, so they never consume the ballast. Only the check at
+    // startup releases enough to get back above the floor.
     const isChoked =
       (this.#size?.usableBytes ?? Infinity) < this.#floorBytes * (isFirst ? 2 : 1 / 2)
     if (isChoked || this.#waitingCount > 0) this.releaseBallast()

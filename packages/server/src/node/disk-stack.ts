@@ -24,7 +24,7 @@ interface Ports {
 }
 
 export interface DiskStack {
-  /** The disk that the node's parts use. */
+  /** The disk that the node's components use. */
   readonly guarded: GuardedDisk
   /** The layer that queues changes; null if the given disk needs none. */
   readonly writeBehind: WriteBehindDisk | null
@@ -83,7 +83,12 @@ export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: 
 
 function missingFileReporter({ clock, metrics, nodeId, tell }: Ports & { nodeId: NodeId }) {
   const counter = metrics.counter(
-    bean('trimaran.log', 'Disk', 'MissingFilesPerSec', 'Deletion steps that found no file'),
+    bean(
+      'trimaran.log',
+      'Disk',
+      'MissingFilesPerSec',
+      'File deletions that found the file already missing',
+    ),
   )
   let reportedMs = -Infinity
   return (err: ClusterError): void => {

@@ -8,17 +8,21 @@ type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'> & {
 }
 
 /**
- * Halts a node at its first unexpected error, and lets nothing of it run afterwards. Other replicas can replace a node
- * that is down, but not one that goes on with wrong state (docs/internals/decisions.md, 14).
+ * Halts a node on its first unexpected error and prevents any of its code from running afterwards.
+ * Other replicas can take over from a node that is down, but not from one that continues with
+ * corrupt state (docs/internals/decisions.md, 14).
  */
 export class FailStop {
   readonly #ports: Ports
   readonly #haltParts: () => void
-  /** Functions that cancel the waits under way on the clock. */
+  /** Cancel functions of the pending timers. */
   readonly #wakes = new Set<() => void>()
   #isHalted = false
 
-  /** The waits of this clock end with the node. A timer that outlived it would keep the process alive. */
+  /**
+   * This clock's timers are cancelled when the node halts. Otherwise they would keep the process
+   * alive.
+   */
   readonly clock: Clock = {
     monotonicMs: () => this.#ports.clock.monotonicMs(),
     wallMs: () => this.#ports.clock.wallMs(),
@@ -37,7 +41,7 @@ export class FailStop {
     },
   }
 
-  /** A halted node logs nothing, and tells nothing. */
+  /** A halted node logs nothing and emits no events. */
   readonly logEvent: LogEvent = (level, phrase, fields) => {
     if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields)
   }
@@ -65,7 +69,7 @@ export class FailStop {
     }
   }
 
-  /** Timers, frames of peers and completed quorum writes enter the node through this. */
+  /** The entry point for timers, peer frames and quorum write completions. */
   guard(action: () => void): void {
     if (this.#isHalted) return
     try {

@@ -1,6 +1,6 @@
 /**
- * A program may give a node its own disk in the shape that was released: it may lack some methods, its asynchronous
- * ones may end in `Later`, and it may write behind by itself.
+ * Adapts a user-supplied disk that implements the `Disk` interface of an earlier release. It may
+ * lack some methods, name its asynchronous methods `…Later`, or do its own write-behind.
  */
 import { writeThrough, WriteThroughFile } from '@trimaran/common'
 import type { AsyncDisk, Disk, DiskFile, ServingDisk } from '@trimaran/common'
@@ -18,14 +18,14 @@ type LooseCalls = Omit<Disk, Optional | 'open'> &
 
 type LooseDisk = LooseCalls & { open(...args: Parameters<Disk['open']>): LooseFile }
 
-/** A disk in one of the shapes that were released. */
+/** A disk that implements the interface of an earlier release. */
 export type FormerDisk =
   | LooseDisk
   | (Respelled<LooseCalls> & { open(...args: Parameters<Disk['open']>): Respelled<LooseFile> })
 
 /**
- * Returns the disk that a node serves from. One that can work off the event loop goes to `writeBehind`; any other is
- * called directly.
+ * Returns the disk that a node serves from. A disk with asynchronous methods is wrapped by
+ * `writeBehind`; any other is called directly.
  */
 export function servingDiskOf(
   given: Disk | FormerDisk,
@@ -55,7 +55,7 @@ class FormerFile extends WriteThroughFile {
   }
 }
 
-/** Returns the disk itself, unless it lacks a method. */
+/** Fills in missing methods with defaults. Returns the disk itself if it has all of them. */
 function completed(disk: LooseDisk): Disk {
   const defaults: Pick<Disk, Optional> = {
     readFileAsync: async path => disk.readFile(path),
@@ -65,7 +65,8 @@ function completed(disk: LooseDisk): Disk {
     volume: () => Promise.resolve(null),
   }
   if (Object.keys(defaults).every(key => Reflect.get(disk, key) !== undefined)) return disk as Disk
-  // The target is not the disk, because a proxy may not return a bound method in place of a frozen one.
+  // The target is not the disk, because a proxy may not return a bound method in place of a frozen
+  // one.
   return new Proxy(defaults, {
     has: (_, key) => key in disk || key in defaults,
     get(_, key) {

@@ -11,8 +11,9 @@ interface RunningNode {
 }
 
 /**
- * Offers the users and ACLs of the configuration to the controller. The first controller of a new cluster has recorded
- * its own; this is for a cluster that is older than the keys, and for keys that only some nodes have.
+ * Sends the configured initial users and ACLs to the controller. The first controller of a new
+ * cluster records its own. This covers existing clusters that add the settings later, and settings
+ * that only some nodes have.
  */
 export async function offerInitialSecurity(
   node: RunningNode,
@@ -40,7 +41,8 @@ export async function offerInitialSecurity(
       await node.whenImage(isRecorded)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      // A retriable error has come after the channel's own attempts and its timeout.
+      // The channel has already retried until its timeout. Start over only if the error is
+      // retriable.
       if (!error.retriable || error.code === 'STOPPING') return
     }
   }
@@ -55,8 +57,8 @@ export async function offerInitialSecurity(
 }
 
 /**
- * The lost metadata may have deleted any user of the configuration, so only super users come back.
- * Returns null if that would leave nobody to create users: the operator can still name one then.
+ * The lost metadata may have deleted any configured user, so only super users are recreated.
+ * Returns null if no super user is configured, so that the operator can still add one.
  */
 function offerInLockdown(
   { credentials }: InitialSecurity,
@@ -66,7 +68,7 @@ function offerInLockdown(
   const withAuthorizer = new Map(properties).set('authorizer.class.name', standardAuthorizer)
   const superUsers = authorizerSettingsOf(withAuthorizer)?.superUsers ?? new Set()
   logEvent('warn', 'initial users and ACLs are not applied again after a quorum recovery', {
-    hint: 'only users in super.users are; authenticate as one of them, and create the others',
+    hint: 'only the users in super.users are recreated; authenticate as one of them and create the others',
   })
   if (superUsers.size === 0) return null
   return { credentials: credentials.filter(({ name }) => superUsers.has(`User:${name}`)), acls: [] }

@@ -12,21 +12,27 @@ import {
 import type { RaftDriver, Snapshot } from '@trimaran/raft'
 import type { ReplicatedEvents } from './replicated-events.ts'
 
-/** After this many entries a snapshot is taken even if they are small, so that a start replays no more than this. */
+/**
+ * Take a snapshot after this many entries even if they are small, to bound the replay at startup.
+ */
 const snapshotEntryCount = 50_000
-/** A snapshot waits for a better place during at most this many commits. A fencing of 100,000 partitions has 200. */
+/**
+ * A snapshot is deferred to a change boundary for at most this many commits. Fencing a broker with
+ * 100,000 partitions takes 200.
+ */
 const snapshotDelayMax = 1000
-/** One turn of the event loop encodes this many records of a snapshot, at about 1 µs each. */
+/** Snapshot records encoded per event loop iteration, at about 1 µs each. */
 export const snapshotSliceRecords = 5_000
 /**
- * The pause between two slices. A snapshot ends the log before it, and a node that is still reading there has to load
- * the whole snapshot. So the larger the snapshot, the longer the others get to pass its offset: 2 s for a million records.
+ * The pause between two slices. A snapshot truncates the log before it, which forces a node that is
+ * still fetching there to load the entire snapshot. The larger the snapshot, the more time the
+ * other nodes get to pass its offset: 2 s for a million records.
  */
 const snapshotSlicePauseMs = 10
 
 /**
- * The quorum's log as a log of metadata records. The controller appends to it, committed entries go to the loader, and
- * from time to time a snapshot of the loader's image replaces them.
+ * Adapts the Raft log to a log of metadata records. The controller appends to it, committed entries
+ * go to the loader, and snapshots of the loader's image periodically replace them.
  */
 export class QuorumMetadataLog implements MetadataLog {
   readonly #raft: RaftDriver
@@ -80,7 +86,8 @@ export class QuorumMetadataLog implements MetadataLog {
     since.entries += entries.length
     if (this.#cancelSlice !== null) return
     if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return
-    // A snapshot would hide the first parts of a change, or an election that no stamp has told yet.
+    // A snapshot here would hide the events of a partly applied change, or of an election that no
+    // stamp records yet.
     const isUntold = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
     if (isUntold && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
@@ -88,7 +95,7 @@ export class QuorumMetadataLog implements MetadataLog {
     this.#encodeSlice(encodeSnapshotInSlices(image, snapshotSliceRecords), image.endOffset)
   }
 
-  /** An image never changes, so later entries may be applied between its slices. */
+  /** Images are immutable, so later entries can be applied between slices. */
   #encodeSlice(slices: Iterator<void, Uint8Array>, endOffset: Offset): void {
     this.#cancelSlice = null
     const slice = slices.next()

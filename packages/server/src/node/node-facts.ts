@@ -16,7 +16,10 @@ interface FactSources extends StatusSources {
   readonly consolePort: number
 }
 
-/** Returns what DescribeNode tells of the node itself. Unlike `nodeStatus`, it walks through no partitions. */
+/**
+ * Returns the node-level part of a DescribeNode response. Unlike `nodeStatus`, it does not iterate
+ * over partitions.
+ */
 export function nodeFacts(sources: FactSources): NodeFacts {
   const { config, broker, space } = sources
   const nowMs = sources.clock.monotonicMs()

@@ -7,22 +7,22 @@ const controllerGauges = [
   ['ActiveControllerCount', 'activeControllerCount', '1 on the active controller'],
   ['ActiveBrokerCount', 'activeBrokerCount', 'Brokers that are not fenced'],
   ['FencedBrokerCount', 'fencedBrokerCount', 'Brokers that are fenced'],
-  ['GlobalTopicCount', 'globalTopicCount', 'Topics of the cluster'],
-  ['GlobalPartitionCount', 'globalPartitionCount', 'Partitions of the cluster'],
+  ['GlobalTopicCount', 'globalTopicCount', 'Topics in the cluster'],
+  ['GlobalPartitionCount', 'globalPartitionCount', 'Partitions in the cluster'],
   ['OfflinePartitionsCount', 'offlinePartitionsCount', 'Partitions without a leader'],
   [
     'PreferredReplicaImbalanceCount',
     'preferredReplicaImbalanceCount',
-    'Partitions that their first replica does not lead',
+    'Partitions not led by their preferred leader',
   ],
   ['TopicsToDeleteCount', 'topicsToDeleteCount', 'Topics being deleted'],
   ['ReplicasToDeleteCount', 'replicasToDeleteCount', 'Replicas being deleted'],
   [
     'ReplicasIneligibleToDeleteCount',
     'replicasIneligibleToDeleteCount',
-    'Replicas being deleted on brokers that cannot be reached',
+    'Replicas pending deletion on unreachable brokers',
   ],
-  ['PendingAnswerCount', 'pendingResponseCount', 'Answers that wait for the quorum'],
+  ['PendingAnswerCount', 'pendingResponseCount', 'Responses waiting for a quorum commit'],
 ] as const
 
 const quorumRoles = [
@@ -43,21 +43,25 @@ export function registerNodeGauges(
   const quorum = (name: string, help: string) => bean('kafka.server', 'raft-metrics', name, help)
   const gauge = (name: string, help: string, read: (status: RaftStatus) => number): void =>
     registry.gauge(quorum(name, help), () => read(raft.status))
-  gauge('current-leader', 'Node that leads the quorum; -1: none known', now => now.leaderId ?? -1)
-  gauge('current-epoch', 'Epoch of the quorum', now => now.epoch)
-  gauge('high-watermark', 'End of what the quorum has committed', now => now.highWatermark)
-  gauge('log-end-offset', 'End of the quorum log here', now => now.logEndOffset)
-  gauge('number-of-voters', 'Voters of the quorum', now => now.voters.length)
+  gauge('current-leader', 'ID of the quorum leader, or -1 if unknown', now => now.leaderId ?? -1)
+  gauge('current-epoch', 'Current quorum epoch', now => now.epoch)
+  gauge('high-watermark', 'High watermark of the metadata log', now => now.highWatermark)
+  gauge('log-end-offset', 'End offset of the local metadata log', now => now.logEndOffset)
+  gauge('number-of-voters', 'Voters in the quorum', now => now.voters.length)
   gauge(
     'nodes-of-other-histories',
-    'Peers whose quorum was founded apart',
+    'Peers whose quorum was bootstrapped separately',
     now => now.strangers.size,
   )
-  gauge('stands-aside', '1 while the node takes no part in any quorum', now =>
+  gauge('stands-aside', '1 while the node has withdrawn from the quorum', now =>
     now.asideBecause === null ? 0 : 1,
   )
-  gauge('format-version', 'Format of the metadata that all nodes read', () => image().formatVersion)
-  // Strimzi's dashboard expects the state as a label, and a series only for the present state.
+  gauge(
+    'format-version',
+    'Metadata format version that all nodes support',
+    () => image().formatVersion,
+  )
+  // Strimzi's dashboard expects the state as a label, with a series only for the current state.
   for (const role of quorumRoles) {
     registry.gauge(
       quorum('current-state', 'Role of this node in the quorum'),

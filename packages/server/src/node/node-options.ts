@@ -20,24 +20,33 @@ import type { ClientRequest, ClientResponse } from '@trimaran/transport/rpc/clie
 import type { Ballast } from '@trimaran/storage/ballast'
 import type { FormerDisk } from './former-disk.ts'
 
-/** The identity and the addresses of a node. They are settled before the node runs, with the ports that were bound. */
+/**
+ * A node's identity and addresses. They are fixed before the node starts, and contain the ports
+ * that were actually bound.
+ */
 export interface NodeConfig {
   readonly nodeId: NodeId
   readonly clusterId: string
   readonly directoryId: Uuid
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
-  /** The voters that the quorum begins with, the same on every voter. A node with a log takes the voters from there. */
+  /**
+   * The initial voters, identical on every voter. A node that has a metadata log takes the voters
+   * from the log.
+   */
   readonly voters: readonly PeerAddress[]
   readonly bootstrapServers?: readonly HostPort[]
-  /** A new node that is the only voter waits this long before it founds a quorum: it may have been in one that has grown. */
+  /**
+   * How long a new sole voter waits before bootstrapping a quorum, in case it belonged to one that
+   * has since grown.
+   */
   readonly foundingDelayMs?: number
   readonly endpoints: readonly Endpoint[]
-  /** Clients on the listener of this name are answered by the controller's endpoint instead of the broker. */
+  /** Requests on this listener are handled by the controller endpoint instead of the broker. */
   readonly controllerListenerName?: string
   readonly nodeHost: string
   readonly nodePort: number
   readonly logDirectory: string
-  /** The settings as given. A key that is missing here has its default. */
+  /** The explicitly configured settings. Missing keys have their defaults. */
   readonly properties: ReadonlyMap<string, string>
   /** The users and ACLs that this node records if it is the first controller of its cluster. */
   readonly initialSecurity?: InitialSecurity
@@ -48,43 +57,49 @@ export interface ClusterNodeOptions {
   readonly config: NodeConfig
   readonly clock: Clock
   readonly random: Random
-  /** Without them every job runs on the event loop. */
+  /** If absent, every job runs on the event loop. */
   readonly threads?: Threads | undefined
-  /** The disk of the partition logs, and of one small file that every node keeps beside them. */
+  /** Stores the partition logs, and the quorum checkpoint that every node keeps. */
   readonly disk: Disk | FormerDisk
-  /** Room on the volume of `disk` that the node gives up when nothing else is left. */
+  /** Reserved space on the volume of `disk`, which the node releases when the volume is full. */
   readonly ballast?: Ballast
   /** What the quorum store held when it was opened. */
   readonly durable: DurableState
   readonly store: QuorumStore
   readonly links: PeerLinks
   readonly logEvent: LogEvent
-  /** Without one the node keeps its events in memory. */
+  /** If absent, the node keeps its events in memory. */
   readonly journal?: Journal | undefined
-  /** A node has this if one of its listeners has TLS. */
+  /** Present if one of the node's listeners uses TLS. */
   readonly checkStores?: CheckStores | undefined
-  /** The port of the node's console, so that the page of another node can lead here. */
+  /** The port of the node's console, so that other nodes' consoles can link to it. */
   readonly consolePort?: () => number | null
   readonly waits?: () => readonly Wait[]
   /** Health warnings about expired certificates and unusable SASL mechanisms. */
   readonly listenerWarnings?: () => readonly string[]
-  /** The connections of clients, if the node has sockets. */
+  /** The client connections, if the node has sockets. */
   readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
-  /** Answers a request that another node's console has relayed. Without it such requests are refused. */
+  /** Handles a request relayed by another node's console. If absent, such requests are rejected. */
   readonly answerClient?: (request: ClientRequest) => Promise<ClientResponse>
-  /** Reports that the node has halted for a broken invariant or a refused membership. The process should end. */
+  /**
+   * Called when the node halts because an invariant was violated or the cluster rejected it. The
+   * process should exit.
+   */
   readonly onFatal?: (error: unknown) => void
-  /** Receives the node's metrics, beside those of its host. */
+  /** The registry for the node's metrics, shared with its host. */
   readonly metrics?: MetricsRegistry
-  /** Replicas that new metadata may change in one turn of the event loop. Simulations set less, as they have few. */
+  /**
+   * Replicas updated per event loop iteration when metadata changes. Simulations have few replicas
+   * and use a lower value.
+   */
   readonly replicasPerTurn?: number
-  /** This is passed to the log directory as `warmBytes` of LogDirectoryOptions. */
+  /** Passed on as `LogDirectoryOptions.warmBytes`. */
   readonly warmLogBytes?: number
-  /** This is passed to the log directory too. */
+  /** Passed on as `LogDirectoryOptions.indexBytesMax`. */
   readonly indexBytesMax?: number
-  /** These replace the budgets that follow from the properties. Simulations set them low. */
+  /** Overrides the budgets derived from the properties. Simulations set them low. */
   readonly budgets?: Partial<MemoryBudgets> | undefined
   readonly birthsPerTurn?: number
-  /** Segment files that may be open at a time. */
+  /** The maximum number of open segment files. */
   readonly openFileCountMax?: number
 }

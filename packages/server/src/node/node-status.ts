@@ -26,31 +26,34 @@ import { type Wait, waitText } from '../readiness/waits.ts'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import type { NodeConfig } from './node-options.ts'
 
-/** What a node reports on /status, for the CLI and for tests. Ids are −1 where there is none. */
+/** What a node reports on /status, for the CLI and for tests. An absent ID is −1. */
 export interface NodeStatus {
   readonly nodeId: NodeId
   readonly clusterId: string
   readonly roles: readonly ('broker' | 'controller')[]
   /** The active controller, as far as this node knows. */
   readonly controllerId: NodeId
-  /** End of the metadata applied here. */
+  /** End offset of the metadata that this node has applied. */
   readonly metadataOffset: Offset
-  /** Age of the oldest change that the disk has not finished; 0 if there is none. */
+  /** Age of the oldest pending disk operation; 0 if there is none. */
   readonly diskWaitMs: number
   /** Older nodes do not report it. */
   readonly diskState?: DiskState
   /** The recent events that the health rules need. Only `/status?events` has them. */
   readonly events?: readonly ClusterEvent[]
-  /** All nodes have said that they read metadata of this format. */
+  /** The metadata format version that all nodes support. */
   readonly formatVersion: number
-  /** What needs an operator, and what to do about it. */
+  /** Problems that need an operator, with suggested fixes. */
   readonly warnings: readonly string[]
-  /** The nodes that this one has not reached for some seconds, and why. */
+  /** The peers that have been unreachable for several seconds, and why. */
   readonly unreachable: readonly UnreachablePeer[]
-  /** What `/readyz` says. Nodes of 0.1.0 do not report it. */
+  /** The result of `/readyz`. Nodes of release 0.1.0 do not report it. */
   readonly readiness?: { readonly isReady: boolean; readonly waitsFor: readonly string[] }
   readonly quorum: {
-    /** Names the founding that this quorum comes from; null until the node has joined one. */
+    /**
+     * Identifies the bootstrap or recovery that this quorum descends from; null until the node has
+     * joined one.
+     */
     readonly history: string | null
     readonly epoch: number
     readonly leaderId: NodeId
@@ -75,7 +78,7 @@ export interface NodeStatus {
     readonly endpoints: readonly string[]
   }[]
   readonly partitions: readonly PartitionStatus[]
-  /** The folders `…-stray` of this node's data directory. */
+  /** The `…-stray` folders in this node's data directory. */
   readonly strays: readonly StrayStatus[]
 }
 
@@ -93,29 +96,32 @@ export interface PartitionStatus {
   readonly isr: readonly BrokerId[]
   /** Eligible leader replicas: they are not in sync, but have every committed record (KIP-966). */
   readonly elr: readonly BrokerId[]
-  /** Replicas that had every committed record, and may have lost what they wrote last. */
+  /** Replicas that had every committed record, but may have lost their last writes. */
   readonly lastKnownElr: readonly BrokerId[]
-  /** The leader may lack records. If there is no leader, the last complete replica came back with an empty disk. */
+  /**
+   * The leader may be missing records. If there is no leader, the last complete replica came back
+   * with an empty disk.
+   */
   readonly recovering: boolean
   /** The replica on this node; null where there is none. */
   readonly local: {
     readonly role: HostedPartition['role']
     readonly isrState: HostedPartition['isrState']
-    /** With fewer replicas in sync, the leader refuses records with `acks=all`. */
+    /** With fewer in-sync replicas, the leader rejects `acks=all` writes. */
     readonly minInSyncReplicas: number
     readonly highWatermark: Offset
     readonly lastStableOffset: Offset
     readonly logStartOffset: Offset
     readonly logEndOffset: Offset
     readonly sizeBytes: number
-    /** The log is damaged or shorter than it was, and lacks at least so many offsets. Absent otherwise. */
+    /** Set if the log is corrupt or truncated: the minimum number of missing offsets. */
     readonly missingCount?: number
     /** Why the controller elects no leader. Absent if there is a leader or no response yet. */
     readonly electionBlocker?: ElectionBlocker
   } | null
 }
 
-/** Kafka's names of a broker's states. */
+/** Kafka's broker state names. */
 export type BrokerStateName =
   | 'NOT_RUNNING'
   | 'STARTING'
@@ -190,7 +196,9 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   }
 }
 
-/** A partition with a leader looks healthy, although its consumers stop at the damage. */
+/**
+ * A partition with a leader looks healthy even though its consumers stop at the corrupt records.
+ */
 function damageWarnings(
   { config: { nodeId }, broker }: StatusSources,
   partitions: readonly PartitionStatus[],
@@ -286,7 +294,7 @@ function localPart(hosted: HostedPartition | undefined): PartitionStatus['local'
   }
 }
 
-/** Builds the response of the quorum's leader to DescribeQuorum, with times of the wall clock. */
+/** Builds the quorum leader's DescribeQuorum response, with wall-clock times. */
 export function describeQuorum(
   status: RaftStatus,
   clock: Clock,
@@ -315,7 +323,7 @@ export function describeQuorum(
     }
   })
   const voters = replicas.filter(({ isVoter }) => isVoter)
-  // A voter whose disk is lost stays a voter until it is removed. The node that has come in its place is an observer.
+  // A voter that lost its disk remains a voter until it is removed. Its replacement is an observer.
   const unheard = status.voters.filter(({ nodeId }) => !voters.some(each => each.nodeId === nodeId))
   return {
     errorCode: errorCodes.NONE,

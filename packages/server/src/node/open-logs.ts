@@ -24,7 +24,7 @@ export function openLogs(
 ): LogDirectory {
   const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
   const { nodeId, properties } = config
-  // The configurations of topics come with the metadata. Until then every log has the broker's own values.
+  // Topic configs arrive with the metadata. Until then, every log uses the broker defaults.
   const { log } = topicReplicaConfig(emptyImage, own, nodeId, '')
   return LogDirectory.open({
     disk,

@@ -8,10 +8,12 @@ const isDiskFull = (error: unknown): boolean =>
   error instanceof ClusterError && error.code === 'DISK_FULL'
 
 /**
- * A disk whose changes wait for room instead of failing. To the layers above it is only slow, so nothing is claimed
- * that is not written. A change on the event loop cannot wait; it is repeated while there is ballast to give up.
+ * A disk whose writes wait for free space instead of failing. To the layers above, it only appears
+ * slow, so nothing unwritten is acknowledged. A synchronous write cannot wait, and is retried only
+ * while there is ballast to release.
  *
- * A failed fsync is never repeated, because the second one may report success for pages that the first one lost.
+ * A failed fsync is never retried, because the retry may report success for pages that the first
+ * one lost.
  */
 export class PatientDisk implements AsyncDisk {
   readonly #disk: AsyncDisk
@@ -60,7 +62,7 @@ export class PatientDisk implements AsyncDisk {
     now(this.#space, () => this.#disk.writeFileAtomic(path, content))
   }
 
-  /** Each attempt writes and syncs the whole file anew. */
+  /** Each attempt rewrites and syncs the entire file. */
   writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
     return later(this.#space, () => this.#disk.writeFileAtomicAsync(path, content))
   }
@@ -110,7 +112,10 @@ export class PatientDisk implements AsyncDisk {
   }
 }
 
-/** An append that did not fit is cut off before it is repeated. That also leaves its room to smaller writes. */
+/**
+ * A partial append is truncated before it is retried, which also frees its space for smaller
+ * writes.
+ */
 class PatientFile implements AsyncFile {
   readonly #file: AsyncFile
   readonly #space: Space

@@ -8,14 +8,17 @@ const writeIntervalMinMs = 1_000
 
 export interface CheckpointPlace {
   readonly logDirectory: string
-  /** `rm -r DIRECTORY/*` leaves the file behind. It does not count for the directory that is made there next. */
+  /**
+   * `rm -r DIRECTORY/*` leaves this dotfile behind. The ID keeps it from applying to the next data
+   * directory at that path.
+   */
   readonly directoryId: Uuid
 }
 
 const pathOf = ({ logDirectory }: CheckpointPlace): string =>
   `${logDirectory}/${quorumCheckpointFileName}`
 
-/** Returns null if there is none, or none that can be read. */
+/** Returns null if the checkpoint is missing or invalid. */
 export function readQuorumCheckpoint(
   disk: DiskCalls,
   place: CheckpointPlace,
@@ -36,8 +39,9 @@ export function readQuorumCheckpoint(
 }
 
 /**
- * Returns what the data directory knows of the store that a node starts with.
- * @throws ClusterError WRONG_DIRECTORY if the two are of different histories
+ * Returns the data directory's checkpoint, after checking it against the metadata log that the node
+ * starts with.
+ * @throws ClusterError WRONG_DIRECTORY if the two belong to different quorum histories
  */
 export function recordedBeside(
   { vote, entries, snapshot }: DurableState,
@@ -46,7 +50,8 @@ export function recordedBeside(
 ): QuorumCheckpoint | null {
   const recorded = readQuorumCheckpoint(disk, place)
   if (recorded === null) {
-    // A directory of format 1 has no such file. Its partitions still show that the node has been in a quorum.
+    // A format 1 directory has no checkpoint. Its partitions still show that the node has been in a
+    // quorum.
     const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, place)
     return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
   }
@@ -55,8 +60,8 @@ export function recordedBeside(
   if (continues(stored, beside) || continues(beside, stored)) return recorded
   throw new ClusterError(
     'WRONG_DIRECTORY',
-    `the partitions in ${place.logDirectory} belong to the quorum with the history ${beside}, and this node's metadata log to ${stored}; ` +
-      'give the node the metadata.log.dir that belongs to them, or an empty one',
+    `the partitions in ${place.logDirectory} belong to quorum history ${beside}, but this node's metadata log belongs to ${stored}; ` +
+      'set metadata.log.dir to the matching metadata directory, or to an empty one',
   )
 }
 
@@ -65,7 +70,10 @@ const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointPlace): bool
     .list(logDirectory)
     .some(name => /-\d+$/.test(name) && disk.list(`${logDirectory}/${name}`).length > 0)
 
-/** Keeps the file close behind the store: a new history is written at once, progress once a second. */
+/**
+ * Keeps the checkpoint file current: a new history is written immediately, other progress once a
+ * second.
+ */
 export class QuorumCheckpointWriter {
   readonly #disk: ServingDisk
   readonly #place: CheckpointPlace

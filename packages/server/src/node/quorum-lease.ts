@@ -104,7 +104,7 @@ export class QuorumLease implements LeaderLease {
     this.#stopped.delete(nodeId)
   }
 
-  /** This node's response in a round. A voter that has lost its leader names none. */
+  /** This node's response in a round. A voter that has lost its leader reports none. */
   localView(): QuorumView {
     const { node, nodeId, clock } = this.#options
     const { status } = node.raft
@@ -168,7 +168,7 @@ export class QuorumLease implements LeaderLease {
       if (view.leaderId >= 0) this.#retriesWithoutController = 0
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      // After any other error, the next round asks again.
+      // After any other error, the next round retries.
       if (error.code === 'NOT_CONTROLLER') round.views.set(voter, 'notController')
     }
     this.#pendingByVoter.set(voter, (this.#pendingByVoter.get(voter) ?? 1) - 1)

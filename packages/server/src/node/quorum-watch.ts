@@ -2,20 +2,20 @@ import type { Clock, LogEvent, NodeId } from '@trimaran/common'
 import type { RaftStatus, StandingAside } from '@trimaran/raft'
 import type { NodeConfig } from './node-options.ts'
 
-/** States that every start passes through are worth a warning only if they last this long. */
+/** States that every startup passes through cause a warning only if they last this long. */
 const patienceMs = 6_000
 
-/** Something about the quorum that needs an operator. */
+/** A quorum problem that needs an operator. */
 interface Trouble {
   readonly level: 'warn' | 'error'
   readonly phrase: string
-  /** Says what is wrong and what to do. */
+  /** The problem and how to fix it. */
   readonly text: string
 }
 
-const recoverText = 'If a majority of the voters is gone for good, run: trimaran quorum recover'
+const recoverText = 'If a majority of the voters is permanently lost, run: trimaran quorum recover'
 
-/** Tells operators, in the log and in the node's status, what the quorum cannot put right by itself. */
+/** Reports quorum problems that need an operator, in the log and in the node's status. */
 export class QuorumWatch {
   readonly #config: NodeConfig
   readonly #clock: Clock
@@ -52,7 +52,7 @@ export class QuorumWatch {
     this.#otherCluster = nodeId
   }
 
-  /** Logs each trouble once, and again if it has been over in between. */
+  /** Logs each problem once, and again if it recurs. */
   log(): void {
     const troubles = this.#troubles(this.#status())
     for (const { level, phrase, text } of troubles) {
@@ -65,22 +65,25 @@ export class QuorumWatch {
     const { nodeId } = this.#config
     const { asideBecause, history, strangers } = status
     if (asideBecause !== null) {
-      const text = `Node ${nodeId} stands aside and keeps its data. ${asideText(asideBecause, history)}`
-      return [{ level: 'error', phrase: 'node stands aside', text }]
+      const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${asideText(asideBecause, history)}`
+      return [{ level: 'error', phrase: 'node withdrew from the quorum', text }]
     }
     const met = [...strangers].map(([peer, theirs]): Trouble => ({
       level: 'error',
-      phrase: 'another quorum met',
+      phrase: 'conflicting quorum detected',
       text:
-        `Node ${peer} is in a quorum that was founded apart from node ${nodeId}'s (history ${theirs}, not ${history}). ` +
-        'The two exchange nothing. Choose the one to keep, and start the nodes of the other with empty data directories.',
+        `Node ${peer} is in a quorum that was bootstrapped separately from node ${nodeId}'s (history ${theirs}, not ${history}). ` +
+        "The two quorums do not communicate. Choose the one to keep, and restart the other's nodes with empty data directories.",
     }))
     const waiting = this.#isPatient ? null : this.#waitingText(status)
     if (waiting === null) return met
     return [...met, { level: 'warn', phrase: 'no quorum', text: waiting }]
   }
 
-  /** Only a node that has not followed a leader since its start is asked: an election is no trouble. */
+  /**
+   * Applies only to a node that has not seen a leader since startup, because an ordinary election
+   * is not a problem.
+   */
   #waitingText({
     history,
     isFounding,
@@ -93,21 +96,21 @@ export class QuorumWatch {
     const ids = voters.map(voter => voter.nodeId).join(', ')
     if (isFounding) {
       return this.#otherCluster === null
-        ? `Node ${nodeId} is new, and waits for a majority of the voters ${ids}.`
-        : `Node ${nodeId} is new, and founds no quorum while voter ${this.#otherCluster} has another cluster id. ` +
-            'To join that cluster, give this node its id as cluster.id or CLUSTER_ID, and an empty data directory.'
+        ? `Node ${nodeId} is new and is waiting for a majority of the voters ${ids}.`
+        : `Node ${nodeId} is new and will not bootstrap a quorum while voter ${this.#otherCluster} has a different cluster ID. ` +
+            "To join that cluster, set cluster.id or CLUSTER_ID to its ID and empty this node's data directory."
     }
-    if (isVoter) return `Node ${nodeId} has found no majority of the voters ${ids}. ${recoverText}`
+    if (isVoter)
+      return `Node ${nodeId} cannot reach a majority of the voters ${ids}. ${recoverText}`
     const wasVoter = roles.controller && this.#config.voters.some(each => each.nodeId === nodeId)
-    if (!wasVoter)
-      return history === null ? null : `Node ${nodeId} has found no leader of its quorum.`
+    if (!wasVoter) return history === null ? null : `Node ${nodeId} cannot find the quorum leader.`
     return (
-      `Node ${nodeId} does not have the metadata log that its quorum has counted on, so it neither votes nor founds another. ` +
-      `It waits for a leader. ${recoverText}`
+      `Node ${nodeId} has lost metadata that it had acknowledged, so it will not vote or bootstrap a new quorum. ` +
+      `It is waiting for a leader. ${recoverText}`
     )
   }
 
-  /** The settings name only the voters that a quorum begins with. A longer list later changes nothing. */
+  /** The configuration lists only the initial voters. Adding to the list later has no effect. */
   #logMissingVoters(): void {
     const { voters, lostVoters, leaderId } = this.#status()
     const known = [...voters, ...lostVoters].map(({ nodeId }) => nodeId)
@@ -118,24 +121,24 @@ export class QuorumWatch {
     this.#logEvent('warn', 'configured voters are not in the quorum', {
       missing,
       voters: voters.map(({ nodeId }) => nodeId),
-      reason: `controller.quorum.voters counts only when a quorum is founded. To make node ${missing[0]} a voter, run: trimaran quorum add --id ${missing[0]}`,
+      reason: `controller.quorum.voters applies only when a quorum is bootstrapped. To make node ${missing[0]} a voter, run: trimaran quorum add --id ${missing[0]}`,
     })
   }
 }
 
 function asideText({ cause, peer, history }: StandingAside, own: string | null): string {
   const choice =
-    'To go on with what this node has, stop it and run trimaran quorum recover on it. ' +
-    'To give that up, stop it, move its metadata directory away and start it again.'
+    "To keep this node's metadata, stop it and run trimaran quorum recover on it. " +
+    'To discard that metadata, stop the node, move its metadata directory away and restart it.'
   switch (cause) {
     case 'otherHistory':
       return (
-        `Its quorum (history ${own}) was founded apart from that of node ${peer} (history ${history}), which goes on. ` +
-        `To join that one, stop all nodes of this quorum, move their data directories away, and start them with controller.quorum.bootstrap.servers.`
+        `Its quorum (history ${own}) was bootstrapped separately from that of node ${peer} (history ${history}), which keeps serving. ` +
+        `To join that quorum, stop all nodes of this one, move their data directories away, and start them with controller.quorum.bootstrap.servers.`
       )
     case 'aheadOfRecovery':
       return `Node ${peer} is in a quorum that was recovered from a node with less metadata than this one has. ${choice}`
     case 'committedEntriesLost':
-      return `Node ${peer} leads the quorum without metadata that were committed, as after voters were restored from backups. ${choice}`
+      return `Node ${peer} leads the quorum but is missing committed metadata, which can happen after voters are restored from backups. ${choice}`
   }
 }

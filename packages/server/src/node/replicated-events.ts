@@ -2,7 +2,10 @@ import type { ClusterEvent, LogEvent, Offset } from '@trimaran/common'
 import { EventDeriver } from '@trimaran/journal/derive'
 import type { EntryObserver, Image, MetadataRecord } from '@trimaran/metadata'
 
-/** Derives the events of committed entries. An error in that costs the events of one change, and never the node. */
+/**
+ * Derives journal events from committed entries. An error here loses the events of one change, but
+ * never halts the node.
+ */
 export class ReplicatedEvents implements EntryObserver {
   readonly #deriver: EventDeriver
   readonly #logEvent: LogEvent
@@ -38,6 +41,6 @@ export class ReplicatedEvents implements EntryObserver {
 
   #failed(err: unknown): void {
     this.reset()
-    this.#logEvent('error', 'events of a metadata entry are left out', { err })
+    this.#logEvent('error', 'cannot derive events from a metadata entry', { err })
   }
 }

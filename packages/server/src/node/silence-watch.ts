@@ -8,7 +8,10 @@ import type { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 import type { ClusterNodeOptions } from './node-options.ts'
 import { QuorumLease } from './quorum-lease.ts'
 
-/** This is longer than a silent link lasts, so that no answer counts as unexpected. */
+/**
+ * Longer than an unresponsive link stays open, so that no response arrives after its request has
+ * timed out.
+ */
 const probeTimeoutMs = 30_000
 
 const replaces = (timeoutKey: string, settings: Settings): boolean =>
@@ -30,8 +33,9 @@ interface Ports {
 }
 
 /**
- * Drives the detector of silent peers. The quorum's leader watches the voters and the brokers, and every other node
- * watches the leader. The quorum and the controller hear of a suspicion unless the settings name their time-out.
+ * Drives the failure detector. The quorum leader monitors the voters and brokers, and every other
+ * node monitors the leader. Suspected peers are reported to Raft and to the controller, unless
+ * their respective timeouts are configured explicitly.
  */
 export class SilenceWatch {
   readonly lease: QuorumLease
@@ -57,7 +61,7 @@ export class SilenceWatch {
       ...ports,
       nodeId: options.config.nodeId,
       node,
-      // The controller's settings decide, and the next controller may be configured like this node.
+      // The controller's settings apply, and the next controller may be configured like this node.
       isFastFencingEnabled: () => this.#fences || node.broker?.controllerFencesFast === true,
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
@@ -88,19 +92,22 @@ export class SilenceWatch {
     for (const nodeId of probe) this.#probe(nodeId)
     for (const nodeId of suspected) {
       const patienceMs = detector.suspects.get(nodeId)?.patienceMs
-      logEvent('info', 'peer is silent', { peer: nodeId, patienceMs })
+      logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs })
       if (this.#deposes) this.#node.raft.peerSilent(nodeId)
     }
     if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#tellController()
   }
 
-  /** Returns null during an election. The watch goes on then, so that its winner knows who is silent. */
+  /**
+   * Returns null during an election. Monitoring continues then, so that the winner knows which
+   * peers are unresponsive.
+   */
   #expectedPeers(): ReadonlySet<NodeId> | null {
     const { role, leaderId, voters } = this.#node.raft.status
     if (role === 'follower' && leaderId !== null) return new Set([leaderId])
     if (role !== 'leader') return null
     const peers = new Set(voters.map(({ nodeId }) => nodeId))
-    // A broker stays when it is fenced, so that what its link has shown is not forgotten.
+    // A fenced broker stays monitored, so that the detector keeps the history of its link.
     for (const { id, fenced } of this.#node.image.brokers.values())
       if (!fenced || this.#watched.has(id)) peers.add(id)
     peers.delete(this.#options.config.nodeId)
@@ -116,7 +123,10 @@ export class SilenceWatch {
     })
   }
 
-  /** Every release answers this call, and a refusal is as good as an answer. */
+  /**
+   * Every release responds to this request, and an error response also shows that the peer is
+   * alive.
+   */
   #probe(nodeId: NodeId): void {
     this.#rpc
       .request(nodeId, 'describeQuorum', { isLocal: false }, probeTimeoutMs)

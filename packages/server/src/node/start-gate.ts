@@ -1,12 +1,16 @@
 import { CloseConnection } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 
-/** A broker usually serves within this time of its start. If it does not, a client should try another one. */
+/**
+ * A broker usually starts serving within this time. If it does not, the client should try another
+ * broker.
+ */
 const holdMaxMs = 2_000
 
 /**
- * Holds the requests of clients until the broker knows the metadata of today. Before that it would deny topics that
- * exist, and clients give up their records for that. The listener bounds the requests that are under way.
+ * Holds client requests until the broker has current metadata. Before that, it would report
+ * existing topics as unknown, and clients would drop their records. The listener bounds the number
+ * of requests in flight.
  */
 export class StartGate {
   readonly #clock: Clock
@@ -21,7 +25,7 @@ export class StartGate {
     return this.#isOpen
   }
 
-  /** Calls `handle` when the gate opens, in the order of the calls. Rejects with CloseConnection if that takes long. */
+  /** Calls `handle` when the gate opens, in call order. Rejects with CloseConnection on timeout. */
   hold<T>(handle: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
@@ -35,7 +39,7 @@ export class StartGate {
         },
         refuse: () => {
           end()
-          reject(new CloseConnection('the broker does not know the metadata yet'))
+          reject(new CloseConnection('the broker has not loaded the metadata yet'))
         },
       }
       const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, request.refuse)

@@ -1,4 +1,7 @@
-/** Finds the values in a node's configuration that have no effect because another value wins. */
+/**
+ * Finds the values in a node's configuration that have no effect because another value takes
+ * precedence.
+ */
 import { isStaticAccessKey, type LocalFacts, type NodeId, shellWord } from '@trimaran/common'
 import {
   type Acl,
@@ -171,7 +174,9 @@ const aclKey = (acl: Acl): string =>
     'permissionType',
   ])
 
-/** Reports only counts, because the permission to describe configs does not cover users and ACLs. */
+/**
+ * Reports only counts, because the permission to describe configs does not cover users and ACLs.
+ */
 function byStoredSecurity({ image, initialSecurity }: OverrideSources): Override[] {
   const { credentials = [], acls = [] } = initialSecurity ?? {}
   const overrides: Override[] = []
@@ -181,7 +186,7 @@ function byStoredSecurity({ image, initialSecurity }: OverrideSources): Override
       key,
       configured: `[entries: ${total}]`,
       effective: `[entries: ${total - missing}]`,
-      source: 'the cluster metadata, which takes this key only once',
+      source: 'the cluster metadata, which applies this key only once',
       remedy: `remove the missing entries from the key, or create them with ${command}`,
     })
   }

@@ -67,7 +67,7 @@ export class OverrideWatch {
     const { leaderId, hasCaughtUp } = raft.status
     // A node that is replaying the metadata log would report overrides that have long ended.
     if (!hasCaughtUp) return
-    // The last known controller counts during an election.
+    // During an election, the last known controller applies.
     let controller = leaderId === config.nodeId ? null : (this.#checked?.controller ?? null)
     const settings = leaderId === null ? undefined : links.qualityOf?.(leaderId)?.controllerSettings
     if (leaderId !== null && settings !== undefined) controller = { nodeId: leaderId, settings }

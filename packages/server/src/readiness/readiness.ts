@@ -21,25 +21,35 @@ export interface ReadinessOptions {
   readonly logEvent: LogEvent
   /** Returns true if there is a link to the node, and dials it otherwise. */
   readonly reach: (nodeId: NodeId) => boolean
-  /** Once it is in sync, the broker asks to lead the partitions whose first replica it is. */
+  /**
+   * Once in sync, the broker requests leadership of the partitions for which it is the preferred
+   * leader.
+   */
   readonly takesLeadershipBack: boolean
 }
 
-/** The pause between two looks is a tenth of the time since the start, within these bounds. */
+/** The check interval is a tenth of the time since startup, within these bounds. */
 const lookMinMs = 25
 const lookMaxMs = 1_000
 const reportEveryMs = 10_000
-/** When the last replica of a partition is back, its election takes milliseconds unless it needs an operator. */
+/**
+ * Once the last replica of a partition is back, its election takes milliseconds unless it needs an
+ * operator.
+ */
 const electionsMaxMs = 5_000
-/** A voter that runs fetches twice a second. */
+/** A live voter fetches twice a second. */
 const voterSilenceMaxMs = 3_000
 const askTimeoutMs = 5_000
-/** The controller's own rebalance moves as many at a time: each move makes clients look for the new leader. */
+/**
+ * The batch size of the controller's own rebalance. Each leader change makes clients refresh their
+ * metadata.
+ */
 const electionsPerRequest = 1_000
 
 /**
- * Finds the moment after a start from which another node may be stopped: this one is in the quorum, has links to all
- * live nodes and is in its ISRs. From then on it looks no more, so the loss of other nodes changes nothing.
+ * Determines when, after a start, it is safe to stop another node: this node is in the quorum, has
+ * links to all live nodes and has rejoined its ISRs. Checks stop at that point, so later failures
+ * of other nodes do not make it unready.
  */
 export class Readiness {
   readonly #options: ReadinessOptions
@@ -60,11 +70,11 @@ export class Readiness {
     this.#lookSoon()
   }
 
-  /** The list is empty if the node is ready. */
+  /** Empty if the node is ready. */
   get waits(): readonly Wait[] {
-    if (this.#isStopped) return [{ what: 'its stop to end' }]
+    if (this.#isStopped) return [{ what: 'its shutdown to finish' }]
     if (!this.#options.node.raft.standsAside) return this.#waits
-    return [{ what: 'an operator, since it takes no part in the quorum' }]
+    return [{ what: 'an operator, because it has withdrawn from the quorum' }]
   }
 
   stop(): void {
@@ -91,7 +101,7 @@ export class Readiness {
     const nowMs = clock.monotonicMs()
     const elapsedMs = Math.round(nowMs - this.#startedMs)
     if (this.#waits.length === 0) return logEvent('info', 'node is ready', { elapsedMs })
-    // A wait of hours gets a line in ten minutes.
+    // During a long wait, log at most once every ten minutes.
     const quietMs = Math.min(Math.max(elapsedMs / 5, reportEveryMs), 60 * reportEveryMs)
     if (nowMs - this.#reportedMs >= quietMs) {
       this.#reportedMs = nowMs
@@ -132,7 +142,10 @@ export class Readiness {
     return { what: `links to ${count(missed.length, 'live node')}`, names }
   }
 
-  /** The metadata do not say whether a voter without the broker role lives. The quorum's leader knows. */
+  /**
+   * The metadata does not show whether a controller-only voter is alive, so query the quorum
+   * leader.
+   */
   async #liveAmong(voterIds: readonly NodeId[]): Promise<readonly NodeId[]> {
     if (voterIds.length === 0) return []
     const { controllerChannel } = this.#options.node
@@ -141,7 +154,7 @@ export class Readiness {
       { isLocal: false },
       askTimeoutMs,
     )
-    // The times are of the leader's clock.
+    // The timestamps are from the leader's clock.
     const latestMs = Math.max(...voters.map(voter => voter.lastFetchTimestampMs))
     return voters
       .filter(({ lastFetchTimestampMs: atMs }) => atMs >= 0 && latestMs - atMs < voterSilenceMaxMs)
@@ -149,7 +162,7 @@ export class Readiness {
       .filter(id => voterIds.includes(id))
   }
 
-  /** It walks through all partitions only when those that it knows as behind have caught up. */
+  /** Scans all partitions only once the replicas known to be behind have caught up. */
   #replicasWait({ replicas }: Broker): Wait | null {
     const { node, nodeId, clock } = this.#options
     const { image } = node
@@ -169,7 +182,7 @@ export class Readiness {
     return replicasWait(this.#behind, { of: this.#behindCountMax, lag, isDiskFull })
   }
 
-  /** It asks once. What that does not move is left to the controller's periodic rebalance. */
+  /** Makes one attempt. Remaining partitions are left to the controller's periodic rebalance. */
   async #takeLeadershipBack(): Promise<void> {
     const { node, nodeId, takesLeadershipBack } = this.#options
     if (!takesLeadershipBack || this.#hasAskedToLead || node.diskState !== 'hasRoom') return

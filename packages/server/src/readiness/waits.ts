@@ -1,11 +1,14 @@
-/** Says what keeps a node that has started from being ready. */
+/** The conditions that keep a started node from being ready. */
 import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
 import { count, figure } from '@trimaran/common/tool'
 import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 
 export interface Wait {
-  /** It completes "waits for", and names no topic, node or address: a secured node tells it to anybody. */
+  /**
+   * Completes the phrase "waits for". It must name no topic, node or address, because a secured
+   * node shows it without authentication.
+   */
   readonly what: string
   readonly names?: readonly string[]
 }
@@ -33,12 +36,14 @@ export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boo
     return {
       what: `the metadata, of which it has ${count(status.logEndOffset, 'entry', 'entries')}`,
     }
-  // The quorum bears no further loss until a voter with a new disk has its place again.
+  // The quorum cannot tolerate another failure until a voter with a new disk has regained its vote.
   const hadVote = [...voters, ...lostVoters].some(voter => voter.nodeId === nodeId)
   return isController && hadVote && !isVoter ? { what: 'its vote in the quorum' } : null
 }
 
-/** Returns the replicas of the broker whose partitions fulfil the condition. It walks through all partitions. */
+/**
+ * Returns the broker's replicas whose partitions satisfy the condition. It scans all partitions.
+ */
 export function replicasWhere(
   image: Image,
   brokerId: BrokerId,
@@ -55,9 +60,10 @@ export function replicasWhere(
 }
 
 /**
- * Returns true if the broker must get into this ISR before another node may stop. No partition counts on a replica that
- * a reassignment is still adding, and a throttle may stretch that to days. A partition without a leader may wait for a
- * node that is down or for an operator, so it counts only while `expectsElections` and all its brokers are up.
+ * Returns true if the broker must join this ISR before another node may stop. Replicas that a
+ * reassignment is still adding are ignored: the partition does not depend on them, and a throttled
+ * copy can take days. A leaderless partition may be waiting for a node that is down or for an
+ * operator, so it counts only while `expectsElections` is true and all its brokers are up.
  */
 export function isBehind(
   { brokers }: Image,

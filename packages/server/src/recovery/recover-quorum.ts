@@ -22,14 +22,18 @@ import {
 import type { StoredPartition } from '@trimaran/storage/quorum-store/survivor-files'
 
 /**
- * The lost voters may have begun epochs that the survivor has not heard of, and other nodes may still act in them. All
- * epochs go on this far above the survivor's, which is hours of elections without a pause.
+ * The lost voters may have started epochs that the survivor never saw, and other nodes may still
+ * act in them. All epochs therefore jump by this margin, which equals hours of continuous
+ * elections.
  */
 export const epochMargin = 10_000
-/** The same holds for producer ids, which brokers get in blocks of a thousand. */
+/** The equivalent margin for producer IDs, which brokers get in blocks of 1,000. */
 const producerIdMargin = 10_000_000
 
-/** What a store holds, with its last entries taken as committed: they may have been. */
+/**
+ * The content of a surviving metadata log. All its entries are treated as committed, because they
+ * may have been.
+ */
 export interface Survivor extends LogEnd {
   readonly history: HistoryName | null
   readonly epoch: number
@@ -60,15 +64,18 @@ export function survivorOf({ vote, snapshot, logStartOffset, entries }: DurableS
 export interface Adoption {
   readonly brokerId: BrokerId
   readonly stored: readonly StoredPartition[]
-  /** The partitions of each internal topic. Those without records have no folder, and keys are hashed by the number. */
+  /**
+   * The partition count of each internal topic. It cannot be inferred, because empty partitions
+   * have no folder, and key hashing depends on it.
+   */
   readonly internalCounts: ReadonlyMap<string, number>
-  /** No producer has had this id, or a higher one. */
+  /** No producer has used this ID or a higher one. */
   readonly nextProducerId: number
 }
 
 /**
- * Adds the partitions that have a folder on the broker, and that metadata which are lost had. Each gets this one replica.
- * The settings of their topics are unknown, so they are made to delete nothing.
+ * Adds partitions that have a folder on the broker but whose metadata was lost. Each gets this
+ * broker as its only replica. Their topic configs are unknown, so they are set to delete nothing.
  */
 export function withStoredPartitions(image: Image, adoption: Adoption): Image {
   const { brokerId, stored, internalCounts } = adoption
@@ -115,15 +122,16 @@ const compacted = { 'cleanup.policy': 'compact' }
 const keptForEver = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 export interface Recovery {
-  /** The node that is the only voter afterwards, with the id of its data directory. */
+  /** The only voter after the recovery, with its directory ID. */
   readonly voter: Voter & { readonly directoryId: Uuid }
-  /** A new name, which becomes the last part of the history's. */
+  /** A new name, which becomes the last part of the history name. */
   readonly name: HistoryName
 }
 
 /**
- * Returns the write that founds a quorum anew from the survivor's metadata. It replaces all that a store holds. The other
- * voters count as having lost their disks, so each gets its place back when it has caught up.
+ * Returns the write that bootstraps a new quorum from the survivor's metadata, replacing the
+ * store's entire content. The other voters are marked as having lost their disks, so each regains
+ * its vote once it has caught up.
  */
 export function recoverQuorum(
   survivor: Survivor,
@@ -133,7 +141,8 @@ export function recoverQuorum(
   const history = survivor.history === null ? name : recoveredName(survivor.history, name, survivor)
   const { voters, lost } = survivor.voters
   const others = [...voters, ...lost].filter(({ nodeId }) => nodeId !== voter.nodeId)
-  // The snapshot ends after every log that may follow it, so that each of them is replaced.
+  // The snapshot ends beyond every log that may follow this quorum, so that it replaces each of
+  // them.
   const endOffset = survivor.endOffset + 1
   return {
     vote: { epoch, votedFor: null, led: false, history },

@@ -17,7 +17,7 @@ import {
 
 const { topic, group, cluster, transactionalId, delegationToken, user } = resourceTypes
 
-/** Their fixed ids distinguish them from equal ACLs of an operator. */
+/** Fixed IDs distinguish these ACLs from identical ones that an operator created. */
 export const lockdownAcls = [topic, group, cluster, transactionalId, delegationToken, user].map(
   type => ({
     id: uuidFromBytes(Buffer.from(`recovery-lock-0${type}`)),
@@ -39,12 +39,12 @@ export const isLockedDown = (image: Image): boolean =>
 export function lockdownWarnings(image: Image, properties: ReadonlyMap<string, string>): string[] {
   if (!isLockedDown(image) || authorizerSettingsOf(properties) === null) return []
   return [
-    'Only super users have access, because a quorum recovery has lost metadata. ' +
+    'Only super users have access, because a quorum recovery lost metadata. ' +
       `Review the users and ACLs, and then run: ${liftLockdownCommand}`,
   ]
 }
 
-/** `properties` say nothing if the recovery was given only a directory. */
+/** `properties` is uninformative if the recovery was given only a directory. */
 export function mayBeSecured(image: Image, properties: ReadonlyMap<string, string>): boolean {
   if (image.acls.size + image.scramCredentials.size > 0) return true
   const hasSasl = [...properties.keys()].some(key => key.includes('sasl.'))

@@ -1,4 +1,4 @@
-/** Plans and carries out `trimaran quorum recover` for the directories of one node. */
+/** Plans and executes `trimaran quorum recover` for the directories of one node. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
@@ -30,19 +30,22 @@ export type RecoveryPlace = Pick<
 export interface RecoveryPlan {
   readonly place: RecoveryPlace
   readonly identity: DirectoryIdentity
-  /** The metadata that the quorum goes on with. */
+  /** The metadata that the recovered quorum starts with. */
   readonly survivor: Survivor
-  /** Why the store cannot be read to its end; null if it can. */
+  /** Why the store cannot be read completely; null if it can. */
   readonly problem: string | null
-  /** The node has once known the metadata up to here. It is beyond the survivor's end if the store has lost some. */
+  /**
+   * The highest metadata offset that the node is known to have reached. It exceeds the survivor's
+   * end offset if the store has lost entries.
+   */
   readonly knownOffset: Offset
-  /** Topics that are made, or get more partitions, from the folders on this node. */
+  /** Topics that are recreated or extended from the partition folders on this node. */
   readonly rebuiltTopics: readonly string[]
   readonly otherVoters: readonly Voter[]
 }
 
 /**
- * Changes nothing. `from` is the data directory or metadata directory of another node, whose log is taken instead.
+ * Makes no changes. `from` is another node's data or metadata directory, whose log is used instead.
  * @throws ClusterError WRONG_DIRECTORY
  */
 export async function planRecovery(place: RecoveryPlace, from?: string): Promise<RecoveryPlan> {
@@ -67,7 +70,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     !continues(own, history)
   ) {
     throw wrong(
-      `the partitions in ${dataDirectory} belong to the history ${own}, and ${source} to ${history}; recover on a node of the same history`,
+      `the partitions in ${dataDirectory} belong to quorum history ${own}, but ${source} belongs to ${history}; recover on a node with the same history`,
     )
   }
   const knownOffset = recorded?.committedOffset ?? 0
@@ -80,7 +83,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
           brokerId: identity.nodeId,
           stored,
           internalCounts: internalCountsOf(new Settings(place.properties)),
-          // No cluster hands out a thousand ids a second.
+          // A safe upper bound, because no cluster allocates 1,000 IDs per second.
           nextProducerId: systemClock.wallMs(),
         })
   const sizeBefore = (name: string) => read.image.topicsByName.get(name)?.partitions.length ?? 0
@@ -92,7 +95,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
       ...read,
       image: isBehind && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
       epoch: Math.max(read.epoch, recorded?.epoch ?? 0),
-      // The other nodes follow only a recovery of the latest history that they know.
+      // The other nodes accept only a recovery of the latest history that they know.
       history: own !== null && (history === null || continues(own, history)) ? own : history,
     },
     problem,
@@ -105,7 +108,10 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
   }
 }
 
-/** Sorts the better survivor first: the one with metadata, of the history that prevails, with the later log. */
+/**
+ * Sorts the best survivor first: one that has metadata, then the prevailing history, then the most
+ * up-to-date log.
+ */
 export function compareSurvivors(
   { survivor: a }: RecoveryPlan,
   { survivor: b }: RecoveryPlan,
@@ -119,8 +125,8 @@ export function compareSurvivors(
 }
 
 /**
- * Returns the folder that has the former store now; null if there was none.
- * @throws ClusterError WRONG_DIRECTORY if the node runs
+ * Returns the folder to which the previous store was moved, or null if there was none.
+ * @throws ClusterError WRONG_DIRECTORY if the node is running
  */
 export async function carryOut({
   place,
@@ -143,10 +149,12 @@ export async function carryOut({
 function storeIn(from: string, own: DirectoryIdentity): string {
   const theirs = storedIdentity(from)
   if (theirs !== null && theirs.clusterId !== own.clusterId) {
-    throw wrong(`${from} is of cluster ${theirs.clusterId}, and this node of ${own.clusterId}`)
+    throw wrong(
+      `${from} belongs to cluster ${theirs.clusterId}, but this node belongs to ${own.clusterId}`,
+    )
   }
   const store = [from, join(from, 'quorum')].find(path => existsSync(join(path, 'level')))
-  if (store === undefined) throw wrong(`${from} has no log of a metadata quorum`)
+  if (store === undefined) throw wrong(`${from} contains no metadata log`)
   return store
 }
 

@@ -1,7 +1,8 @@
 /**
- * Lets `trimaran quorum recover` work on a node that runs. The main process of a pod cannot be stopped while a command
- * works on its volume. The two talk through files in the metadata directory, so the command needs the same rights as
- * for a stopped node, and no port takes such a request.
+ * Lets `trimaran quorum recover` work on a running node, because a pod's main process cannot be
+ * stopped while a command uses its volume. The command and the node communicate through files in
+ * the metadata directory. The command therefore needs the same permissions as for a stopped node,
+ * and no network port accepts such a request.
  */
 import { readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -13,7 +14,10 @@ import { repeat } from '@trimaran/runtime/clock'
 
 interface Request {
   readonly from?: string | undefined
-  /** A command that is killed leaves its request behind, and a later election must not carry it out. */
+  /**
+   * Expiry time. A killed command leaves its request behind, which must not be executed during a
+   * later election.
+   */
   readonly untilMs: number
 }
 
@@ -23,7 +27,7 @@ const requestFile = 'recovery-request'
 const outcomeFile = 'recovery-outcome'
 const lookEveryMs = 1_000
 const takenWithinMs = 4 * lookEveryMs
-/** The node closes all its logs first. */
+/** Generous, because the node closes all its logs first. */
 const doneWithinMs = 300_000
 const pauseMs = 50
 
@@ -32,7 +36,7 @@ async function put(path: string, value: Request | Outcome): Promise<void> {
   await rename(`${path}.tmp`, path)
 }
 
-/** Reads and removes the file. Of two processes that try at once, one gets null. */
+/** Reads and removes the file. If two processes race, one gets null. */
 async function take<T>(path: string): Promise<T | null> {
   const taken = `${path}.${crypto.randomUUID()}`
   try {
@@ -45,7 +49,10 @@ async function take<T>(path: string): Promise<T | null> {
   }
 }
 
-/** Returns null if the node has not taken the request: it has a leader, or is of an earlier release. */
+/**
+ * Returns null if the node did not accept the request, because it has a leader or runs an earlier
+ * release.
+ */
 export async function askForRecovery(directory: string, from?: string): Promise<Outcome | null> {
   const [request, answer] = [join(directory, requestFile), join(directory, outcomeFile)]
   await rm(answer, { force: true })
@@ -57,7 +64,7 @@ export async function askForRecovery(directory: string, from?: string): Promise<
     if (Date.now() > untilMs && (await take(request)) !== null) return null
     await sleep(pauseMs)
   }
-  return { failure: 'it has taken the request and has not answered; see its log' }
+  return { failure: 'it accepted the request but did not respond; see its log' }
 }
 
 export interface RunningNode {
@@ -68,7 +75,10 @@ export interface RunningNode {
   readonly whileClosed: (work: () => Promise<void>) => Promise<void>
 }
 
-/** Looks for requests while the node has no leader. The returned function ends that, and waits for a recovery under way. */
+/**
+ * Polls for requests while the node has no leader. The returned function stops polling and waits
+ * for a recovery in progress.
+ */
 export function takeRecoveryRequests(running: RunningNode): () => Promise<void> {
   let busy: Promise<void> | null = null
   const stopLooking = repeat(lookEveryMs, () => {
@@ -94,19 +104,21 @@ async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<vo
   if (request === null || !(Date.now() <= request.untilMs)) return
   const answer = (outcome: Outcome): Promise<void> =>
     put(join(config.metadataDirectory, outcomeFile), outcome).catch((err: unknown) =>
-      logEvent('warn', 'outcome of the recovery not written', { err }),
+      logEvent('warn', 'cannot write the result of the quorum recovery', { err }),
     )
   if (!config.roles.controller)
-    return answer({ failure: 'it lacks the role controller; recover on a controller, with --from' })
+    return answer({
+      failure: 'it does not have the controller role; recover on a controller, with --from',
+    })
   const { carryOut, planRecovery } = await import('./recovery-plan.ts')
-  logEvent('warn', 'node closes to found the quorum anew, as trimaran quorum recover has asked')
+  logEvent('warn', 'restarting the node for a quorum recovery requested by trimaran quorum recover')
   await whileClosed(async () => {
     try {
       const formerLog = await carryOut(await planRecovery(config, request.from))
-      logEvent('warn', 'quorum founded anew', { formerLog })
+      logEvent('warn', 'quorum recovered', { formerLog })
       await answer({ formerLog })
     } catch (err) {
-      logEvent('error', 'quorum not founded anew', { err })
+      logEvent('error', 'quorum recovery failed', { err })
       await answer({ failure: (err as Error).message })
     }
   })

@@ -5,7 +5,10 @@ import { NodeDisk } from '@trimaran/storage/node-disk'
 import type { LocationRecord } from '@trimaran/transport/relocation/copy-guard'
 import { relocationStates } from '@trimaran/transport/relocation/messages'
 
-/** It is in the metadata directory, so a node that is restored without that is not a copy. */
+/**
+ * Stored in the metadata directory, so a node that is restored without that directory does not
+ * count as a copy.
+ */
 const fileName = 'node-location.json'
 
 /** Returns null if there is no file. Throws if it is unreadable or corrupt. */

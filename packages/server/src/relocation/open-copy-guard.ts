@@ -1,4 +1,4 @@
-/** Decides at each start whether the node's data have moved, and records the start. */
+/** Determines at each start whether the node's data has moved, and records the start. */
 import { hostname } from 'node:os'
 import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import type { DurableState } from '@trimaran/raft'
@@ -13,7 +13,7 @@ import {
 import { readLocation, writeLocation } from './location-file.ts'
 import type { Lineage, RelocationState } from '@trimaran/transport/relocation/messages'
 
-/** At 24 bytes each, they fit into the 4 KiB that the hello of a rejected peer may have. */
+/** At 24 bytes each, the IDs fit into the 4 KiB allowed for the hello of a rejected peer. */
 const startIdsMax = 64
 
 interface Start {
@@ -30,7 +30,7 @@ export interface OpenCopyGuard {
   flushed(): Promise<void>
 }
 
-/** Returns null for a node in memory, whose data cannot be copied. */
+/** Returns null for an in-memory node, whose data cannot be copied. */
 export async function openCopyGuard(
   options: Pick<Start, 'config' | 'random' | 'logEvent'>,
   storage: { readonly metadataDirectory?: string; readonly durable: DurableState },
@@ -73,12 +73,12 @@ async function recordOf(start: Start): Promise<LocationRecord> {
     return null
   })
   const lineage = extend(former?.lineage ?? null, former?.lineage.origin ?? '', startId)
-  // Port 0 is another port at every start.
+  // Port 0 means a different port at every start.
   if (former === null || address.port === 0 || !isSameAddress(former.address, address)) {
     const state = await stateFromMetadata(start, former, isReadable)
     return { address, location, state, lineage, peers: [] }
   }
-  // Backups of several nodes may be of different moments, and must not reject each other.
+  // Backups of different nodes may be from different times, and must not reject each other.
   const peers = former.peers.map(peer =>
     former.location === location ? peer : { ...peer, lastStart: null },
   )
@@ -92,7 +92,9 @@ const extend = (former: Lineage | null, origin: string, startId: string): Lineag
   startIds: [startId, ...(former?.startIds ?? [])].slice(0, startIdsMax),
 })
 
-/** Replays the metadata, which only a start at a new address or without the file has to do. */
+/**
+ * Replays the metadata. This is needed only at a new address, or if the location file is missing.
+ */
 async function stateFromMetadata(
   start: Start,
   former: LocationRecord | null,
@@ -104,8 +106,8 @@ async function stateFromMetadata(
     former?.address ?? [...brokers, ...voters].find(({ nodeId }) => nodeId === config.nodeId)
   const isUnmoved = before !== undefined && isSameAddress(before, config.nodeAdvertised)
   if (former === null && isReadable && isUnmoved) return 'settled'
-  // The address of a voter may be a name that each site resolves to its own node. Only the one
-  // that a peer has advertised shows that the configuration means the cluster of the metadata.
+  // A voter's address may be a name that each site resolves to its own node. Only an address that a
+  // peer advertised shows that the configuration refers to the same cluster as the metadata.
   const controllers = (former?.peers ?? []).filter(({ nodeId }) =>
     voters.some(voter => voter.nodeId === nodeId),
   )
@@ -116,7 +118,7 @@ async function stateFromMetadata(
   if (namesFormerPeer && isReadable && former?.state !== 'relocated') return 'settled'
   logEvent('info', 'node address has changed', {
     formerAddress: before && authority(before.host, before.port),
-    hint: 'the data may be a restored copy, so stored addresses are not dialled until confirmed',
+    hint: 'the data may be a restored copy, so stored peer addresses are not used until confirmed',
   })
   return 'relocated'
 }

@@ -7,17 +7,17 @@ import { systemClock } from '@trimaran/runtime/clock'
 import { decodeRoll, encodeRoll, type Roll } from './roll.ts'
 import { type FailureKind, ZookeeperFailure, ZookeeperSession } from './zookeeper-session.ts'
 
-/** Why ZooKeeper could not be asked. */
+/** Why ZooKeeper could not be used. */
 export interface Absence {
   readonly reason: string
   /**
-   * `gone`: nothing suggests that there is one. `expected`: it may be starting. `present`: it
-   * responds with an error or unreadable data. `denied`: it requires authentication or TLS.
+   * `gone`: there is no sign of a ZooKeeper. `expected`: it may be starting. `present`: it responds
+   * with an error or unreadable data. `denied`: it requires authentication or TLS.
    */
   readonly zookeeper: 'gone' | 'expected' | 'present' | 'denied'
 }
 
-/** Other brokers may depend on a ZooKeeper that runs, even if this one cannot use it. */
+/** Other brokers may depend on a running ZooKeeper, even if this broker cannot use it. */
 export const isRunning = (zookeeper: Absence['zookeeper']): boolean =>
   zookeeper === 'present' || zookeeper === 'denied'
 
@@ -32,11 +32,11 @@ const stateAfter: Readonly<Record<FailureKind, Absence['zookeeper']>> = {
 
 export type Visit<T> = { readonly step: T } | { readonly absence: Absence }
 
-/** How long the first visit waits for a name server. Later ones take the addresses that are known. */
+/** How long the first connection waits for DNS. Later ones use the cached addresses. */
 const lookUpWithinMs = 1_000
 const lookUpPollMs = 10
 
-/** The servers of `zookeeper.connect`, and the one node that this cluster has there. Nothing else is written. */
+/** The servers in `zookeeper.connect`, and this cluster's single znode. Nothing else is written. */
 export class Ensemble {
   readonly path: string
   readonly #address: EnsembleAddress
@@ -48,7 +48,10 @@ export class Ensemble {
     this.path = `${address.chroot}/trimaran`
   }
 
-  /** Reads the roll, and writes what `decide` makes of it until it has nothing to write. */
+  /**
+   * Reads the roster and writes back the result of `decide`, until `decide` has nothing more to
+   * write.
+   */
   async visit<T extends { readonly write?: Roll }>(decide: (roll: Roll) => T): Promise<Visit<T>> {
     const session = this.#session ?? (await this.#connect())
     if (!(session instanceof ZookeeperSession)) return { absence: session }
@@ -58,7 +61,7 @@ export class Ensemble {
         const found = await session.read(this.path)
         const roll = decodeRoll(found?.data ?? '')
         if (roll === null) {
-          const reason = `its node ${this.path} cannot be read by this version of Trimaran`
+          const reason = `the znode ${this.path} cannot be read by this version of Trimaran`
           return { absence: { reason, zookeeper: 'present' } }
         }
         const step = decide(roll)
@@ -73,13 +76,13 @@ export class Ensemble {
     }
   }
 
-  /** Returns how many brokers of Apache Kafka are registered here; 0 if that is not known. */
+  /** Returns how many Apache Kafka brokers are registered here; 0 if unknown. */
   async countKafkasBrokers(): Promise<number> {
     const path = `${this.#address.chroot}/brokers/ids`
     return (await this.#session?.countChildren(path).catch(() => 0)) ?? 0
   }
 
-  /** Returns true if a server responds as a ZooKeeper. */
+  /** Returns true if any of the servers is a running ZooKeeper. */
   async isThere(): Promise<boolean> {
     const visit = await this.visit(() => ({}))
     this.#session?.close()
@@ -87,7 +90,7 @@ export class Ensemble {
     return 'step' in visit || isRunning(visit.absence.zookeeper)
   }
 
-  /** Asks all servers at once, so that those that are down cost no time. */
+  /** Connects to all servers concurrently, so that those that are down cause no delay. */
   async #connect(): Promise<ZookeeperSession | Absence> {
     const { servers } = this.#address
     await this.#lookUp(servers)
@@ -99,7 +102,7 @@ export class Ensemble {
         ZookeeperSession.open({ host: address, port }).catch((failure: ZookeeperFailure) => {
           const { kind, message } = failure
           reasons.push(`${host}:${port}: ${message}`)
-          // The samples of Kafka name this machine, whether a ZooKeeper runs on it or not.
+          // Kafka's sample configurations name localhost whether or not a ZooKeeper runs there.
           isExpected ||= kind === 'closed' || (kind === 'unreachable' && !isLoopback(address))
           isRejected ||= kind === 'closed' || kind === 'foreign'
           throw failure

@@ -16,9 +16,9 @@ import {
 } from './roll.ts'
 
 const askEveryMs = 200
-/** Members visit ZooKeeper every second. This leaves them two visits, and one to connect. */
+/** Members poll ZooKeeper every second. This allows two polls, plus one second to connect. */
 const answerMs = 3_000
-/** Members dial a broker that they miss every second. This leaves them two attempts. */
+/** Members redial a missing broker every second. This allows two attempts. */
 const dialledWithinMs = 2_000
 const reportAfterMs = 5_000
 const reportEveryMs = 30_000
@@ -27,25 +27,28 @@ export interface FirstStart {
   readonly meeting: MeetingConfig
   readonly ensemble: Ensemble
   readonly self: Newcomer
-  /** Where this broker will listen for nodes. */
+  /** The address on which this broker will accept inter-node connections. */
   readonly listen: HostPort
-  /** Authenticates the nodes that dial meanwhile. */
+  /** Authenticates nodes that connect during discovery. */
   readonly guard?: LinkGuard | null
-  /** The id that the broker has if it starts alone. */
+  /** The broker's ID if it starts alone. */
   readonly loneId: NodeId
-  /** The id of a cluster that this broker founds. If `isClusterIdGiven`, it joins no other. */
+  /**
+   * The cluster ID if this broker bootstraps the cluster. With `isClusterIdGiven`, it joins no
+   * other cluster.
+   */
   readonly clusterId: string
   readonly isClusterIdGiven: boolean
   readonly logEvent: LogEvent
 }
 
-/** What a broker has found while it could not ask ZooKeeper. */
+/** The state of a broker that cannot reach ZooKeeper. */
 export interface Wait {
   readonly waitedMs: number
   readonly zookeeper: Absence['zookeeper']
 }
 
-/** Says whether a new broker stops waiting for ZooKeeper, and founds a cluster of its own. */
+/** Decides whether a new broker stops waiting for ZooKeeper and bootstraps its own cluster. */
 export function startsAlone(
   { signOfOthers, isContainer, timeoutMs }: MeetingConfig,
   { waitedMs, zookeeper }: Wait,
@@ -55,7 +58,7 @@ export function startsAlone(
   return waitedMs >= Math.max(dialledWithinMs, isAwaited ? timeoutMs : 0)
 }
 
-/** Resolves when a broker with a new disk knows its cluster. It writes nothing to that disk. */
+/** Finds the cluster of a broker with an empty data directory. It writes nothing to disk. */
 export async function findCluster(start: FirstStart): Promise<Admission> {
   const { meeting, ensemble, self, clusterId, logEvent } = start
   const callers = await hearCallers(start)
@@ -95,7 +98,7 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
         reportAtMs = performance.now() + reportEveryMs
         const reason =
           'absence' in visit ? absenceText(visit.absence, start) : missingText(missing, start)
-        logEvent('warn', 'new broker waits', { reason })
+        logEvent('warn', 'new broker is waiting to join a cluster', { reason })
       }
       await sleep(askEveryMs)
     }
@@ -105,8 +108,8 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
 }
 
 /**
- * Listens for nodes that dial this broker as one of their cluster. So a broker that has lost its disk finds its cluster
- * even if ZooKeeper is gone, or has lost its data too.
+ * Listens for nodes that dial this broker as a member of their cluster. This lets a broker that has
+ * lost its disk find its cluster even if ZooKeeper is gone or has also lost its data.
  */
 async function hearCallers(
   start: FirstStart,
@@ -145,14 +148,14 @@ async function admitted(admission: Admission, start: FirstStart): Promise<Admiss
   const { meeting, ensemble, logEvent } = start
   if (start.isClusterIdGiven && clusterId !== start.clusterId) {
     throw badConfig(
-      `the brokers at ${meeting.connect} are cluster ${clusterId}, and this one is configured for ${start.clusterId}; give it their id, or none`,
+      `the brokers at ${meeting.connect} belong to cluster ${clusterId}, but this broker is configured for ${start.clusterId}; set cluster.id to their ID, or remove it`,
     )
   }
-  const phrase = role === 'founder' ? 'cluster founded' : 'cluster joined'
+  const phrase = role === 'founder' ? 'cluster bootstrapped' : 'cluster joined'
   logEvent('info', phrase, { clusterId, brokerId, zookeeper: meeting.connect })
   const count = await ensemble.countKafkasBrokers()
   if (count > 0) {
-    const reason = `Apache Kafka has registered brokers at ${meeting.connect}. They are another cluster, whose nodes in ZooKeeper stay as they are.`
+    const reason = `Apache Kafka brokers are registered at ${meeting.connect}. They form a separate cluster, and their znodes are not modified.`
     logEvent('warn', 'zookeeper is shared with Kafka', { count, reason })
   }
   return admission
@@ -160,9 +163,9 @@ async function admitted(admission: Admission, start: FirstStart): Promise<Admiss
 
 function alone({ reason }: Absence, start: FirstStart): Admission {
   const { meeting, loneId: nodeId, clusterId, logEvent } = start
-  logEvent('warn', 'no zookeeper answers: this node is a cluster of its own', {
+  logEvent('warn', 'zookeeper is unreachable, starting as a single-node cluster', {
     reason,
-    hint: `new brokers join it when ${meeting.connect} answers; a single broker does not need zookeeper.connect`,
+    hint: `new brokers can join once ${meeting.connect} is reachable; a single broker does not need zookeeper.connect`,
   })
   return { role: 'founder', nodeId, clusterId, brokerCount: 1 }
 }
@@ -170,8 +173,8 @@ function alone({ reason }: Absence, start: FirstStart): Admission {
 const idInUse = ({ self, meeting }: FirstStart): ClusterError =>
   badConfig(
     self.nodeId === null
-      ? `a broker that runs has the address ${self.host}:${self.port} at ${meeting.connect}; give each its own in advertised.listeners`
-      : `a broker that runs has the id ${self.nodeId} at ${meeting.connect}; give each its own broker.id, or each cluster its own path in zookeeper.connect`,
+      ? `a running broker at ${meeting.connect} already has the address ${self.host}:${self.port}; give each broker its own advertised.listeners`
+      : `a running broker at ${meeting.connect} already has the ID ${self.nodeId}; give each broker its own broker.id, or each cluster its own path in zookeeper.connect`,
   )
 
 function absenceText({ reason, zookeeper }: Absence, { meeting }: FirstStart): string {
@@ -182,18 +185,18 @@ function absenceText({ reason, zookeeper }: Absence, { meeting }: FirstStart): s
       `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${votersLine}.`
     )
   }
-  const why = signOfOthers === null ? '' : `, and ${signOfOthers} says that there are several`
+  const why = signOfOthers === null ? '' : `, and ${signOfOthers} indicates that there are several`
   return (
-    `New brokers meet at the ZooKeeper ${connect}${why}. It cannot be asked (${reason}). Start it. ` +
-    `To do without it, give every broker an empty data directory and the same ${votersLine} (a broker that is alone names only itself).`
+    `New brokers discover each other through ZooKeeper at ${connect}${why}. ZooKeeper is unavailable (${reason}). Start it. ` +
+    `To run without it, give every broker an empty data directory and the same ${votersLine} (a single broker lists only itself).`
   )
 }
 
 function missingText(missing: readonly Member[], { meeting, ensemble }: FirstStart): string {
   const names = missing.map(({ nodeId, host, port }) => `${nodeId} (${host}:${port})`).join(', ')
   return (
-    `The ZooKeeper ${meeting.connect} knows a cluster with the brokers ${names}, and none of them answers. This broker has a new disk, ` +
-    'and founds no second cluster while they may have their data. Start them: if all come with new disks, they begin anew. ' +
-    `If they are gone for good, run "delete ${ensemble.path}" in zkCli.sh, or end zookeeper.connect with a new path, such as /new.`
+    `ZooKeeper at ${meeting.connect} lists a cluster with the brokers ${names}, but none of them responds. This broker has an empty data directory, ` +
+    'and will not bootstrap a second cluster while they may still have their data. Start them: if all have empty data directories, they form a new cluster. ' +
+    `If they are permanently gone, run "delete ${ensemble.path}" in zkCli.sh, or append a new path such as /new to zookeeper.connect.`
   )
 }

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { decodeRoll, emptyRoll, encodeRoll, type Member } from './roll.ts'
 
 /**
- * Where the brokers were when this one last knew the metadata. After a start it knows only the addresses that the voters
- * had when they became voters, and without ZooKeeper nothing else would tell it of a move since then. The file is a
- * hint, so it is not synced, and a failure to read or write it is no error.
+ * The last known broker addresses. After a restart, a node knows only the addresses that the voters
+ * had when they were added, and without ZooKeeper nothing else would reveal a later change. The
+ * file is only a hint, so it is not fsynced and I/O errors are ignored.
  */
 export class KnownPeers {
   readonly #path: string
@@ -34,7 +34,7 @@ export class KnownPeers {
       await rename(`${this.#path}.tmp`, this.#path)
       this.#stored = text
     } catch {
-      // The next call tries again.
+      // The next call retries.
     }
   }
 }

@@ -11,9 +11,9 @@ import { KnownPeers } from './known-peers.ts'
 import { memberStep, type Presence } from './roll.ts'
 
 const visitEveryMs = 1_000
-/** A joiner has the quorum's log within moments. */
+/** A joining broker normally receives the metadata log well within this time. */
 const historyWithinMs = 20_000
-/** Kafka's default for the replicas of internal topics. */
+/** Kafka's default replication factor for internal topics. */
 const internalReplicas = 3
 
 export interface MeetingPorts {
@@ -25,13 +25,16 @@ export interface MeetingPorts {
 
 export interface Met {
   readonly config: ServerConfig
-  /** This is stored with the node's identity. */
+  /** Stored with the node's identity. */
   readonly role: MeetingRole | null
-  /** Begins the visits to ZooKeeper that the broker makes for the sake of the others. */
+  /** Starts polling ZooKeeper, so that this broker can admit new ones. */
   attend(): void
 }
 
-/** Completes the configuration of a broker that finds its cluster by `zookeeper.connect`. Only a new disk waits. */
+/**
+ * Completes the configuration of a broker that finds its cluster through `zookeeper.connect`. Only
+ * a broker with an empty data directory waits for ZooKeeper.
+ */
 export async function meet(
   config: ServerConfig,
   meeting: MeetingConfig,
@@ -63,7 +66,8 @@ export async function meet(
   const { nodeId, brokerCount } = found
   const role = stored.isNew && brokerCount === 1 && found.role === 'founder' ? 'alone' : found.role
   const self = { nodeId, ...nodeAdvertised }
-  // The port of nodes may be the next broker's port for clients. A directory without a role has always had it.
+  // The default inter-node port may be another broker's client port. A directory without a stored
+  // role has always used it, and keeps it.
   const needsNodePort = sharedListener === null || role === null
   const properties = new Map(meeting.properties)
     .set('node.id', String(nodeId))
@@ -90,12 +94,15 @@ export async function meet(
 }
 
 interface Attendant extends Pick<Presence, 'self' | 'clusterId'> {
-  /** This is null if the settings no longer name a ZooKeeper. */
+  /** Null if `zookeeper.connect` is no longer configured. */
   readonly ensemble: Ensemble | null
   readonly known: KnownPeers
 }
 
-/** Keeps this broker on the roll, admits newcomers, and learns where the others are after all of them have moved. */
+/**
+ * Keeps this broker on the roster, admits newcomers, and finds the peers again after all their
+ * addresses have changed.
+ */
 async function attend(
   { ensemble, known, self, clusterId }: Attendant,
   { host, logEvent }: MeetingPorts,
@@ -118,10 +125,10 @@ async function attend(
     const state = step?.kind ?? 'absent'
     if (state !== reported && visit !== null && 'absence' in visit) {
       const { reason } = visit.absence
-      logEvent('info', 'zookeeper does not answer, only new brokers need it', { reason })
+      logEvent('info', 'zookeeper is unavailable, but only new brokers need it', { reason })
     } else if (state !== reported && step?.kind === 'otherCluster') {
       const reason = otherClusterText(step.clusterId, clusterId, ensemble?.path ?? '')
-      logEvent('error', 'zookeeper knows another cluster', { reason })
+      logEvent('error', 'zookeeper lists a different cluster', { reason })
     }
     reported = state
     const isCurrent = node?.raft.status.hasCaughtUp === true
@@ -137,10 +144,10 @@ async function attend(
 }
 
 const otherClusterText = (theirs: string, own: string, path: string): string =>
-  `New brokers join cluster ${theirs}, and this node has the data of cluster ${own}, which it goes on serving. ` +
-  `To join the other, start this node with an empty data directory. If the other is gone, run "delete ${path}" in zkCli.sh. ` +
-  'If both are to stay, give each its own path in zookeeper.connect.'
+  `New brokers join cluster ${theirs}, but this node has the data of cluster ${own} and continues to serve it. ` +
+  `To join the other cluster, restart this node with an empty data directory. If the other cluster is gone, run "delete ${path}" in zkCli.sh. ` +
+  'To keep both, give each its own path in zookeeper.connect.'
 
 const lonelyText =
-  'This broker has joined a cluster, and has reached no node that has its metadata. Brokers reach each other at the ' +
-  'advertised address of inter.broker.listener.name. If those that had the metadata have lost their disks, start all with empty data directories.'
+  'This broker has joined a cluster but cannot reach any node that has its metadata. Brokers connect to each other at the ' +
+  'advertised address of inter.broker.listener.name. If the nodes that had the metadata have lost their disks, restart all brokers with empty data directories.'

@@ -2,18 +2,18 @@ import type { HostPort, NodeId } from '@trimaran/common'
 import { isGeneratedHost } from '@trimaran/config/zookeeper'
 
 /**
- * The rules by which brokers meet, without any I/O. All that they share is one roll, which is replaced only by a broker
- * that has read its last version.
+ * The rules of ZooKeeper discovery, without I/O. Brokers share a single roster, which they update
+ * by compare-and-set on its version.
  *
- * - A broker with a new disk signs it as a newcomer, and waits.
- * - A member that runs admits the newcomers, and writes the roll again if it was lost.
- * - A newcomer founds a cluster only if the roll has no members, or a newcomer has come in the place of each: then no
- *   disk of the former cluster is left.
+ * - A broker with an empty data directory adds itself as a newcomer and waits.
+ * - A running member admits the newcomers, and recreates the roster if it was lost.
+ * - A newcomer bootstraps a cluster only if the roster has no members, or if every member has been
+ *   replaced by a newcomer, which means that no disk of the previous cluster is left.
  */
 export interface Roll {
-  /** This is null until a cluster is founded. */
+  /** Null until a cluster is bootstrapped. */
   readonly clusterId: string | null
-  /** The ticket of the newcomer that has founded the cluster; null if the roll was written again. */
+  /** The ticket of the newcomer that bootstrapped the cluster; null if the roster was recreated. */
   readonly founder: string | null
   readonly members: readonly Member[]
   readonly newcomers: readonly Newcomer[]
@@ -21,34 +21,34 @@ export interface Roll {
 
 export interface Member extends HostPort {
   readonly nodeId: NodeId
-  /** A newcomer sees by its ticket that it has become this member. */
+  /** Lets a newcomer recognize that it has been admitted as this member. */
   readonly ticket?: string
 }
 
 export interface Newcomer extends HostPort {
-  /** This is drawn anew by each process. */
+  /** A random ID, new for each process. */
   readonly ticket: string
-  /** This is null if the settings give none. */
+  /** Null if no ID is configured. */
   readonly nodeId: NodeId | null
-  /** A member that runs has the same id. */
+  /** Set if a running member has the same ID. */
   readonly isRefused?: boolean
 }
 
 export const emptyRoll: Roll = { clusterId: null, founder: null, members: [], newcomers: [] }
 const formatVersion = 1
-/** Kafka numbers brokers without an id from here on. */
+/** The first ID that Kafka generates for brokers without a configured one. */
 const firstAssignedId = 1001
-/** Newcomers that have ended stay on a roll without a running member. So many take about 100 kB. */
+/** Without a running member, dead newcomers stay on the roster. This many take about 100 kB. */
 const newcomersMax = 1000
 
 export const encodeRoll = (roll: Roll): string =>
   JSON.stringify({ version: formatVersion, ...roll })
 
-/** An id that comes from elsewhere is written into meta.properties, so it must be one word. */
+/** The ID is untrusted input that is written to meta.properties, so it must be a single word. */
 export const isClusterId = (text: unknown): boolean =>
   typeof text === 'string' && /^[\w+/=-]{1,64}$/.test(text)
 
-/** Returns null for what is no roll, or one of a later version. */
+/** Returns null if the text is invalid or has a newer format version. */
 export function decodeRoll(text: string): Roll | null {
   if (text === '') return emptyRoll
   try {
@@ -71,15 +71,18 @@ export function decodeRoll(text: string): Roll | null {
 
 export interface Arrival {
   readonly self: Newcomer
-  /** The id of the cluster, if this broker founds it. */
+  /** The cluster ID if this broker bootstraps the cluster. */
   readonly clusterId: string
-  /** How long `attendance` of the roll has been the same. */
+  /** How long the roster's `fingerprint` has been unchanged. */
   readonly quietMs: number
-  /** Members that run answer within this time. */
+  /** Running members respond within this time. */
   readonly answerMs: number
-  /** This is waited instead where the evidence is weaker. */
+  /** The longer timeout that applies when the evidence is weaker. */
   readonly patienceMs: number
-  /** A broker may have started alone while ZooKeeper was away, and may find it later than this one. */
+  /**
+   * A broker may have started alone while ZooKeeper was down, and may reconnect later than this
+   * one.
+   */
   readonly suspectsLoneBroker: boolean
 }
 
@@ -87,7 +90,7 @@ export interface Admission {
   readonly role: 'founder' | 'joiner'
   readonly nodeId: NodeId
   readonly clusterId: string
-  /** So many brokers are on the roll, this one included. */
+  /** The number of brokers on the roster, including this one. */
   readonly brokerCount: number
 }
 
@@ -97,7 +100,7 @@ export type NewcomerStep =
   | { readonly kind: 'refused'; readonly write?: never }
   | { readonly kind: 'start'; readonly write?: never; readonly admission: Admission }
 
-/** Says who is on the roll. Each change gives the members time to answer again. */
+/** Summarizes who is on the roster. Each change restarts the wait for members to respond. */
 export const attendance = ({ clusterId, members, newcomers }: Roll): string =>
   JSON.stringify([clusterId, members, newcomers.map(identityOf).toSorted()])
 
@@ -135,8 +138,9 @@ export function newcomerStep(roll: Roll, arrival: Arrival): NewcomerStep {
 }
 
 /**
- * Returns the members in whose place no newcomer has come. A newcomer without an id is known by its address. If Docker
- * has generated that, it is a guess that the newcomer replaces a member with such an address.
+ * Returns the members that no newcomer replaces. A newcomer without an ID is identified by its
+ * address. If Docker generated that address, the newcomer is assumed to replace a member that also
+ * has a generated one.
  */
 function replacements(roll: Roll): { readonly missing: readonly Member[]; isGuessed: boolean } {
   const left = new Set(waitingOf(roll))
@@ -166,9 +170,9 @@ function freeId({ members, newcomers }: Roll): NodeId {
 export interface Presence {
   readonly self: Member
   readonly clusterId: string
-  /** The node has a log of its quorum. Until then a newcomer could get nothing from it. */
+  /** The node has a metadata log. Until it does, it has nothing to offer a newcomer. */
   readonly hasHistory: boolean
-  /** The brokers in this node's metadata, with their addresses for nodes. */
+  /** The brokers in this node's metadata, with their inter-node addresses. */
   readonly brokers: readonly (Member & { readonly isLive: boolean })[]
 }
 
@@ -181,7 +185,8 @@ export function memberStep(roll: Roll, presence: Presence): MemberStep {
   const { self, clusterId, hasHistory, brokers } = presence
   if (roll.clusterId !== null && roll.clusterId !== clusterId)
     return { kind: 'otherCluster', clusterId: roll.clusterId }
-  // Brokers that are down are listed too: as long as one of them may have its disk, no newcomer may found.
+  // List brokers that are down too: while one of them may still have its disk, no newcomer may
+  // bootstrap a cluster.
   const members = new Map<NodeId, Member>(roll.members.map(each => [each.nodeId, each]))
   for (const { nodeId, host, port } of brokers) {
     if (!members.has(nodeId)) members.set(nodeId, { nodeId, host, port })

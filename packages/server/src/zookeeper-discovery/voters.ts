@@ -3,7 +3,7 @@ import { ClusterError, type NodeId } from '@trimaran/common'
 import type { ControllerRequests, QuorumReplica } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 
-/** Two voters are worse than one, since both are needed. From three on the cluster survives the loss of any one. */
+/** Two voters are worse than one, because both are needed. Three survive the loss of any one. */
 const votersWanted = 3
 const askEveryMs = 250
 
@@ -12,7 +12,9 @@ type Quorum = Pick<
   'voters' | 'observers' | 'highWatermark'
 >
 
-/** Returns the observer whose turn it is to become a voter; null unless enough have caught up to make three. */
+/**
+ * Returns the next observer to promote, or null unless enough have caught up to reach three voters.
+ */
 export function nextVoter(
   { voters, observers, highWatermark }: Quorum,
   isLive: (nodeId: NodeId) => boolean,
@@ -25,7 +27,10 @@ export function nextVoter(
   return isDue ? (ready[0] ?? null) : null
 }
 
-/** Makes this node a voter when it is its turn, and ends when the quorum has three. Each node adds only itself. */
+/**
+ * Promotes this node to voter when it is next in line, and returns once the quorum has three. Each
+ * node adds only itself.
+ */
 export async function becomeVoter(node: ClusterNode, nodeId: NodeId): Promise<void> {
   const isLive = (id: NodeId): boolean => node.image.brokers.get(id)?.fenced === false
   for (;;) {
@@ -43,7 +48,7 @@ export async function becomeVoter(node: ClusterNode, nodeId: NodeId): Promise<vo
         await node.controllerChannel.request('addRaftVoter', voter)
       }
     } catch (error) {
-      // The quorum has no leader just now, and the next round asks again.
+      // The quorum has no leader at the moment. The next iteration retries.
       if (!(error instanceof ClusterError)) throw error
     }
     await sleep(askEveryMs)

@@ -1,11 +1,11 @@
 import { createConnection, type Socket } from 'node:net'
 import type { HostPort } from '@trimaran/common'
 
-/** A server that is silent for this long, in the handshake or after a request, is given up. */
+/** Timeout for the handshake and for each request. */
 const answerWithinMs = 2_000
-/** The caller asks every second, which keeps the session alive without pings. */
+/** The caller polls every second, which keeps the session alive without pings. */
 const sessionTimeoutMs = 10_000
-/** ZooKeeper's own limit for a node's data is 1 MiB (`jute.maxbuffer`). */
+/** ZooKeeper limits a znode's data to 1 MiB (`jute.maxbuffer`). */
 const replyBytesMax = 2 * 1024 * 1024
 
 const operations = { create: 1, getData: 4, setData: 5, getChildren: 8, close: -11 } as const
@@ -13,15 +13,15 @@ const codes = { none: 0, noNode: -101, noAuth: -102, badVersion: -103, nodeExist
 /** NoAuth, InvalidACL, AuthFailed and SessionClosedRequireAuth. */
 const denialCodes: readonly number[] = [codes.noAuth, -114, -115, -124]
 const allPermissions = 31
-/** A reply begins with the request's number, a transaction id and an error code. */
+/** A reply starts with the request ID (xid), a transaction ID (zxid) and an error code. */
 const replyHeaderBytes = 16
-/** Two transaction ids and two times stand before the version of a node. */
+/** In a Stat, two zxids and two timestamps precede the version. */
 const versionInStat = 32
 
 /**
- * `unreachable`: no connection. `closed`: the other side hung up, as a ZooKeeper without a quorum does. `silent`: it
- * does not answer. `foreign`: it speaks another protocol. `denied`: it requires authentication.
- * `failed`: it responds with any other error.
+ * `unreachable`: the connection failed. `closed`: the server disconnected, as a ZooKeeper without a
+ * quorum does. `silent`: it timed out. `foreign`: it speaks another protocol. `denied`: it requires
+ * authentication. `failed`: it responded with any other error.
  */
 export type FailureKind = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'denied' | 'failed'
 
@@ -49,8 +49,8 @@ const noWatch = Buffer.alloc(1)
 const openToAll = Buffer.concat([int(1), int(allPermissions), text('world'), text('anyone')])
 
 /**
- * One connection to one ZooKeeper server, for one request at a time. It has no watches and never reconnects.
- * Every method throws ZookeeperFailure, after which the session is of no further use.
+ * A connection to one ZooKeeper server, for one request at a time. It has no watches and never
+ * reconnects. Every method can throw ZookeeperFailure, after which the session is unusable.
  */
 export class ZookeeperSession {
   readonly #socket: Socket
@@ -76,10 +76,10 @@ export class ZookeeperSession {
       .on('error', ({ code, message }: NodeJS.ErrnoException) =>
         this.#fail(this.#isConnected ? 'closed' : 'unreachable', code ?? message),
       )
-      .on('close', () => this.#fail('closed', 'it has closed the connection'))
+      .on('close', () => this.#fail('closed', 'the server closed the connection'))
   }
 
-  /** Returns null if there is no such node. */
+  /** Returns null if the znode does not exist. */
   async read(path: string): Promise<{ readonly data: string; readonly version: number } | null> {
     const body = await this.#request(operations.getData, path, [noWatch], [codes.noNode])
     if (body === null) return null
@@ -93,7 +93,7 @@ export class ZookeeperSession {
     return body === null ? 0 : this.#intAt(body, 0)
   }
 
-  /** Creates a node and the missing ones above it. Returns false if the node exists. */
+  /** Creates a znode and any missing parents. Returns false if it already exists. */
   async create(path: string, data: string): Promise<boolean> {
     const parent = path.slice(0, path.lastIndexOf('/'))
     if (parent !== '' && (await this.read(parent)) === null) await this.create(parent, '')
@@ -101,7 +101,7 @@ export class ZookeeperSession {
     return (await this.#request(operations.create, path, fields, [codes.nodeExists])) !== null
   }
 
-  /** Returns false if the node is no longer at this version. */
+  /** Returns false if the znode no longer has this version. */
   async replace(path: string, data: string, version: number): Promise<boolean> {
     const [fields, changed] = [
       [text(data), int(version)],
@@ -142,7 +142,7 @@ export class ZookeeperSession {
     const giveUp = (): void =>
       void this.#fail(
         this.#isConnected ? 'silent' : 'unreachable',
-        `no answer within ${answerWithinMs} ms`,
+        `no response within ${answerWithinMs} ms`,
       )
     const timer = setTimeout(giveUp, answerWithinMs)
     return this.#waiting.promise.finally(() => clearTimeout(timer))
@@ -168,7 +168,7 @@ export class ZookeeperSession {
   }
 
   #notZookeeper(): ZookeeperFailure {
-    return this.#fail('foreign', 'its answer is not that of a ZooKeeper')
+    return this.#fail('foreign', 'the response is not from a ZooKeeper server')
   }
 
   #fail(kind: FailureKind, message: string): ZookeeperFailure {

@@ -10,7 +10,9 @@ import { Nodes } from './nodes.ts'
 export const timeoutMs = 6_000
 export const recordCount = 6
 
-/** Nodes in virtual time whose I/O can hang or fail. Each record of `orders` has its own segment. */
+/**
+ * Nodes in virtual time whose I/O can hang or fail. Each record of `orders` has its own segment.
+ */
 export class BadDisks extends Nodes {
   ids = []
   ioDelayMs = 0

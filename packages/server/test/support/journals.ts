@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { Journal } from '../../src/journal/journal.ts'
 
-/** Begins a process of node 1 on the journal. */
+/** Starts an incarnation of node 1 on the journal. */
 export function begun(journal = new Journal(), clock = new SimClock()) {
   const lines = []
   const logEvent = (level, phrase, fields) => lines.push({ level, phrase, ...fields })

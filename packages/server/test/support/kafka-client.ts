@@ -11,7 +11,10 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 
-/** One connection for raw requests, which are answered in order. Tests see the server through it as a client does. */
+/**
+ * One connection for raw requests, whose responses arrive in order. Tests use it to see the server
+ * as a client does.
+ */
 export class KafkaClient {
   readonly #socket: Socket
   readonly #frames = new FrameReader(256 * 1024 * 1024)

@@ -37,7 +37,7 @@ export class NodeProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     processes.add(this.child)
-    // 'close' comes when its last line has been read, too.
+    // 'close' is emitted after the last line has been read.
     this.exited = new Promise(resolve => this.child.once('close', code => resolve(code)))
     let rest = ''
     this.child.stdout?.on('data', chunk => {

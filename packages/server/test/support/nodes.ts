@@ -8,14 +8,14 @@ import { MemoryDisk } from '../../../storage/src/memory-disk.ts'
 
 const addressOf = nodeId => ({ nodeId, host: `node${nodeId}`, port: 9093 })
 
-/** Whole nodes in virtual time, whose disks and stores a test can lose, copy and put back. */
+/** Complete nodes in virtual time, whose disks and stores a test can lose, copy and restore. */
 export class Nodes {
   readonly clock = new SimClock()
   readonly random = new Prng(1)
   readonly running = new Map<number, ClusterNode>()
   readonly logged = []
   readonly fatal = []
-  /** May change or drop (null) a frame on its way. */
+  /** May change a frame in transit, or drop it by returning null. */
   onTheWay = (_from, _to, frame) => frame
   delayMs = 1
   readonly #machines = new Map()

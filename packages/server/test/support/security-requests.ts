@@ -1,6 +1,7 @@
 /**
- * Requests about ACLs, quotas, users and tokens. `../security-answers.txt` has what one node of Kafka 4.3.1 has answered,
- * with StandardAuthorizer, the super user `admin`, and `delegation.token.secret.key=key`.
+ * Requests about ACLs, quotas, users and tokens. `../security-answers.txt` holds the responses of a
+ * single Kafka 4.3.1 node with StandardAuthorizer, the super user `admin`, and
+ * `delegation.token.secret.key=key`.
  */
 import { createHmac } from 'node:crypto'
 import { apis, versionRange } from '@trimaran/protocol'
@@ -175,7 +176,10 @@ async function tokens(ask) {
 
 const hourMs = 3_600_000
 
-/** Leaves out what differs from run to run: texts of errors, ids and the order in lists. Times become hours from now. */
+/**
+ * Removes what differs between runs: error messages, IDs and list order. Times become hours from
+ * now.
+ */
 function comparable(value, nowMs, key = '', parent = {}) {
   if (key === 'hmac')
     return value.length === 0
@@ -200,7 +204,7 @@ function comparable(value, nowMs, key = '', parent = {}) {
   )
 }
 
-/** `call` sends a request as a user. Returns a line for each answer. */
+/** `call` sends a request as a user. Returns one line per response. */
 export async function securityAnswers(call, nowMs) {
   const lines = []
   const ask = async (label, as, name, request) => {

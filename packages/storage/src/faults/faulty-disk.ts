@@ -13,12 +13,12 @@ import {
 import { diskError } from '../disk-errors.ts'
 import { type FileState, UnsyncedWrites } from './unsynced-writes.ts'
 
-/** The faults of a device that holds all files of a node and its quorum log. */
+/** The injected faults of the device that holds a node's partition logs and metadata log. */
 export class DiskTrouble {
-  /** The most by which an fsync, a read or a stalled write is delayed; 0 for no delay. */
+  /** Maximum delay of an fsync, a read or a stalled write; 0 for no delay. */
   slowMaxMs = 0
   isFull = false
-  /** The device writes no faster than this. */
+  /** Write throughput limit. */
   bytesPerSecond = Infinity
   #busyUntilMs = 0
   readonly #random: Random
@@ -31,7 +31,9 @@ export class DiskTrouble {
     if (this.slowMaxMs > 0) await sleep(this.#drawMs())
   }
 
-  /** Delays a write for a device with a limited speed, which writes the data of all files one after another. */
+  /**
+   * Delays a write as a throughput-limited device would, which serializes the writes of all files.
+   */
   async delayWrite(sizeBytes: number): Promise<void> {
     const isStalled = this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1
     if (isStalled) await this.delay()
@@ -42,13 +44,16 @@ export class DiskTrouble {
     await sleep(this.#busyUntilMs - nowMs)
   }
 
-  /** Blocks the event loop, as a system call that waits for the device. */
+  /** Blocks the event loop, like a system call that waits for the device. */
   stall(): void {
     const waitMs = this.#drawMs()
     if (waitMs > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitMs)
   }
 
-  /** Blocks few calls only: a write into the page cache waits only if the kernel has too much to write back. */
+  /**
+   * Blocks only a few calls, because a page cache write waits only when the kernel has too many
+   * dirty pages.
+   */
   stallSometimes(): void {
     if (this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1) this.stall()
   }
@@ -65,9 +70,12 @@ export class DiskTrouble {
 const stallOneIn = 100
 
 const noRoom = (doing: string, path: string): ClusterError =>
-  diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device, on command' })
+  diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device (injected fault)' })
 
-/** The disk of a node under test. It is slow or full on command, and knows what a power cut would take. */
+/**
+ * A disk with fault injection. It can be made slow or full, and tracks what a power loss would
+ * discard.
+ */
 export class FaultyDisk implements AsyncDisk {
   readonly unsynced = new UnsyncedWrites()
   readonly #disk: AsyncDisk
@@ -138,7 +146,10 @@ export class FaultyDisk implements AsyncDisk {
     await noted
   }
 
-  /** Calls `use` at a moment when no name is being changed, so that `unsynced` knows where every file is. */
+  /**
+   * Calls `use` when no create, rename or delete is in flight, so that `unsynced` knows every
+   * file's path.
+   */
   betweenNameChanges(use: () => void): void {
     if (this.#nameChanges.size === 0) use()
     else void Promise.allSettled(this.#nameChanges).then(() => this.betweenNameChanges(use))
@@ -216,8 +227,8 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   /**
-   * The id need not change with a power cut on command: such a cut takes the last byte of every file that was not
-   * synced, and so damages the marker that contains this id (`life-marker.ts`).
+   * The ID need not change after a simulated power loss. That removes the last byte of every
+   * unsynced file, and so corrupts the marker that contains this ID (`life-marker.ts`).
    */
   pageCacheId(path: string): string | null {
     return this.#disk.pageCacheId(path)
@@ -258,7 +269,7 @@ class FaultyFile implements AsyncFile {
     return this.#file.sizeBytes
   }
 
-  /** A full disk still takes a part of the data, as into its last free block. */
+  /** A full disk still accepts part of the data, as if into its last free block. */
   append(parts: readonly Uint8Array[]): void {
     if (this.#trouble.isFull) {
       const [first] = parts

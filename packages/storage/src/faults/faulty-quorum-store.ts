@@ -5,8 +5,8 @@ import type { DiskTrouble } from './faulty-disk.ts'
 const retryEveryMs = 250
 
 /**
- * The quorum's log on the faulty device. Every write is synced, so a power cut can lose only the one under way. On a
- * full disk a write waits for room, as it does in the real store.
+ * The metadata log on the faulty device. Every write is fsynced, so a power loss can lose only the
+ * one in flight. On a full disk a write waits for free space, as in the real store.
  */
 export class FaultyQuorumStore implements QuorumStore {
   readonly #store: QuorumStore

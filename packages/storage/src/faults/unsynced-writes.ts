@@ -3,9 +3,9 @@ import { dirname } from 'node:path'
 import type { Random } from '@trimaran/common'
 import { isBelow, PathMap } from '../write-behind/path-map.ts'
 
-/** How much of a file is durable. It stays the same object when the file is renamed. */
+/** Tracks how much of a file is durable, across renames. */
 export class FileState {
-  /** Bytes that an fsync has covered, or that were there when this process opened the file. */
+  /** Bytes that were fsynced, or that existed when this process opened the file. */
   durableBytes: number
   readonly #syncing = new Set<{ coversBytes: number }>()
 
@@ -13,7 +13,10 @@ export class FileState {
     this.durableBytes = durableBytes
   }
 
-  /** Call it when an fsync begins, with the size of the file, and call the result when the fsync is done. */
+  /**
+   * Call this with the file size when an fsync starts, and call the returned function when it
+   * completes.
+   */
   syncing(sizeBytes: number): () => void {
     const sync = { coversBytes: sizeBytes }
     this.#syncing.add(sync)
@@ -29,11 +32,11 @@ export class FileState {
   }
 }
 
-/** A change of a name that a power cut undoes, unless the directory has been synced since. */
+/** A create or rename that a power loss undoes, unless the directory has been fsynced since. */
 interface NameChange {
   readonly kind: 'made' | 'renamed'
   readonly path: string
-  /** The former path of what was renamed. */
+  /** The path before the rename. */
   readonly from: string
 }
 
@@ -43,16 +46,20 @@ export interface Lost {
   readonly names: number
 }
 
-/** A file system fills blocks with zeros that it had allocated and not written. One block is enough for a test. */
+/**
+ * A file system zero-fills blocks that it allocated but never wrote. One block is enough for a
+ * test.
+ */
 const zeroTailBytesMax = 4096
 
 /**
- * Knows what no fsync of this process has covered yet, and takes it away as a power cut does. A file loses any part of
- * its unsynced tail, or has zeros there. Names that were changed after the last sync of their directory are changed
- * back, the newest first, as a journal loses them.
+ * Tracks the writes of this process that are not yet fsynced, and discards them as a power loss
+ * would. A file loses any part of its unsynced tail, or has zeros there. Creates and renames since
+ * the last fsync of their directory are undone, newest first, as in a journaling file system.
  *
- * What is on the disk when the process starts counts as durable, and truncations and removals reach the device at once.
- * Paths are absolute. There is one small object for each file that was opened.
+ * Data that existed when the process started counts as durable, and truncations and deletions reach
+ * the device immediately. Paths are absolute. One small object is kept for each file that was
+ * opened.
  */
 export class UnsyncedWrites {
   readonly #files = new PathMap<FileState>()
@@ -72,7 +79,8 @@ export class UnsyncedWrites {
   }
 
   /**
-   * A rename over an existing file is not undone: after a power cut either content is valid, but the name must exist.
+   * A rename over an existing file is not undone: after a power loss either content is valid, but
+   * the name must exist.
    */
   renamed(from: string, to: string, replaces: boolean): void {
     for (const [path, state] of this.#files.take(from))
@@ -90,7 +98,10 @@ export class UnsyncedWrites {
     this.#names = this.#names.filter(change => change.path !== path && !isBelow(change.path, path))
   }
 
-  /** Returns a directory's name changes so far. Pass them to `directorySynced` after a sync that begins now. */
+  /**
+   * Returns a directory's name changes so far. Pass them to `directorySynced` when an fsync that
+   * starts now completes.
+   */
   namesIn(directory: string): ReadonlySet<NameChange> {
     return new Set(this.#names.filter(({ path }) => dirname(path) === directory))
   }
@@ -99,7 +110,9 @@ export class UnsyncedWrites {
     this.#names = this.#names.filter(change => !changes.has(change))
   }
 
-  /** Runs synchronously, so that nothing else of the process runs meanwhile. Nothing should run afterwards. */
+  /**
+   * Synchronous, so that nothing else in the process runs meanwhile. Nothing should run afterwards.
+   */
   cutPower(random: Random): Lost {
     let bytes = 0
     let files = 0
@@ -116,8 +129,8 @@ export class UnsyncedWrites {
 }
 
 /**
- * Removes all of the unsynced tail in half of the cases. Else it keeps as much as the kernel might have written,
- * sometimes with zeros after it.
+ * Removes the entire unsynced tail half of the time. Otherwise it keeps as much as the kernel might
+ * have written, sometimes followed by zeros.
  */
 function cutFile(path: string, durableBytes: number, random: Random): number {
   const sizeBytes = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0

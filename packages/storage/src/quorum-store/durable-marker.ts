@@ -4,13 +4,16 @@ import { checked, corrupt, withCrc } from './quorum-log-codec.ts'
 import { diskError } from '../disk-errors.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 
-/** The file has two slots, a sector apart, which are written in turn. So a power loss damages only one of them. */
+/**
+ * The file has two slots in different sectors, written alternately, so a power loss corrupts at
+ * most one.
+ */
 const slotBytes = 512
 const slotContentBytes = 12
 
 /**
- * A file beside the database, with an fsync of its own: the number of the last write known to be durable. A database
- * without that write has lost something that it had promised.
+ * A separately fsynced file next to the database that holds the sequence number of the last durable
+ * write. A database without that write has lost acknowledged data.
  */
 export class DurableMarker {
   readonly #fd: number
@@ -20,7 +23,9 @@ export class DurableMarker {
   #written: number
   #writing: Promise<void> | null = null
 
-  /** Returns null if there is no marker. Throws CORRUPT when the file is there and holds no whole slot. */
+  /**
+   * Returns null if there is no marker. Throws CORRUPT if the file exists but has no valid slot.
+   */
   static read(path: string): number | null {
     let bytes: Buffer
     try {
@@ -37,11 +42,11 @@ export class DurableMarker {
         return []
       }
     })
-    if (slots.length === 0) throw corrupt(`${path} holds no whole slot`)
+    if (slots.length === 0) throw corrupt(`${path} has no valid slot`)
     return Math.max(...slots)
   }
 
-  /** Writes `sequence` at once, durably, into a file that may not be there yet. */
+  /** Creates or replaces the file with `sequence`, synchronously and durably. */
   constructor(path: string, sequence: number) {
     this.#path = path
     this.#wanted = sequence
@@ -63,8 +68,9 @@ export class DurableMarker {
   }
 
   /**
-   * Notes that `sequence` is durable in the database. The quorum does not wait for this: the marker would be missed
-   * only if power failed within that fraction of a millisecond and the last write was damaged as well.
+   * Records that `sequence` is durable in the database. Raft does not wait for this: a loss would
+   * go undetected only if power failed within that fraction of a millisecond and the last write was
+   * also corrupted.
    */
   advance(sequence: number): Promise<void> {
     this.#wanted = Math.max(this.#wanted, sequence)
@@ -75,7 +81,7 @@ export class DurableMarker {
   }
 
   async close(): Promise<void> {
-    // The caller of `advance` has heard of a failure.
+    // Any failure was already reported to the caller of `advance`.
     await this.#writing?.catch(() => {})
     fs.closeSync(this.#fd)
   }

@@ -20,18 +20,24 @@ import {
 } from './quorum-log-codec.ts'
 import type { StoredSnapshotId, StoredState } from './quorum-log-codec.ts'
 
-/** The keys are `e` + 16 digits (entries), `p` + generation and chunk (snapshot pieces), `state`. */
+/**
+ * The keys are `e` + 16 digits (entries), `p` + generation and chunk (snapshot chunks), and
+ * `state`.
+ */
 export const stateKey = 'state'
 const entryKey = (offset: Offset): string => `e${String(offset).padStart(16, '0')}`
 const chunkKey = (generation: number, chunk: number): string =>
   `p${String(generation).padStart(12, '0')}/${String(chunk).padStart(6, '0')}`
 
-/** The largest value of a snapshot. LevelDB copies values in 32 KiB blocks and keeps them in memory until flushed. */
+/**
+ * Snapshots are split into values of this size. LevelDB copies values in 32 KiB blocks and keeps
+ * them in memory until flushed.
+ */
 const snapshotChunkBytes = 1024 * 1024
-/** Values per call of the iterator; one call is one hop to the thread pool. */
+/** Values per iterator call. Each call is one round trip to the thread pool. */
 const entriesAtOnce = 1000
 
-/** How often a write that has found no room looks for some. */
+/** Retry interval for a write that failed on a full disk. */
 const retryEveryMs = 250
 
 export type Database = Level<string, Buffer>
@@ -50,8 +56,9 @@ export interface LevelQuorumStoreOptions {
 }
 
 /**
- * The quorum's log, vote and snapshot in `level`. Each durable write is one atomic `batch(…, { sync: true })`, and
- * writes that queue up behind one share the next. Opening reads everything once and verifies it: see quorum-log-codec.ts.
+ * Stores the Raft log, vote and snapshot in LevelDB. Each durable write is one atomic
+ * `batch(…, { sync: true })`, and writes that queue up meanwhile share the next batch. Opening
+ * reads and verifies everything; see quorum-log-codec.ts.
  */
 export class LevelQuorumStore implements QuorumStore {
   readonly durable: DurableState
@@ -60,7 +67,7 @@ export class LevelQuorumStore implements QuorumStore {
   readonly #onFailure: (error: ClusterError) => void
   readonly #whenFull: WhenFull | undefined
   #state: StoredState
-  /** Checksums of the entries from the log start on. Truncation needs them to continue the chain. */
+  /** Checksums of the entries since the log start. Truncation needs them to continue the chain. */
   readonly #crcs: number[]
   #queue: { readonly operations: readonly Operation[]; readonly done: () => void }[] = []
   #writing: Promise<void> | null = null
@@ -112,7 +119,7 @@ export class LevelQuorumStore implements QuorumStore {
     this.#writing ??= this.#drain()
   }
 
-  /** Resolves when everything written before is durable and its callers know it. */
+  /** Resolves when all earlier writes are durable and their callbacks have run. */
   async close(): Promise<void> {
     this.#isClosing = true
     while (this.#writing !== null) await this.#writing
@@ -121,7 +128,9 @@ export class LevelQuorumStore implements QuorumStore {
     await this.#db.close()
   }
 
-  /** Leaves the store as a killed process would: queued writes are dropped, and no caller is told anything. */
+  /**
+   * Leaves the store as a killed process would: queued writes are dropped, and no callback runs.
+   */
   async abandon(): Promise<void> {
     this.#dead = true
     this.#queue = []
@@ -130,7 +139,10 @@ export class LevelQuorumStore implements QuorumStore {
     await this.#db.close()
   }
 
-  /** Turns a write into database operations. Writes keep their order, so the next builds on its state at once. */
+  /**
+   * Converts a write to database operations. Writes are applied in order, so the next one can build
+   * on this state immediately.
+   */
   #plan({ vote, truncateTo, append, snapshot }: QuorumWrite): Operation[] {
     const operations: Operation[] = []
     if (vote !== undefined) this.#state = { ...this.#state, vote }
@@ -198,10 +210,10 @@ export class LevelQuorumStore implements QuorumStore {
         await this.#db
           .batch(operations, { sync: true })
           .catch((error: unknown) => this.#repeat(operations, error))
-        // A killed node must not learn of its writes, because it would answer other nodes.
+        // A killed node must not get completions, because it would respond to its peers.
         if (this.#dead) return
         for (const { done } of batch) done()
-        // A marker that stays behind is still true.
+        // A stale marker is still correct, so a full disk is not fatal here.
         this.#marker
           .advance(sequence)
           .catch((error: unknown) => isNoRoom(error) || this.#fail(error))
@@ -214,22 +226,26 @@ export class LevelQuorumStore implements QuorumStore {
   }
 
   /**
-   * Writes a batch again once there is room. LevelDB takes no write after a failed one until it is opened anew, which
-   * drops the torn end of its log and writes the rest into a new file. A batch may be applied twice without harm.
+   * Retries a batch once there is free space. After a failed write LevelDB rejects all writes until
+   * it is reopened, which drops the torn tail of its log and rewrites the rest to a new file.
+   * Applying a batch twice is harmless.
    */
   async #repeat(operations: Operation[], failure: unknown): Promise<void> {
     if (!isNoRoom(failure)) throw failure
-    this.#whenFull?.logEvent('error', 'disk is full, the quorum log waits', { err: failure })
+    this.#whenFull?.logEvent('error', 'disk is full, the metadata log is waiting for free space', {
+      err: failure,
+    })
     for (;;) {
       if (this.#whenFull?.ballast.release() !== true) await sleep(retryEveryMs)
       if (this.#dead || this.#isClosing) throw failure
-      // The lock of the directory is gone while the database is closed, so that must be short.
+      // Closing the database releases the directory lock, so reopen only when it is likely to
+      // succeed.
       if (!(await hasSomeRoom(this.#db.location))) continue
       try {
         await this.#db.close()
         await openDatabase(this.#db)
         await this.#db.batch(operations, { sync: true })
-        return this.#whenFull?.logEvent('info', 'quorum log is written again')
+        return this.#whenFull?.logEvent('info', 'metadata log writes resumed')
       } catch (error) {
         if (!isNoRoom(error)) throw error
       }
@@ -241,7 +257,9 @@ export class LevelQuorumStore implements QuorumStore {
     this.#dead = true
     this.#queue = []
     this.#onFailure(
-      error instanceof ClusterError ? error : diskError('write the quorum log to', 'level', error),
+      error instanceof ClusterError
+        ? error
+        : diskError('write the metadata log to', 'level', error),
     )
   }
 }
@@ -328,7 +346,7 @@ async function loadEntries(
     await iterator.close()
   }
   if (offset !== state.endOffset || previousCrc !== state.endCrc) {
-    throw corrupt(`the log ends at ${offset}, where it should end at ${state.endOffset}`)
+    throw corrupt(`the log ends at offset ${offset}, expected ${state.endOffset}`)
   }
   return { entries, crcs }
 }
@@ -339,11 +357,11 @@ async function loadSnapshot(
 ): Promise<Snapshot | null> {
   if (stored === null) return null
   const content = await snapshotContent(db, stored)
-  if (content === null) throw corrupt(`the snapshot at ${stored.id.endOffset} is damaged`)
+  if (content === null) throw corrupt(`the snapshot at offset ${stored.id.endOffset} is corrupt`)
   return { id: stored.id, ...content }
 }
 
-/** Returns null if the snapshot is damaged. */
+/** Returns null if the snapshot is corrupt. */
 export async function snapshotContent(
   db: Database,
   { generation, chunkCount, votersBytes, stateBytes, crc }: StoredSnapshotId,

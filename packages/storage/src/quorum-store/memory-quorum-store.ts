@@ -8,7 +8,9 @@ import type {
   Snapshot,
 } from '@trimaran/raft'
 
-/** A store in memory. It outlives a killed node, as a disk would, but not the process. */
+/**
+ * An in-memory store. Like a disk it survives a killed node, but it does not survive the process.
+ */
 export class MemoryQuorumStore {
   #vote: DurableVote = { epoch: 0, votedFor: null, led: false }
   #snapshot: Snapshot | null = null
@@ -16,7 +18,7 @@ export class MemoryQuorumStore {
   readonly #entries: Entry[] = []
   #use = 0
 
-  /** Each start of a node takes its own handle, so that late writes of a killed node have no effect. */
+  /** Each node start gets its own handle, so that late writes of a killed node have no effect. */
   open(): { durable: DurableState; store: QuorumStore } {
     const use = ++this.#use
     const durable: DurableState = {

@@ -3,19 +3,19 @@ import { crc32c } from '@trimaran/protocol'
 import type { DurableVote, Entry, SnapshotId } from '@trimaran/raft'
 
 /**
- * The stored form of the quorum's state. LevelDB hides some corruption (a damaged block of its write-ahead log is
- * skipped without an error), so every value proves itself: entries are a chain of checksums, and one `state` value,
- * rewritten by every write, says where the chain begins and ends.
+ * The storage format of the Raft state. LevelDB hides some corruption (it silently skips a corrupt
+ * block of its write-ahead log), so every value is verified: entries form a checksum chain, and a
+ * `state` value, rewritten by every write, records both ends of the chain.
  *
- *   entry  = crc u32 │ crc of the entry before u32 │ offset u64 │ epoch u32 │ kind u8 │ payload
- *   state  = crc u32 │ JSON of StoredState
+ * - entry = crc u32 │ previous crc u32 │ offset u64 │ epoch u32 │ kind u8 │ payload
+ * - state = crc u32 │ JSON of StoredState
  */
 export interface StoredState {
-  /** Counts the writes. The marker beside the database holds one that is known to be durable. */
+  /** Write sequence number. `DurableMarker` holds one that is known to be durable. */
   readonly sequence: number
   readonly vote: DurableVote
   readonly logStartOffset: Offset
-  /** Checksum that the first entry of the log names as the one before it. */
+  /** The previous-entry checksum stored in the first entry of the log. */
   readonly startCrc: number
   readonly endOffset: Offset
   readonly endCrc: number
@@ -67,20 +67,24 @@ export function encodeEntry({ offset, previousCrc, entry }: ChainedEntry): {
   return { bytes, crc }
 }
 
-/** Throws CORRUPT unless the value is exactly the entry at `offset` whose predecessor has `previousCrc`. */
+/**
+ * Throws CORRUPT unless the value is exactly the entry at `offset` whose predecessor has
+ * `previousCrc`.
+ */
 export function decodeEntry(
   bytes: Buffer,
   offset: Offset,
   previousCrc: number,
 ): { entry: Entry; crc: number } {
-  if (bytes.length < entryOverheadBytes) throw corrupt(`entry ${offset} is cut short`)
+  if (bytes.length < entryOverheadBytes) throw corrupt(`entry ${offset} is truncated`)
   const crc = bytes.readUInt32BE(0)
   if (crc !== crc32c(bytes, 4, bytes.length)) throw corrupt(`entry ${offset} has a wrong checksum`)
   const storedOffset = bytes.readUInt32BE(8) * 2 ** 32 + bytes.readUInt32BE(12)
-  if (storedOffset !== offset) throw corrupt(`entry ${offset} says that it is ${storedOffset}`)
-  if (bytes.readUInt32BE(4) !== previousCrc) throw corrupt(`entry ${offset} follows another entry`)
+  if (storedOffset !== offset) throw corrupt(`entry ${offset} has the wrong offset ${storedOffset}`)
+  if (bytes.readUInt32BE(4) !== previousCrc)
+    throw corrupt(`entry ${offset} does not match the checksum of the previous entry`)
   const kind = kinds[bytes.readUInt8(20)]
-  if (kind === undefined) throw corrupt(`entry ${offset} is of no known kind`)
+  if (kind === undefined) throw corrupt(`entry ${offset} has an unknown kind`)
   return {
     entry: { epoch: bytes.readUInt32BE(16), kind, payload: bytes.subarray(entryOverheadBytes) },
     crc,
@@ -110,8 +114,8 @@ export function checked(bytes: Buffer, what: string): Buffer {
 }
 
 const advice =
-  'the quorum log on this disk cannot be trusted. Do not copy it and do not repair it: stop this node, move its ' +
-  'metadata directory aside and start it empty while a majority of the other voters runs; it fetches the log from them. ' +
+  'the metadata log on this disk cannot be trusted. Do not copy or repair it: stop this node, move its ' +
+  'metadata directory away, and restart it while a majority of the other voters is running; it fetches the log from them. ' +
   'If there is no such majority, as on a single node, run: trimaran quorum recover'
 
 export const corrupt = (what: string, cause?: unknown): ClusterError =>

@@ -15,36 +15,36 @@ import { type Database, openDatabase, snapshotContent, stateKey } from './level-
 import { loadLevel } from './load-level.ts'
 import { decodeEntry, decodeState, type StoredState } from './quorum-log-codec.ts'
 
-/** An item of a quorum log's directory: its state, its snapshot, an entry, or a problem between them. */
+/** An item read from a metadata log directory: the state, the snapshot, an entry, or a problem. */
 export type QuorumItem =
   | { readonly kind: 'state'; readonly state: StoredState }
   | {
       readonly kind: 'snapshot'
       readonly id: SnapshotId
       readonly voters: Uint8Array
-      /** `decodeRecords` of the metadata package reads these bytes. */
+      /** Decode these bytes with `decodeRecords` of the metadata package. */
       readonly records: Uint8Array
     }
   | { readonly kind: 'entry'; readonly offset: Offset; readonly entry: Entry }
   | { readonly kind: 'problem'; readonly message: string }
 
-/** A node may compact its database while the copy is made. Then the copy is made again. */
+/** The copy is retried if the node compacts its database meanwhile. */
 const copyAttemptsMax = 10
 const entriesAtOnce = 1000
 
 /**
- * Reads the log of the metadata quorum in `directory`, even while its node runs. LevelDB lets only one process in, so
- * this reads a copy in the directory for temporary files, and removes it in the end. Damaged entries are reported, and
- * what follows them is read.
+ * Reads the metadata log in `directory`, even while its node is running. LevelDB allows only one
+ * process, so this reads a temporary copy and then removes it. Corrupt entries are reported, and
+ * reading continues after them.
  */
 export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem> {
   const source = join(directory, 'level')
   if (!existsSync(join(source, 'CURRENT'))) {
-    throw new ClusterError('WRONG_DIRECTORY', `${directory} has no log of a metadata quorum`)
+    throw new ClusterError('WRONG_DIRECTORY', `${directory} contains no metadata log`)
   }
   const copy = mkdtempSync(join(tmpdir(), 'trimaran-quorum-'))
   const removeCopy = (): void => rmSync(copy, { recursive: true, force: true })
-  // A signal may end the process before everything is read, and the copy must go then, too.
+  // Also remove the copy if a signal terminates the process.
   const stop = (signal: NodeJS.Signals): void => {
     removeCopy()
     process.kill(process.pid, signal)
@@ -68,8 +68,9 @@ export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem>
 }
 
 /**
- * The manifest says which files belong together, and LevelDB appends to it whenever that changes. While it stays the
- * same, the copied files fit together: tables never change, and the write-ahead log may be cut anywhere.
+ * The manifest lists the database's files, and LevelDB appends to it whenever they change. If it is
+ * unchanged after copying, the copy is consistent: tables are immutable, and the write-ahead log
+ * may be truncated anywhere.
  */
 function copyDatabase(source: string, target: string): void {
   for (let attempt = 1; ; attempt++) {
@@ -94,7 +95,8 @@ function copyDatabase(source: string, target: string): void {
 function manifestOf(source: string): string {
   const name = readFileSync(join(source, 'CURRENT'), 'utf8').trim()
   const manifest = name === '' ? undefined : statSync(join(source, name), { throwIfNoEntry: false })
-  if (manifest === undefined) throw new ClusterError('CORRUPT', `${source} has lost its manifest`)
+  if (manifest === undefined)
+    throw new ClusterError('CORRUPT', `the LevelDB manifest in ${source} is missing`)
   return `${name} ${manifest.size}`
 }
 
@@ -129,7 +131,7 @@ async function* itemsOf(db: Database): AsyncGenerator<QuorumItem> {
     await iterator.close()
   }
   if (!('problem' in state) && nextOffset !== state.endOffset) {
-    yield problem(`the log ends at ${nextOffset}, where it should end at ${state.endOffset}`)
+    yield problem(`the log ends at offset ${nextOffset}, expected ${state.endOffset}`)
   }
 }
 
@@ -140,11 +142,11 @@ async function snapshotOf(
   stored: NonNullable<StoredState['snapshot']>,
 ): Promise<QuorumItem> {
   const content = await snapshotContent(db, stored)
-  if (content === null) return problem(`the snapshot up to ${stored.id.endOffset} is damaged`)
+  if (content === null) return problem(`the snapshot at offset ${stored.id.endOffset} is corrupt`)
   return { kind: 'snapshot', id: stored.id, voters: content.voters, records: content.state }
 }
 
-/** Leaves out the advice after the colon of a message, which is for a node that does not start. */
+/** Drops the advice after the message's colon, which is meant for a node that fails to start. */
 function attempt<T>(decode: () => T): T | { readonly problem: string } {
   try {
     return decode()

@@ -14,7 +14,7 @@ import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
 import { readQuorum } from './quorum-reader.ts'
 
-/** A partition's folder on the survivor. */
+/** A partition folder on the surviving node. */
 export interface StoredPartition {
   readonly topicName: string
   readonly topicId: TopicId
@@ -24,11 +24,14 @@ export interface StoredPartition {
 
 export interface Readable {
   readonly durable: DurableState
-  /** Why the rest cannot be read; null if nothing is damaged. */
+  /** Why the rest cannot be read; null if nothing is corrupt. */
   readonly problem: string | null
 }
 
-/** Reads a quorum's store up to its first damage, even while its node runs. A store that is not there is empty. */
+/**
+ * Reads a metadata store up to its first corruption, even while its node is running. A missing
+ * store reads as empty.
+ */
 export async function readStore(directory: string): Promise<Readable> {
   let { vote } = emptyStoredState
   let snapshot: Snapshot | null = null
@@ -49,13 +52,13 @@ export async function readStore(directory: string): Promise<Readable> {
     }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    if (error.code === 'CORRUPT') problem = 'its database does not open'
+    if (error.code === 'CORRUPT') problem = 'its database cannot be opened'
     else if (error.code !== 'WRONG_DIRECTORY') throw error
   }
   return { durable: { vote, snapshot, logStartOffset, entries }, problem }
 }
 
-/** Returns the partitions whose folders say which topic they are of. */
+/** Returns the partitions whose folders contain a topic ID. */
 export function storedPartitions(dataDirectory: string): StoredPartition[] {
   const read = (...names: string[]): Buffer => {
     const path = join(dataDirectory, ...names)
@@ -73,8 +76,9 @@ export function storedPartitions(dataDirectory: string): StoredPartition[] {
 const storeNames = ['level', 'last-durable']
 
 /**
- * Puts a store with nothing but this write in the place of the present one, which goes into a folder within it. Returns
- * that folder, or null if there was no store. The directory itself stays, since it may be a mount point.
+ * Replaces the store with one that contains only this write, and moves the old one to a subfolder.
+ * Returns that folder, or null if there was no store. The directory itself stays, because it may be
+ * a mount point.
  * @throws ClusterError WRONG_DIRECTORY if a node has the store open
  */
 export async function replaceStore(
@@ -99,7 +103,7 @@ export async function replaceStore(
   return present.length > 0 ? former : null
 }
 
-/** LevelDB's lock tells whether a node runs. A damaged store is in no node's use. */
+/** LevelDB's lock shows whether a node is running. A corrupt store cannot be in use. */
 async function requireUnused(directory: string): Promise<void> {
   if (!fs.existsSync(join(directory, 'level', 'CURRENT'))) return
   try {
@@ -109,7 +113,7 @@ async function requireUnused(directory: string): Promise<void> {
   }
 }
 
-/** Files that root has made in a container must belong to the user that the node runs as. */
+/** Files that root creates in a container must be owned by the user that the node runs as. */
 export function giveToOwnerOf(model: string, directory: string): void {
   if (process.getuid?.() !== 0) return
   const { uid, gid } = fs.statSync(model)

@@ -1,18 +1,25 @@
 import type { LogEvent } from '@trimaran/common'
 import { type Write, writeInPool, WriteThread } from './write-thread.ts'
 
-/** A larger write takes longer than its hand-over, and would hold up the others of its batch. */
+/** A larger write takes longer than dispatching it, and would delay the rest of its batch. */
 export const smallWriteBytesMax = 32 * 1024
 const lookEveryMs = 2_000
-/** So many small writes between two looks must begin beside another one for a thread to start, and a tenth for it to be used. */
+/**
+ * Overlapping small writes per check interval that start the thread. A tenth of this keeps it in
+ * use.
+ */
 export const crowdedWritesMin = 1_000
-/** Loads come in bursts, and a new thread has to start and to compile its code. So it stays for two minutes. */
+/**
+ * An idle thread is kept for two minutes, because load comes in bursts and a new thread has to
+ * start and warm up.
+ */
 export const quietLooksMax = 60
 
 /**
- * Decides who makes a write. Node's pool takes each by itself, which wakes a thread and then the event loop, and costs
- * several times what the kernel needs for a few records. While many small writes overlap, one thread takes them in
- * batches instead. Each file has one write under way at most, so no order depends on the choice.
+ * Routes each write to the libuv thread pool or to a batching thread. In the pool, each write wakes
+ * a thread and then the event loop, which costs several times as much as the system call for a few
+ * records. While many small writes overlap, one thread performs them in batches instead. Each file
+ * has at most one write in flight, so the choice never affects ordering.
  */
 export class SmallWrites {
   readonly #logEvent: LogEvent
@@ -20,7 +27,10 @@ export class SmallWrites {
   #look: NodeJS.Timeout | null = null
   #underWayCount = 0
   #crowdedCount = 0
-  /** Looks in a row that have found too few crowded writes. The thread gets none then. */
+  /**
+   * Consecutive checks with too few overlapping writes. The thread is bypassed while this is
+   * nonzero.
+   */
   #quietLooks = 0
 
   constructor(logEvent: LogEvent) {

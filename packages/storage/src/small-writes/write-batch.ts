@@ -1,4 +1,7 @@
-/** The memory that the event loop shares with its writing thread: one batch of writes, and whose turn it is. */
+/**
+ * The memory shared by the event loop and the write thread: one batch of writes, and which side
+ * owns it.
+ */
 export const writesMax = 256
 export const batchBytesMax = 256 * 1024
 
@@ -9,9 +12,12 @@ export interface WriteBatch {
   readonly control: Int32Array
   readonly descriptors: Int32Array
   readonly positions: Float64Array
-  /** The thread replaces each size with the bytes that it has written, or with libuv's number of an error, which is negative. */
+  /**
+   * The thread replaces each size with the number of bytes written, or with a negative libuv error
+   * code.
+   */
   readonly sizes: Int32Array
-  /** The bytes of the writes, one after the other. */
+  /** The data of all writes, concatenated. */
   readonly bytes: Uint8Array
 }
 

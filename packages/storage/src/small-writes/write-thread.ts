@@ -16,16 +16,19 @@ export interface Write {
 export const writeInPool = ({ fd, parts, position, done }: Write): void =>
   fs.writev(fd, parts, position, done)
 
-/** Is worded like an error of node:fs. */
+/** Builds an error in the format of node:fs. */
 function writeError(errno: number): NodeJS.ErrnoException {
   const code = getSystemErrorName(errno)
   const message = `${code}: ${getSystemErrorMessage(errno)}, write`
   return Object.assign(new Error(message), { errno, code, syscall: 'write' })
 }
 
-const failedPhrase = "write thread failed, Node's pool makes its writes"
+const failedPhrase = 'write thread failed, falling back to the thread pool'
 
-/** Gives all writes of a turn of the event loop to one thread at once. Those that come meanwhile form the next batch. */
+/**
+ * Sends all writes of one event loop iteration to a thread as a batch. Writes that arrive meanwhile
+ * form the next batch.
+ */
 export class WriteThread {
   readonly #batch = newWriteBatch()
   readonly #worker: Worker
@@ -34,7 +37,7 @@ export class WriteThread {
   #isSendingSoon = false
   #state: 'starting' | 'ready' | 'ended' = 'starting'
 
-  /** Returns null if the system has no thread to spare. */
+  /** Returns null if the thread cannot be created. */
   static start(logEvent: LogEvent): WriteThread | null {
     try {
       return new WriteThread(logEvent)
@@ -72,7 +75,7 @@ export class WriteThread {
     this.#sendSoon()
   }
 
-  /** Writes that the thread has not answered by its end go to the pool. */
+  /** Writes that the thread has not completed when it exits are retried in the pool. */
   end(): void {
     this.#state = 'ended'
     void this.#worker.terminate()
@@ -127,14 +130,14 @@ export class WriteThread {
     this.#sendSoon()
   }
 
-  /** A write that was made already is made again, with the same bytes at the same place. */
+  /** Repeating a completed write is harmless: it writes the same bytes at the same position. */
   #exited(): void {
     this.#state = 'ended'
     const writes = [...this.#underWay, ...this.#waiting]
     this.#underWay = []
     this.#waiting = []
     for (const write of writes) writeInPool(write)
-    // A wait that nothing ends would keep the batch in memory.
+    // Release the pending `waitAsync`, which would otherwise keep the batch in memory.
     Atomics.store(this.#batch.control, turnAt, turns.loop)
     Atomics.notify(this.#batch.control, turnAt)
   }

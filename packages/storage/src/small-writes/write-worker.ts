@@ -1,4 +1,4 @@
-/** The thread that makes the writes of a batch, one batch after the other, until it is terminated. */
+/** The write thread. It executes one batch at a time until it is terminated. */
 import { writeSync } from 'node:fs'
 import { parentPort, workerData } from 'node:worker_threads'
 import { countAt, turnAt, turns, type WriteBatch } from './write-batch.ts'

@@ -1,28 +1,31 @@
 import { type AsyncFile, Slots } from '@trimaran/common'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
-/** Four times the file system threads of a node, so that none of them waits for the event loop. */
+/** Four times the size of the thread pool, so that no thread waits for the event loop. */
 const callsAtOnceMax = 64
-/** The removal of a directory holds threads for long, and nothing waits for it. */
+/** Removing a directory occupies threads for a long time, and nothing waits for it. */
 const removalsAtOnce = 4
 
 /**
- * Bounds the descriptors of a disk. Only so many calls are under way at a time, and a file that no call uses is closed
- * when there are too many, the least recently used one first. Its next call opens it again.
+ * Limits a disk's open file descriptors. The number of calls in flight is bounded, and idle files
+ * are closed in LRU order when there are too many. The next call reopens the file.
  *
- * Each kind of call has slots of its own, so that appends do not wait behind syncs. A sync or a read may wait for
- * changes while it has its slot, but a change waits for nothing but the disk.
+ * Each kind of call has its own slots, so that appends do not queue behind fsyncs. An fsync or read
+ * may wait for changes while it holds its slot, but a change waits only for the disk.
  */
 export class Descriptors {
   readonly changes: Slots
   readonly syncs: Slots
   readonly reads: Slots
-  /** A change of a name needs no descriptor. It may make the room that the other changes wait for on a full disk. */
+  /**
+   * Renames and deletions need no descriptor, and on a full disk they may free the space that other
+   * changes are waiting for.
+   */
   readonly names = new Slots(callsAtOnceMax)
   readonly removals = new Slots(removalsAtOnce)
   readonly #keptCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
-  /** The open files that no call uses, the least recently used one first. */
+  /** Open files without a call in flight, least recently used first. */
   readonly #idle = new Set<WriteBehindFile>()
   #keptCount = 0
 
@@ -31,12 +34,13 @@ export class Descriptors {
     this.changes = new Slots(callsAtOnce)
     this.syncs = new Slots(callsAtOnce)
     this.reads = new Slots(callsAtOnce)
-    // Each change may have a descriptor that is not counted here: of a directory, or of a file that is being opened.
+    // Each change may hold an uncounted descriptor, for a directory or for a file that is being
+    // opened.
     this.#keptCountMax = Math.max(1, countMax - callsAtOnce)
     this.#canReopen = canReopen
   }
 
-  /** Gives a file its descriptor, and returns it. */
+  /** Attaches an open descriptor to a file and returns it. */
   keep(file: WriteBehindFile, real: AsyncFile): AsyncFile {
     file.real = real
     this.#keptCount++
@@ -49,7 +53,7 @@ export class Descriptors {
     return real
   }
 
-  /** The file keeps the descriptor that it has or gets, until `call` has ended. */
+  /** Keeps the file's descriptor open until `call` completes. */
   async using<T>(file: WriteBehindFile, call: () => Promise<T>): Promise<T> {
     this.callBegins(file)
     try {

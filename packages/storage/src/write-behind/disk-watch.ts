@@ -1,9 +1,11 @@
 import type { Clock, EventId, NodeId, Tell } from '@trimaran/common'
 import { bean, type Histogram, type MetricsRegistry } from '@trimaran/common/metrics'
 
-/** A healthy device takes some milliseconds for a change, or a tenth of a second when it has much to write back. */
+/** A healthy device takes a few milliseconds per operation, or 100 ms under heavy writeback. */
 const slowMs = 1_000
-/** The least time between two warnings. A disk without a slow change for that long is fast again. */
+/**
+ * Minimum interval between warnings. A disk without a slow operation for this long has recovered.
+ */
 const quietMs = 10_000
 
 /** The buckets range from 1/16 ms to 8 s. */
@@ -15,7 +17,10 @@ interface Work {
   readonly startedMs: number
 }
 
-/** Measures how long the disk takes for each change, and tells which file waits when it is slow. */
+/**
+ * Measures the latency of each disk operation, and reports which file is waiting when the disk is
+ * slow.
+ */
 export class DiskWatch {
   readonly #clock: Clock
   readonly #tell: Tell
@@ -38,29 +43,32 @@ export class DiskWatch {
     this.#about = { nodes: [options.nodeId] }
     const disk = (name: string, help: string) => bean('trimaran.log', 'Disk', name, help)
     this.#time = options.metrics.histogram(
-      disk('WriteTimeMs', 'A change of the data directory, ms'),
+      disk('WriteTimeMs', 'Duration of a write operation in the data directory, in ms'),
       timeBounds,
     )
     options.metrics.gauge(
-      disk('WaitTimeMs', 'Age of the oldest change under way, ms'),
+      disk('WaitTimeMs', 'Age of the oldest pending write operation, in ms'),
       () => this.waitMs,
     )
   }
 
-  /** Returns how long the oldest change has been under way; 0 if there is none. */
+  /** Returns the age of the oldest operation in flight; 0 if there is none. */
   get waitMs(): number {
     const [oldest] = this.#underWay
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.startedMs
   }
 
-  /** Returns the wait of a slow change that is under way or has ended lately; null if the disk is not slow. */
+  /**
+   * Returns the duration of a slow operation that is in flight or completed recently; null if the
+   * disk is not slow.
+   */
   get slowWaitMs(): number | null {
     const { atMs, waitMs } = this.#lastSlow
     const longestMs = Math.max(this.waitMs, this.#clock.monotonicMs() - atMs < quietMs ? waitMs : 0)
     return longestMs >= slowMs ? Math.round(longestMs) : null
   }
 
-  /** A change that fails is never ended. */
+  /** `end` is not called for an operation that fails. */
   begin(doing: string, path: string): Work {
     const mine: Work = { doing, path, startedMs: this.#clock.monotonicMs() }
     this.#underWay.add(mine)
@@ -77,7 +85,10 @@ export class DiskWatch {
       this.#lastSlow = { atMs: nowMs, waitMs: nowMs - mine.startedMs }
   }
 
-  /** Looks once a second while a change is under way, because a disk that hangs never answers. */
+  /**
+   * Checks once a second while an operation is in flight, because on a hung disk it never
+   * completes.
+   */
   #arm(): void {
     if (this.#isArmed || (this.#underWay.size === 0 && this.#slow === null)) return
     this.#isArmed = true

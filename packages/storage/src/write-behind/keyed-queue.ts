@@ -1,14 +1,17 @@
 /**
- * Does work in order, key by key: work waits for all earlier work under each of its keys, and for nothing else. After a
- * failure no work begins any more, and the promises of unfinished work never settle. What is stored is unknown then, so
- * no caller may believe that its work is done.
+ * Runs work in order per key: a task waits for all earlier tasks that share one of its keys, and
+ * for nothing else. After a failure no more work starts, and the promises of unfinished work never
+ * settle. The stored state is unknown then, so no caller may assume that its work is done.
  */
 export class KeyedQueue {
   readonly #last = new Map<string, Promise<void>>()
-  /** Unfinished work from the last `waitForAll` on, which stands for everything before it. */
+  /** Unfinished work since the last `waitForAll`, whose barrier covers all earlier work. */
   readonly #recent = new Set<Promise<void>>()
   readonly #failed: (error: unknown) => void
-  /** A failure wakes these callers of `settled`. A race against a promise of it would leak with each call. */
+  /**
+   * Callers of `settled`, woken on failure. Racing against a shared failure promise would leak
+   * memory with each call.
+   */
   readonly #waiters = new Set<() => void>()
   #hasFailed = false
 
@@ -42,7 +45,10 @@ export class KeyedQueue {
     if (this.#last.has(other)) void this.#add([key], before, async () => {})
   }
 
-  /** Resolves when all work is done, or when the earlier work of one key is done. Also resolves after a failure. */
+  /**
+   * Resolves when all work is done, or when the earlier work of one key is done. Also resolves
+   * after a failure.
+   */
   async settled(key?: string): Promise<void> {
     if (key !== undefined) return this.#untilDoneOrFailed(this.#last.get(key))
     while (this.#last.size > 0 && !this.#hasFailed)
@@ -87,7 +93,8 @@ export class KeyedQueue {
         this.#failed(error)
       }
     }
-    // One promise for all queues would keep every failed node of the process in memory.
+    // A new promise each time, because a shared one would keep every failed node of the process in
+    // memory.
     await new Promise(() => {})
   }
 }

@@ -3,15 +3,18 @@ import { isBelow, parentOf, PathMap } from './path-map.ts'
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 /**
- * The names in each directory after all requested changes, done or not. The file system would answer the same question
- * only after a change of that directory that is under way, which may take the device seconds.
+ * The entries of each directory, including pending changes. Listing the directory itself would
+ * block behind a change in flight, which can take seconds.
  */
 export class KnownNames {
   readonly #inDirectory = new PathMap<Set<string>>()
   readonly #root: string
   readonly #ask: (directory: string) => readonly string[]
 
-  /** `ask` lists what the disk has, once per directory and before its first change. Everything lies below `root`. */
+  /**
+   * `readDirectory` is called once per directory, before its first change. All paths are below
+   * `root`.
+   */
   constructor(root: string, ask: (directory: string) => readonly string[]) {
     this.#root = root
     this.#ask = ask
@@ -42,7 +45,7 @@ export class KnownNames {
   }
 
   moved(from: string, to: string): void {
-    // Everything below keeps its names and moves along.
+    // The cached subdirectories move with their parent.
     const below = this.#inDirectory.take(from)
     this.removed(from)
     this.removed(to)
@@ -54,7 +57,7 @@ export class KnownNames {
   #in(directory: string): Set<string> {
     const known = this.#inDirectory.get(directory)
     if (known !== undefined) return known
-    // The disk may still have a directory that was moved or removed here, so it is not asked.
+    // Do not read the disk, which may still have a directory whose rename or removal is pending.
     if (isBelow(directory, this.#root) && !this.has(directory)) return new Set()
     const names = new Set(this.#ask(directory))
     this.#inDirectory.set(directory, names)

@@ -1,13 +1,13 @@
-/** Returns the directory that a path lies in; empty for a name alone. */
+/** Returns a path's parent directory; empty for a bare name. */
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')))
 
 export const isBelow = (path: string, directory: string): boolean =>
   path.startsWith(`${directory}/`)
 
-/** A map by path that finds the entries below a directory without a walk over the others. */
+/** A map keyed by path that finds the entries below a directory without scanning the others. */
 export class PathMap<T> {
   readonly #values = new Map<string, T>()
-  /** The paths directly in each directory that have an entry, or one below them. */
+  /** For each directory, its direct children that have an entry or contain one. */
   readonly #children = new Map<string, Set<string>>()
 
   get(path: string): T | undefined {

@@ -1,20 +1,24 @@
 import { isBelow, parentOf } from './path-map.ts'
 
-/** A null `from` makes a new name with nothing below it. A null `to` removes the name with all below it. */
+/**
+ * A null `from` creates a new, empty entry. A null `to` removes the entry and everything below it.
+ */
 interface NameChange {
-  /** Changes are numbered in the order of the calls. */
+  /** Sequence number, in call order. */
   readonly number: number
   readonly from: string | null
   readonly to: string | null
 }
 
-/** Changes of names that every caller sees already, but the disk perhaps does not. */
+/**
+ * Creates, renames and deletions that callers already see, but that may not have reached the disk.
+ */
 export class PendingNames {
   /** The changes from or to each path, oldest first. */
   readonly #byPath = new Map<string, NameChange[]>()
   #count = 0
 
-  /** Call the result when the change is made on the disk. */
+  /** Call the returned function when the change has reached the disk. */
   made(path: string): () => void {
     return this.#add(null, path)
   }
@@ -41,8 +45,8 @@ export class PendingNames {
   }
 
   /**
-   * Returns the places where the disk may have a path, the oldest first: during a change it may have the old or the new
-   * name.
+   * Returns the paths that a file may currently have on disk, oldest first. During a rename it may
+   * have the old or the new name.
    */
   placesOf(path: string): readonly string[] {
     let at = path
@@ -57,7 +61,7 @@ export class PendingNames {
     return places
   }
 
-  /** Returns the last change before that of `number` to a path or to a directory above it. */
+  /** Returns the last change before `number` that affects the path or one of its ancestors. */
   #lastBefore(number: number, path: string): NameChange | null {
     let last: NameChange | null = null
     for (let at = path; at !== ''; at = parentOf(at)) {

@@ -19,12 +19,13 @@ import { isBelow, parentOf, PathMap } from './path-map.ts'
 import { PendingNames } from './pending-names.ts'
 
 /**
- * A disk that never makes the event loop wait. A change is visible to every caller at once, and is made on the disk off
- * the event loop. Code that tells others what is stored must first wait for `written` of the file.
+ * A disk that never blocks the event loop. A change is immediately visible to every caller, and is
+ * written asynchronously. Code that acknowledges data must first wait for the file's `written`
+ * promise.
  *
- * The changes of one directory are made in the order of the calls, so that a process that is killed leaves the
- * directory as it was a moment earlier. Files directly below the root are checkpoints, each with an order of its own.
- * `inOrder` makes a directory or a checkpoint wait for all others.
+ * Changes within a directory are applied in call order, so a killed process leaves each directory
+ * in an earlier consistent state. Files directly below the root are checkpoints, and each is
+ * ordered separately. `inOrder` makes a directory or a checkpoint wait for all others.
  */
 export class WriteBehindDisk implements ServingDisk {
   readonly #disk: AsyncDisk
@@ -35,7 +36,7 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
   readonly #names = new PendingNames()
   readonly #known: KnownNames
-  /** Files that are open or have changes under way, by their paths. */
+  /** Files that are open or have pending changes, by path. */
   readonly #files = new PathMap<WriteBehindFile>()
   readonly #descriptors: Descriptors
   #isWriteBehind = false
@@ -49,7 +50,7 @@ export class WriteBehindDisk implements ServingDisk {
     readonly watch?: DiskWatch
     readonly hungDisk?: HungDiskDetector
     readonly alreadyDeleted?: (error: ClusterError) => void
-    /** Descriptors that may be open at a time, those of calls under way included. */
+    /** The maximum number of open descriptors, including those of calls in flight. */
     readonly openFileCountMax?: number | undefined
   }) {
     this.#descriptors = new Descriptors(options.openFileCountMax ?? Infinity, file =>
@@ -62,15 +63,15 @@ export class WriteBehindDisk implements ServingDisk {
     this.#root = options.root
     this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
     this.#queue = new KeyedQueue(error => {
-      // All that is left to do is to note the failure on the disk, which must happen at once.
+      // The only remaining write records the failure on disk, and it must be synchronous.
       this.#isWriteBehind = false
       options.failed(error)
     })
   }
 
   /**
-   * From now on changes are made off the event loop. Before, each is done when its call returns: a node that starts
-   * serves nobody yet, and what it finds on the disk decides what it does next.
+   * Switches to asynchronous writes. Until then every change is synchronous: a starting node serves
+   * no clients, and its next step depends on what it finds on disk.
    */
   startWriteBehind(): void {
     this.#isWriteBehind = true
@@ -127,7 +128,7 @@ export class WriteBehindDisk implements ServingDisk {
     return this.#known.list(directory)
   }
 
-  /** Returns true for the root and the directories above it, which exist from the beginning. */
+  /** Returns true for the root and its ancestors, which always exist. */
   #holdsRoot(path: string): boolean {
     return path === this.#root || isBelow(this.#root, path)
   }
@@ -177,7 +178,7 @@ export class WriteBehindDisk implements ServingDisk {
     }
   }
 
-  /** A file that is to be deleted may have been removed by an operator already. */
+  /** An operator may already have removed a file that is due for deletion. */
   readonly #tolerateMissing = (error: unknown): void => {
     if (!(error instanceof ClusterError) || systemCodeOf(error) !== 'ENOENT') throw error
     this.#alreadyDeleted?.(error)
@@ -200,7 +201,8 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   /**
-   * Rejects if the directory cannot be removed. That is no failure of the disk, and the caller decides what follows.
+   * Rejects if the directory cannot be removed. That does not count as a disk failure; the caller
+   * decides what to do.
    */
   async removeDirectory(directory: string): Promise<void> {
     this.#known.removed(directory)
@@ -244,7 +246,10 @@ export class WriteBehindDisk implements ServingDisk {
     return this.#look('look at', path, () => this.#disk.modifiedAtMsAsync(path))
   }
 
-  /** Looks at a file between the earlier and the later changes of its directory. A failure is not one of the disk. */
+  /**
+   * Reads a file in order with the changes to its directory. An error does not count as a disk
+   * failure.
+   */
   #look<T>(doing: string, path: string, look: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       void this.#queue.run([this.#keyOf(path)], () =>
@@ -276,7 +281,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   syncDirectoryAsync(directory: string): Promise<void> {
-    // The names in the root are those of all directories, whose changes are under other keys.
+    // The root's entries include all directories, whose changes are queued under other keys.
     if (directory === this.#root) this.#queue.waitForAll(directory)
     return this.#run(
       'sync directory',
@@ -318,7 +323,8 @@ export class WriteBehindDisk implements ServingDisk {
     if (write.parts.length === 0) return
     file.nextWrite = write
     const done = this.#change('append to', file, async path => {
-      // This may run within the call of `#change`. From here on the write takes no further parts.
+      // This may run synchronously within `#change`. From here on, no more parts can join the
+      // write.
       if (file.nextWrite === write) file.nextWrite = null
       const real = file.real ?? (await this.#real(file, path))
       await real.appendAsync(write.parts)
@@ -353,12 +359,12 @@ export class WriteBehindDisk implements ServingDisk {
   ): Promise<Uint8Array> {
     const { end, landedEnd } = rangeOf(file, position, lengthBytes)
     if (position >= landedEnd) return file.read(position, end - position)
-    // Copied now, because these bytes may be written, and then cut off, before the file answers.
+    // Copy now, because these bytes may be written and then truncated before the read completes.
     const late = landedEnd === end ? null : file.read(landedEnd, end - landedEnd)
     file.useCount++
     try {
       const read = async (): Promise<Uint8Array> => {
-        // The file is opened in order, because its name may belong to another one before or after a rename.
+        // Open in queue order, because the name may refer to another file before or after a rename.
         const { path } = file
         if (this.#isGone(file)) throw missing('read', path)
         const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
@@ -371,7 +377,7 @@ export class WriteBehindDisk implements ServingDisk {
     }
   }
 
-  /** Waits for earlier changes, and does not hold up later ones. */
+  /** Waits for earlier changes, but does not delay later ones. */
   async sync(file: WriteBehindFile): Promise<void> {
     file.useCount++
     try {
@@ -424,7 +430,8 @@ export class WriteBehindDisk implements ServingDisk {
   ): Promise<void> {
     file.useCount++
     const { path } = file
-    // When the work begins, the disk has the file at this path, even if it has been renamed here since.
+    // When the work starts, the file is still at this path on disk, even if a later rename is
+    // pending.
     return this.#queue.run([this.#keyOf(path)], () =>
       this.#timed(doing, path, work, this.#descriptors.changes, file),
     )
@@ -441,8 +448,9 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   /**
-   * Does the work when it has a slot, and measures it from then on. `file` keeps its descriptor meanwhile, and is released
-   * afterwards. Each append passes here, so this is one function and not a promise for each concern.
+   * Runs and times the work once it has a slot. `file` keeps its descriptor meanwhile and is
+   * released afterwards. Every append passes through here, so this is a single function instead of
+   * one promise per concern.
    */
   async #timed(
     doing: string,
@@ -453,7 +461,8 @@ export class WriteBehindDisk implements ServingDisk {
   ): Promise<void> {
     const wait = slots.take()
     if (wait !== null) await wait
-    // As in the queue, no work begins after a failure. The queue learns of it only after the slot is given on.
+    // No work may start after a failure. The queue sees the failure only after the slot has been
+    // passed on.
     if (this.#hasFailed) await new Promise(() => {})
     const watched = this.#watch?.begin(doing, path)
     // Removing a large directory takes many system calls, and no client waits for it.
@@ -485,7 +494,7 @@ export class WriteBehindDisk implements ServingDisk {
       try {
         return look(place)
       } catch {
-        // The disk has moved the path to one of the later places.
+        // The rename has completed, so try the next path.
       }
     }
     return look(places.at(-1) ?? path)
@@ -497,7 +506,7 @@ export class WriteBehindDisk implements ServingDisk {
     return this.#descriptors.keep(file, opened)
   }
 
-  /** `path` is where the disk has the file at the moment. */
+  /** `path` is the file's current path on disk. */
   async #real(file: WriteBehindFile, path: string, options?: OpenOptions): Promise<AsyncFile> {
     if (file.real !== null) return file.real
     const opened = await this.#disk.openAsync(path, options)
@@ -568,9 +577,12 @@ class WriteBehindHandle implements ServingFile {
 }
 
 const missing = (doing: string, path: string): ClusterError =>
-  new ClusterError('DISK_FAILED', `${doing} ${path}: it is not there`)
+  new ClusterError('DISK_FAILED', `${doing} ${path}: no such file or directory`)
 
-/** Returns the range to read. The file itself has it up to `landedEnd`, and memory has the rest. */
+/**
+ * Returns the range to read. The bytes before `landedEnd` are in the file, and the rest are in
+ * memory.
+ */
 function rangeOf(
   file: WriteBehindFile,
   position: number,

@@ -1,41 +1,41 @@
 import { assert, retain, type AsyncFile, release } from '@trimaran/common'
 
-/** Bytes that were appended and are perhaps not in the file yet. */
+/** Appended bytes that may not have been written yet. */
 interface Part {
   readonly at: number
   bytes: Uint8Array
   readonly write: PendingWrite
 }
 
-/** Appends that are written together: all that came while the file was busy. */
+/** Appends that arrived while the file was busy, and are written together. */
 export interface PendingWrite {
   readonly parts: Uint8Array[]
 }
 
-/** A write that has not begun, so that more can join it. */
+/** A write that has not started, so more appends can join it. */
 export interface NextWrite extends PendingWrite {
   done: Promise<void> | null
 }
 
-/** A file after all requested changes, done or not. */
+/** The state of a file including its pending changes. */
 export class WriteBehindFile {
   path: string
   #sizeBytes: number | (() => number)
-  /** The number of open handles, and changes under way. */
+  /** The number of open handles and pending changes. */
   useCount = 0
-  /** The calls that use `real` at this moment. */
+  /** The number of calls currently using `real`. */
   callsUnderWay = 0
   /** Only `Descriptors` sets this. */
   real: AsyncFile | null = null
   nextWrite: NextWrite | null = null
-  /** Resolves when everything that was appended is in the file; null if it is. */
+  /** Resolves when all appends have been written; null if none is pending. */
   written: Promise<void> | null = null
-  /** The parts are in the order of their positions. */
+  /** Ordered by position. */
   readonly #parts: Part[] = []
 
   /**
-   * `sizeBytes` is the size, or a function that asks the disk for it. That makes the caller wait for the disk, so it is
-   * called only when the size is needed.
+   * `sizeBytes` is the size, or a function that reads it from disk. That blocks, so it is called
+   * only when the size is needed.
    */
   constructor(path: string, sizeBytes: number | (() => number)) {
     this.path = path
@@ -63,8 +63,8 @@ export class WriteBehindFile {
   }
 
   /**
-   * The write is in the file. Writes land in their order, so its parts are the first ones, apart from those that were
-   * cut off meanwhile.
+   * Marks a write as completed. Writes complete in order, so its parts are the first ones, except
+   * for any that were truncated meanwhile.
    */
   landed(write: PendingWrite): void {
     let count = 0
@@ -80,14 +80,17 @@ export class WriteBehindFile {
     if (last !== undefined) last.bytes = last.bytes.subarray(0, sizeBytes - last.at)
   }
 
-  /** The file itself has the bytes before this position, and memory has those from there on. */
+  /** The bytes before this position are in the file, and the rest are in memory. */
   get landedBytes(): number {
     return this.#parts[0]?.at ?? this.sizeBytes
   }
 
   /** Reads bytes at and after `landedBytes`. The caller owns them. */
   read(position: number, lengthBytes: number): Uint8Array {
-    assert(position >= this.landedBytes, 'these bytes are in the file')
+    assert(
+      position >= this.landedBytes,
+      'these bytes were already written and must be read from the file',
+    )
     const end = Math.min(position + lengthBytes, this.sizeBytes)
     const found = new Uint8Array(Math.max(0, end - position))
     for (const { at, bytes } of this.#parts) {

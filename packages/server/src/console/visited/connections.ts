@@ -1,4 +1,7 @@
-/** The main thread's end of the console's connections: to this node directly, and to the others over the links. */
+/**
+ * The main thread's side of the console's Kafka connections: direct to this node, and over the
+ * inter-node links to the others.
+ */
 import type { MessagePort } from 'node:worker_threads'
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { Endpoint } from '@trimaran/metadata'
@@ -7,7 +10,7 @@ import { closedFor } from '@trimaran/transport/rpc/client-request'
 import type { ConsoleNode } from '../door.ts'
 import type { Answer, Dialler } from './messages.ts'
 
-/** A node that is no broker has no address for clients. This one leads to a broker that runs. */
+/** A controller-only node has no client address. This placeholder resolves to any live broker. */
 export const anyBroker: HostPort = { host: 'any-broker', port: 0 }
 
 interface Target {
@@ -15,7 +18,10 @@ interface Target {
   readonly listenerName: string
 }
 
-/** A controller lets visitors in without a login, so it speaks only to brokers that would do the same. */
+/**
+ * A controller's console does not authenticate users, so it connects only to brokers that do not
+ * either.
+ */
 const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): Endpoint | undefined =>
   name !== null
     ? endpoints.find(({ listener }) => listener === name)
@@ -23,7 +29,10 @@ const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): End
       ? endpoints[0]
       : undefined
 
-/** Addresses are only looked up in the metadata, and never dialled: inside a container the advertised ones are often wrong. */
+/**
+ * Finds the target node in the metadata instead of dialing the address, because advertised
+ * addresses are often unreachable from inside a container.
+ */
 function targetOf(
   { config, own, host }: ConsoleNode,
   node: ClusterNode,
@@ -55,7 +64,8 @@ function loginExchange({ own, host }: ConsoleNode, by: Dialler, ended: AbortSign
   const context = host.inner.beginLogin(own.listenerName ?? '', by.address)
   ended.addEventListener('abort', () => context.close())
   return async frame => {
-    if (context.principal !== null) return closedFor('this connection is only for a login')
+    if (context.principal !== null)
+      return closedFor('this connection can only be used to authenticate')
     const answer = await host.inner.handle(context, frame)
     const { principal, sasl } = context
     if (principal === null || sasl === undefined) return answer
@@ -71,7 +81,7 @@ function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: Abor
   const { principal, address: remoteAddress, ceiling, isObserver } = by
   const { node } = host
   if (config.roles.broker && node?.hasBeenAdmitted !== true) {
-    const reason = `node ${config.nodeId} has started, and waits for the controller, which needs a majority of the voters. Start the other nodes; "trimaran why --dir ${config.dataDirectory}" reads its journal`
+    const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
     return async () => closedFor(reason)
   }
   if (principal === null) return loginExchange(console, by, ended)
@@ -79,7 +89,7 @@ function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: Abor
   if (node === null || target === null) {
     const reason =
       to.host === anyBroker.host
-        ? 'this node is only a controller, and knows no running broker without a login; open the console of a broker'
+        ? 'this node is a controller only, and knows no live broker that accepts unauthenticated clients; open the console of a broker'
         : 'no node of the cluster has this address'
     return async () => closedFor(reason)
   }
@@ -102,10 +112,10 @@ export function serveConnection(
   const exchange = exchangeOf(console, to, by, ended.signal)
   port.once('close', () => ended.abort())
   port.on('message', (frame: Uint8Array) => {
-    // The handlers take a Buffer, as from a socket.
+    // The handlers expect a Buffer, as they get from a socket.
     exchange(Buffer.from(frame.buffer, frame.byteOffset, frame.length))
       .then(answer => {
-        // A frame from a link is a view on a buffer that others may use.
+        // A frame from a link is a view of a shared buffer, which must not be transferred.
         const isWhole = answer.frame.length === answer.frame.buffer.byteLength
         const own = isWhole ? answer.frame : new Uint8Array(answer.frame)
         port.postMessage({ ...answer, frame: own }, [own.buffer as ArrayBuffer])

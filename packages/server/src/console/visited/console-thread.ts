@@ -1,4 +1,4 @@
-/** Starts the console's worker at a visit, passes requests to it, and ends it when nobody looks any more. */
+/** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import { anonymous, beside, type HostPort } from '@trimaran/common'
@@ -12,9 +12,15 @@ import { withNodeEvents } from './received-port.ts'
 
 const defaultIdleMs = 15 * 60_000
 const watchMs = 5000
-/** A worker that has let this many pings pass is in a loop. They are counted, since a paused node has missed none. */
+/**
+ * A worker that misses this many pings is stuck. Counting pings instead of time keeps a pause of
+ * the process from looking like a hang.
+ */
 const missedPingsMax = 6
-/** A worker takes a tenth of a second to start, which a request that ends it must not cost the node each time. */
+/**
+ * Backoff after a failure. A worker takes 100 ms to start, and a request that crashes it must not
+ * cost the node that much every time.
+ */
 const restartMs = 2000
 const heapMbMax = 256
 
@@ -60,7 +66,7 @@ async function* chunksOf(
   for (;;) {
     port.postMessage(null)
     const { done, value } = await messages.next()
-    if (done === true) throw new Error('the answer has broken off')
+    if (done === true) throw new Error('the console worker closed the response early')
     const chunk = value[0] as Chunk
     if (chunk === null) return
     yield chunk
@@ -83,7 +89,7 @@ export class ConsoleThread {
     this.#memory = newMemory(openedMs)
   }
 
-  /** Returns null for a moment after a failure, and after `close`. */
+  /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
   wake(): Worker | null {
     if (this.#worker !== null || performance.now() < this.#startsAgainMs) return this.#worker
     const { logEvent, idleMs = defaultIdleMs, own } = this.#node
@@ -98,7 +104,7 @@ export class ConsoleThread {
     worker.on('error', err => this.#fail(worker, { err }))
     worker.once('exit', () => {
       clearInterval(watch)
-      this.#fail(worker, { reason: 'its worker has ended' })
+      this.#fail(worker, { reason: 'worker thread exited' })
       if (own.isAlwaysOn) setTimeout(() => this.wake(), 30 * restartMs).unref()
     })
     worker.unref()
@@ -120,7 +126,7 @@ export class ConsoleThread {
 
   #fail(worker: Worker, fields: Record<string, unknown>): void {
     if (worker !== this.#worker) return
-    this.#node.logEvent('error', 'console failed, and starts again with the next visit', fields)
+    this.#node.logEvent('error', 'console failed, restarting on the next request', fields)
     this.#startsAgainMs = performance.now() + restartMs
     void this.#end()
   }
@@ -129,10 +135,10 @@ export class ConsoleThread {
     if (worker !== this.#worker) return
     const isIdle = this.#requests === 0 && performance.now() - this.#usedMs >= idleMs
     if (isIdle && !this.#node.own.isAlwaysOn) {
-      this.#node.logEvent('info', 'console ended, since nobody looks')
+      this.#node.logEvent('info', 'console stopped because it is idle')
       void this.#end()
     } else if (++this.#missedPings * Math.min(watchMs, idleMs) > missedPingsMax * watchMs)
-      this.#fail(worker, { reason: 'its worker does not answer' })
+      this.#fail(worker, { reason: 'worker thread is unresponsive' })
     else worker.postMessage({ kind: 'ping' } satisfies ToWorker)
   }
 
@@ -153,7 +159,7 @@ export class ConsoleThread {
   async #answer(question: Question, signal: AbortSignal): Promise<Reply> {
     const failed = failedReply(
       503,
-      'The console of this node has failed, and starts again. The node itself is not affected.',
+      'The console of this node failed and is restarting. The node itself is not affected.',
     )
     const worker = signal.aborted ? null : this.wake()
     if (worker === null) return failed

@@ -1,4 +1,7 @@
-/** The console's thread. Whatever happens here, be it a loop or an error that nothing handles, ends only this thread. */
+/**
+ * The console's worker thread. An infinite loop or an unhandled error here terminates only this
+ * thread.
+ */
 import { setPriority } from 'node:os'
 import { Duplex } from 'node:stream'
 import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
@@ -16,16 +19,19 @@ const parent = must(parentPort, 'the console runs in a worker')
 const tell = (message: FromWorker, ...ports: MessagePort[]): void =>
   parent.postMessage(message, ports)
 
-/** Clients come first when the processors are busy. Only on Linux is a priority that of one thread. */
+/**
+ * Lowers this thread's priority so that Kafka clients get the CPU first. Only Linux has per-thread
+ * priorities.
+ */
 function yieldToClients(): void {
   try {
     if (process.platform === 'linux') setPriority(5)
   } catch {
-    // The process already runs at a lower one.
+    // The process already runs at a lower priority.
   }
 }
 
-/** Returns a stream that carries Kafka's frames to a node, one request at a time. */
+/** Returns a stream that carries Kafka frames to a node, one request at a time. */
 function connect(to: HostPort, by: Dialler, onLogin?: (login: Login) => void): Duplex {
   const { port1: port, port2 } = new MessageChannel()
   const requests = new FrameReader()
@@ -61,7 +67,7 @@ function connect(to: HostPort, by: Dialler, onLogin?: (login: Login) => void): D
   return stream
 }
 
-/** Quotas and the log know the sampler under this name. */
+/** The identity of the console's sampler in quotas and logs. */
 const observer: Identity = {
   principal: 'User:trimaran-console',
   address: '127.0.0.1',
@@ -94,7 +100,7 @@ async function answer(question: Question, port: MessagePort): Promise<void> {
   const ended = new AbortController()
   port.once('close', () => ended.abort())
   let chunks: AsyncIterator<string> | undefined
-  // A port without a listener for messages does not tell that it was closed.
+  // A port emits `close` only if it has a message listener.
   port.on('message', () => {
     chunks?.next().then(
       ({ done, value }) => port.postMessage((done === true ? null : value) satisfies Chunk),

@@ -1,6 +1,7 @@
 /**
- * What a node's main thread and its console's worker say to each other. Each HTTP request and each connection of a
- * client has a channel of its own. So either side ends one by closing it, and all end with the worker.
+ * Messages between a node's main thread and its console worker. Each HTTP request and each Kafka
+ * connection has its own channel, so either side can end one by closing it, and all of them close
+ * when the worker exits.
  */
 import type { MessagePort } from 'node:worker_threads'
 import type { HostPort } from '@trimaran/common'
@@ -14,7 +15,7 @@ export interface WorkerData {
   readonly policy: Policy
   readonly memory: Memory
   readonly mechanisms: ConsoleConfig['mechanisms']
-  /** The address under which clients reach this node first. */
+  /** The bootstrap address of the console's Kafka clients. */
   readonly bootstrapServers: string
 }
 
@@ -22,7 +23,7 @@ export type ToWorker =
   | { readonly kind: 'question'; readonly question: Question; readonly port: MessagePort }
   | { readonly kind: 'ping' }
 
-/** Without a principal, the connection is for a login. */
+/** Without a principal, the connection can be used only to authenticate. */
 export interface Dialler extends Pick<Identity, 'address' | 'ceiling'> {
   readonly principal: string | null
   readonly isObserver: boolean
@@ -39,12 +40,18 @@ export type FromWorker =
   | { readonly kind: 'mistake'; readonly path: string; readonly stack: string }
   | { readonly kind: 'pong' }
 
-/** The first message on the channel of a request. If its body is null, each message from the main thread asks for a `Chunk`. */
+/**
+ * The first message on a request's channel. If `body` is null, the main thread pulls the body by
+ * sending one message per `Chunk`.
+ */
 export type Head = Omit<Reply, 'body'> & { readonly body: string | Uint8Array | null }
-/** Null is the end. */
+/** Null ends the body. */
 export type Chunk = string | null
 
-/** On the channel of a connection the worker sends requests without their size, each after the answer to the last. */
+/**
+ * A response on a connection's channel. The worker sends requests without the size prefix, each
+ * after the previous response.
+ */
 export interface Answer {
   readonly frame: Uint8Array
   readonly closeReason: string

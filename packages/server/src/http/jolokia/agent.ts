@@ -3,7 +3,7 @@ import type { BeanTable } from './bean-table.ts'
 import { canonical, nameText, type ObjectName, parseObjectName } from './object-name.ts'
 import type { JolokiaRequest, Options } from './requests.ts'
 
-/** Jolokia's clients expect the names of Java classes as errors. */
+/** Jolokia clients expect Java class names as error types. */
 const errors = {
   noBean: [404, 'javax.management.InstanceNotFoundException'],
   noAttribute: [404, 'javax.management.AttributeNotFoundException'],
@@ -24,7 +24,7 @@ class JolokiaError extends Error {
 
 export type JolokiaResponse = Readonly<Record<string, unknown>>
 
-/** Answers one request. As in Jolokia, the answer also carries the errors. */
+/** Handles one request. As in Jolokia, errors are reported in the response body. */
 export function answerRequest(
   request: JolokiaRequest,
   beans: BeanTable,
@@ -63,14 +63,14 @@ function valueOf(request: JolokiaRequest, beans: BeanTable): unknown {
     case 'write':
     case 'exec':
     case 'notification':
-      throw new JolokiaError('forbidden', `${request.type} is not allowed: beans can only be read`)
+      throw new JolokiaError('forbidden', `${request.type} is not allowed: beans are read-only`)
     default:
       throw new JolokiaError('badRequest', `No type with name '${request.type}' exists`)
   }
 }
 
 function nameOf({ type, mbean }: JolokiaRequest): ObjectName {
-  if (mbean === null) throw new JolokiaError('badRequest', `${type} needs the name of a bean`)
+  if (mbean === null) throw new JolokiaError('badRequest', `${type} requires an MBean name`)
   const parsed = parseObjectName(mbean)
   if (!parsed.ok) throw new JolokiaError('badName', `${parsed.why}: ${mbean}`)
   return parsed.name
@@ -79,7 +79,7 @@ function nameOf({ type, mbean }: JolokiaRequest): ObjectName {
 function selected(beans: BeanTable, pattern: ObjectName): readonly Bean[] {
   const found = beans.select(pattern)
   if (found === null) {
-    const message = 'Too many beans match: name their domain, type, name or topic'
+    const message = 'Too many beans match: narrow the pattern by domain, type, name or topic'
     throw new JolokiaError('tooMuch', message)
   }
   return found
@@ -106,7 +106,7 @@ function read(request: JolokiaRequest, beans: BeanTable): unknown {
   return isSingle ? values[0]?.[1] : Object.fromEntries(values)
 }
 
-/** Reads those of the wanted attributes that each bean has. Beans without any of them are left out. */
+/** Reads the requested attributes of each bean. Beans that have none of them are omitted. */
 function readAll(
   { mbean, attributes, options }: JolokiaRequest,
   found: readonly Bean[],
@@ -126,7 +126,10 @@ function readAll(
   return values
 }
 
-/** Returns the part of a value that a path leads to. An asterisk stands for all keys that have the rest of the path. */
+/**
+ * Returns the part of a value at `path`. An asterisk matches all keys under which the rest of the
+ * path exists.
+ */
 function within(value: unknown, path: readonly string[]): unknown {
   const [part, ...rest] = path
   if (part === undefined) return value
@@ -148,7 +151,8 @@ function within(value: unknown, path: readonly string[]): unknown {
 }
 
 /**
- * Lists beans by domain and by the rest of their name. A path leads to a domain, to a bean, or into its description.
+ * Lists beans by domain and properties. A path selects a domain, a bean, or part of a bean's
+ * description.
  */
 function list({ path, options }: JolokiaRequest, beans: BeanTable): unknown {
   const { maxDepth } = options

@@ -6,11 +6,11 @@ import { type BeanSource, BeanTable } from './bean-table.ts'
 import { javaBeans } from './java-beans.ts'
 import { requestOfJson, requestOfPath } from './requests.ts'
 
-/** This is room for a thousand requests of a kilobyte. */
+/** Enough for a thousand requests of 1 KiB. */
 const bodyBytesMax = 1024 * 1024
 const bulkCountMax = 1_000
 
-/** Serves beans over HTTP as Jolokia does, for monitors that were made for Kafka's JMX. Nothing can be changed. */
+/** Serves a read-only Jolokia API, for monitoring tools that were built for Kafka's JMX. */
 export function answerJolokia(
   request: IncomingMessage,
   response: ServerResponse,
@@ -30,26 +30,27 @@ export function answerJolokia(
   const beans = new BeanTable(sourcesOf(node))
   const answer = (asked: ReturnType<typeof requestOfJson>): unknown =>
     asked === null
-      ? errorResponse('badRequest', 'a request is an object with a type')
+      ? errorResponse('badRequest', 'a request must be an object with a type')
       : answerRequest(asked, beans, Date.now())
   if (request.method !== 'POST') {
     try {
       send(200, answer(requestOfPath(path.slice('/jolokia'.length), query)))
     } catch (error) {
       if (!(error instanceof URIError)) throw error
-      refuse(400, 'the path has escapes that are none')
+      refuse(400, 'the path contains invalid percent-encoding')
     }
     return
   }
   readBody(request, body => {
     if (body === null) {
-      refuse(413, `a body has at most ${bodyBytesMax} bytes`)
+      refuse(413, `the request body exceeds ${bodyBytesMax} bytes`)
       return
     }
     const json = parsed(body)
     if (json === undefined) refuse(400, 'Invalid JSON request')
     else if (!Array.isArray(json)) send(200, answer(requestOfJson(json, query)))
-    else if (json.length > bulkCountMax) refuse(413, `at most ${bulkCountMax} requests at once`)
+    else if (json.length > bulkCountMax)
+      refuse(413, `a bulk request may contain at most ${bulkCountMax} requests`)
     else
       send(
         200,
@@ -80,7 +81,7 @@ function sourcesOf({ broker, metrics }: ClusterNode): readonly BeanSource[] {
   ]
 }
 
-/** Reads a body. `done` gets null if the body is too long, and the rest of it is not kept. */
+/** `done` receives null if the body is too large. The excess is discarded. */
 function readBody(request: IncomingMessage, done: (body: string | null) => void): void {
   const chunks: Buffer[] = []
   let sizeBytes = 0

@@ -5,17 +5,17 @@ import type { ObjectName, Property } from './object-name.ts'
 export interface BeanSource {
   /** The domain of all beans; null if they have several. */
   readonly domain: string | null
-  /** Properties that all names of its beans have. */
+  /** Properties shared by the names of all its beans. */
   readonly common: readonly Property[]
   readonly beans: () => Iterable<Bean>
 }
 
 /**
- * Beans that a node looks at for one HTTP request, over all of its patterns. Each takes a third of a microsecond, so
- * this is a tenth of a second.
+ * The most beans scanned for one HTTP request, across all its patterns. At 0.33 µs each, this is
+ * 100 ms.
  */
 const visitedMax = 300_000
-/** Beans that one pattern may find. Each is up to 300 bytes of the answer. */
+/** The most beans that one pattern may match. Each adds up to 300 bytes to the response. */
 const foundMax = 20_000
 
 export class BeanTable {
@@ -81,7 +81,7 @@ export class BeanTable {
   }
 }
 
-/** Returns false if no bean of the source can match, so that its beans need not be made. */
+/** Returns false if no bean of the source can match, so that its beans need not be built. */
 function mayHave({ domain, common }: BeanSource, wanted: ObjectName): boolean {
   if (domain !== null && !isLike(domain, wanted.domain)) return false
   return wanted.properties.every(([key, value]) => {

@@ -8,7 +8,10 @@ import { openFileCount } from '@trimaran/runtime/process-files'
 const nanosecondsPerMicrosecond = 1000
 const msPerSecond = 1000
 
-/** The beans that monitors of Java processes read first, with those attributes that make sense for this process. */
+/**
+ * The standard JVM beans that monitoring tools read, limited to attributes that apply to a Node.js
+ * process.
+ */
 export const javaBeans: readonly Bean[] = [
   bean('OperatingSystem', () => {
     const { user, system } = process.cpuUsage()

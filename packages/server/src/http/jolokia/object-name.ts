@@ -1,7 +1,7 @@
 /**
- * The name of a JMX bean, `domain:key=value,key=value`, or a pattern of names. A pattern has `*` and `?` in the domain
- * and in values, and a last `*` in place of a property for any further ones. A value with special characters is in
- * quotes.
+ * A JMX object name, `domain:key=value,key=value`, or a name pattern. A pattern may use `*` and `?`
+ * in the domain and in values, and a trailing `*` to allow additional properties. Values with
+ * special characters are quoted.
  */
 export interface ObjectName {
   readonly domain: string
@@ -65,7 +65,7 @@ function valueAt(text: string, start: number): string | null {
 /** A wildcard after a backslash is a plain character. */
 const isWild = (text: string): boolean => /[*?]/.test(text.replaceAll(/\\./g, ''))
 
-/** Returns a value as it stands in a name, in quotes if it needs them. */
+/** Quotes a value for use in an object name, if necessary. */
 export function quoted(value: string): string {
   if (!/[,=:"*?\n\\]/.test(value)) return value
   return `"${value.replaceAll(/["\\*?]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}"`
@@ -75,7 +75,7 @@ export function nameText(domain: string, properties: readonly Property[]): strin
   return `${domain}:${properties.map(([key, value]) => `${key}=${value}`).join(',')}`
 }
 
-/** Sorts the properties by their keys, because names are equal whatever order their properties have. */
+/** Sorts properties by key, because their order does not affect name equality. */
 export const canonical = (properties: readonly Property[]): readonly Property[] =>
   properties.toSorted(([a], [b]) => (a < b ? -1 : 1))
 
@@ -93,8 +93,8 @@ export function matches(
 }
 
 /**
- * Returns whether a pattern with `*` and `?` covers the text. Only the last asterisk is ever tried again, so that no
- * pattern takes longer than the product of both lengths.
+ * Matches text against a pattern with `*` and `?`. It backtracks only to the last asterisk, so the
+ * time is bounded by the product of both lengths.
  */
 export function isLike(text: string, pattern: string): boolean {
   let [at, next, asterisk, resumeAt] = [0, 0, -1, 0]

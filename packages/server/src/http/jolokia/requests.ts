@@ -1,14 +1,14 @@
-/** Jolokia's requests, from the path of a GET or the JSON of a POST. */
+/** A Jolokia request, parsed from the path of a GET or the JSON body of a POST. */
 export interface JolokiaRequest {
   readonly type: string
   readonly mbean: string | null
-  /** The list is empty if all attributes are asked for. */
+  /** Empty if all attributes are requested. */
   readonly attributes: readonly string[]
-  /** One attribute was named by itself, so its value is the answer. */
+  /** A single attribute was requested, so the response is its bare value. */
   readonly isSingle: boolean
   readonly path: readonly string[]
   readonly options: Options
-  /** The request as the answer repeats it. */
+  /** The request as it is echoed in the response. */
   readonly echo: Readonly<Record<string, unknown>>
 }
 
@@ -20,7 +20,7 @@ export interface Options {
   readonly maxDepth: number
 }
 
-/** `path` is what follows `/jolokia`, not decoded yet. Throws URIError if its escapes are invalid. */
+/** `path` is the undecoded part after `/jolokia`. Throws URIError on invalid percent-encoding. */
 export function requestOfPath(path: string, query: URLSearchParams): JolokiaRequest {
   const decoded = decodeURIComponent(path)
   const parts = pathParts(/^\/*$/.test(decoded) ? (query.get('p') ?? '') : decoded)
@@ -48,7 +48,7 @@ export function requestOfPath(path: string, query: URLSearchParams): JolokiaRequ
   }
 }
 
-/** Returns null if the JSON is no request. */
+/** Returns null if the JSON is not a valid request. */
 export function requestOfJson(json: unknown, query: URLSearchParams): JolokiaRequest | null {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return null
   const { type, mbean, attribute, path, config } = json as Readonly<Record<string, unknown>>
