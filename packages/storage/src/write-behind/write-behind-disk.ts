@@ -1,4 +1,4 @@
-import { assert, ClusterError, emptyBytes } from '@trimaran/common'
+import { ClusterError, emptyBytes } from '@trimaran/common'
 import type {
   ServingDisk,
   ServingFile,
@@ -14,6 +14,7 @@ import { Descriptors } from './descriptors.ts'
 import type { DiskWatch } from './disk-watch.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
+import { WriteBehindHandle } from './write-behind-handle.ts'
 import { KnownNames } from './known-names.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
 import { PendingNames } from './pending-names.ts'
@@ -514,65 +515,6 @@ export class WriteBehindDisk implements ServingDisk {
     if (file.real === null) return this.#descriptors.keep(file, opened)
     opened.close()
     return file.real
-  }
-}
-
-class WriteBehindHandle implements ServingFile {
-  readonly #disk: WriteBehindDisk
-  readonly #file: WriteBehindFile
-  #isOpen = true
-
-  constructor(disk: WriteBehindDisk, file: WriteBehindFile) {
-    this.#disk = disk
-    this.#file = file
-    file.useCount++
-  }
-
-  get path(): string {
-    return this.#file.path
-  }
-
-  get sizeBytes(): number {
-    return this.#file.sizeBytes
-  }
-
-  get written(): Promise<void> | null {
-    return this.#file.written
-  }
-
-  append(parts: readonly Uint8Array[]): void {
-    this.#disk.append(this.#open, parts)
-  }
-
-  read(position: number, lengthBytes: number): Uint8Array {
-    return this.#disk.read(this.#open, position, lengthBytes)
-  }
-
-  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
-    return this.#disk.readAsync(this.#open, position, lengthBytes)
-  }
-
-  truncate(sizeBytes: number): void {
-    this.#disk.truncate(this.#open, sizeBytes)
-  }
-
-  sync(): Promise<void> {
-    return this.#disk.sync(this.#open)
-  }
-
-  queueSync(): void {
-    this.#disk.queueSync(this.#open)
-  }
-
-  close(): void {
-    if (!this.#isOpen) return
-    this.#isOpen = false
-    this.#disk.release(this.#file)
-  }
-
-  get #open(): WriteBehindFile {
-    assert(this.#isOpen, `${this.#file.path} is used after it was closed`)
-    return this.#file
   }
 }
 

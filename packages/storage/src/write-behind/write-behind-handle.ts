@@ -1,0 +1,64 @@
+import { assert } from '@trimaran/common'
+import type { ServingFile } from '@trimaran/common'
+import type { WriteBehindDisk } from './write-behind-disk.ts'
+import type { WriteBehindFile } from './write-behind-file.ts'
+
+/** One open handle to a file. All handles to the same path share a `WriteBehindFile`. */
+export class WriteBehindHandle implements ServingFile {
+  readonly #disk: WriteBehindDisk
+  readonly #file: WriteBehindFile
+  #isOpen = true
+
+  constructor(disk: WriteBehindDisk, file: WriteBehindFile) {
+    this.#disk = disk
+    this.#file = file
+    file.useCount++
+  }
+
+  get path(): string {
+    return this.#file.path
+  }
+
+  get sizeBytes(): number {
+    return this.#file.sizeBytes
+  }
+
+  get written(): Promise<void> | null {
+    return this.#file.written
+  }
+
+  append(parts: readonly Uint8Array[]): void {
+    this.#disk.append(this.#open, parts)
+  }
+
+  read(position: number, lengthBytes: number): Uint8Array {
+    return this.#disk.read(this.#open, position, lengthBytes)
+  }
+
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#disk.readAsync(this.#open, position, lengthBytes)
+  }
+
+  truncate(sizeBytes: number): void {
+    this.#disk.truncate(this.#open, sizeBytes)
+  }
+
+  sync(): Promise<void> {
+    return this.#disk.sync(this.#open)
+  }
+
+  queueSync(): void {
+    this.#disk.queueSync(this.#open)
+  }
+
+  close(): void {
+    if (!this.#isOpen) return
+    this.#isOpen = false
+    this.#disk.release(this.#file)
+  }
+
+  get #open(): WriteBehindFile {
+    assert(this.#isOpen, `${this.#file.path} is used after it was closed`)
+    return this.#file
+  }
+}
