@@ -19,9 +19,9 @@ export const systemClock: Clock = {
     let timer: NodeJS.Timeout
     const arm = (): void => {
       const leftMs = Math.max(0, deadlineMs - performance.now())
-      timer = setTimeout(ring, Math.min(Math.ceil(leftMs), longestTimerMs))
+      timer = setTimeout(fire, Math.min(Math.ceil(leftMs), longestTimerMs))
     }
-    const ring = (): void => {
+    const fire = (): void => {
       if (performance.now() < deadlineMs) arm()
       else wake()
     }
@@ -41,9 +41,9 @@ export function repeat(intervalMs: number, job: () => void): () => void {
     const nowMs = performance.now()
     // A timer that fired slightly early must not be scheduled for the same tick again.
     dueMs = nextRunMs(Math.max(nowMs, dueMs), intervalMs)
-    timer = setTimeout(ring, Math.ceil(dueMs - nowMs)).unref()
+    timer = setTimeout(fire, Math.ceil(dueMs - nowMs)).unref()
   }
-  const ring = (): void => {
+  const fire = (): void => {
     arm()
     job()
   }

@@ -1,5 +1,5 @@
 /** A process that has not exited after this time is blocked in a file operation. */
-const hangsAfterMs = 2_000
+const killAfterMs = 2_000
 
 /**
  * Exits the process even if a file operation hangs on a dead disk or network share. `process.exit`
@@ -7,17 +7,17 @@ const hangsAfterMs = 2_000
  * process therefore kills this one unless the pipe between them closes in time. `beforeExit` may
  * hang too, so it runs after the watchdog has been spawned.
  */
-export function endAtOnce(exitCode: number, lastWords: () => void = () => {}): never {
+export function exitImmediately(exitCode: number, beforeExit: () => void = () => {}): never {
   try {
     const { spawn } = process.getBuiltinModule('node:child_process')
     const script = `process.stdin.on('end', () => process.exit()).resume()
-      setTimeout(() => process.kill(${process.pid}, 'SIGKILL'), ${hangsAfterMs})`
+      setTimeout(() => process.kill(${process.pid}, 'SIGKILL'), ${killAfterMs})`
     spawn(process.execPath, ['-e', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true })
   } catch {
     // The watchdog could not be spawned. Terminating matters more than the exit code.
-    lastWords()
+    beforeExit()
     process.kill(process.pid, 'SIGKILL')
   }
-  lastWords()
+  beforeExit()
   process.exit(exitCode)
 }

@@ -55,7 +55,7 @@ export function noteDeadBuffers(sizeBytes: number): void {
 /** V8 starts a full GC after this many bytes of buffers have been allocated. */
 const v8GarbageBytes = 64 * 1024 * 1024
 /** At 200 MB/s, 10 MB of buffers are allocated between two checks. */
-const buffersLookEveryMs = 50
+const bufferCheckIntervalMs = 50
 
 /**
  * Triggers full GCs earlier than V8 would on a node with little memory. A buffer that has waited
@@ -73,7 +73,7 @@ export function limitGarbage(memory: MemoryBudgets): void {
     collector()()
     // V8 frees buffers in the background, so only later checks show how much survived.
     liveBytes = bytes
-  }, buffersLookEveryMs)
+  }, bufferCheckIntervalMs)
   timer.unref()
 }
 
@@ -81,28 +81,28 @@ export function limitGarbage(memory: MemoryBudgets): void {
  * Interval between idle checks. The nodes of a cluster become idle together, so each adds random
  * jitter of up to `checkJitterMs` to avoid simultaneous GC pauses.
  */
-const lookEveryMs = 2_000
-const lookSpreadMs = 1_000
+const checkIntervalMs = 2_000
+const checkJitterMs = 1_000
 /**
  * Consecutive idle checks required before a collection. Bursts of load often follow each other
  * within seconds, and a collection would delay the next one by 0.1 to 0.3 s.
  */
-const quietLooksMin = 4
+const idleChecksMin = 4
 /**
  * After this many busy checks a node is warm: V8 has optimized its data path. Topic creation alone
  * does not last that long.
  */
-const busyLooksMin = 5
+const busyChecksMin = 5
 /**
  * A warm node waits about five minutes before collecting, because the next load would run at half
  * speed afterwards.
  */
-const quietLooksWhenWarmMin = 120
+const idleChecksWhenWarmMin = 120
 /**
  * A node is idle below this share of one CPU. A node with 10,000 idle partitions uses half as much,
  * and one that serves 100 requests per second uses twice as much.
  */
-const quietShare = 0.03
+const idleCpuShare = 0.03
 /**
  * Minimum heap growth since the last collection. An idle node takes several minutes to reach it.
  */
@@ -124,28 +124,28 @@ const heapBytesMax = 64 * 1024 * 1024
  * collected, and V8 deoptimizes all code that depends on them.
  */
 export function releaseMemoryWhenQuiet(random: Random): void {
-  const periodMs = lookEveryMs + random.between(0, lookSpreadMs)
+  const periodMs = checkIntervalMs + random.between(0, checkJitterMs)
   let keptBytes = 0
-  let quietLooks = 0
-  let busyLooks = 0
+  let idleChecks = 0
+  let busyChecks = 0
   let cpu = process.cpuUsage()
   const timer = setInterval(() => {
     const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
-    const isQuiet = (spent.user + spent.system) / 1_000 <= periodMs * quietShare
-    quietLooks = isQuiet ? quietLooks + 1 : 0
-    if (!isQuiet && ++busyLooks === busyLooksMin) letV8Shrink(false)
+    const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
+    idleChecks = isIdle ? idleChecks + 1 : 0
+    if (!isIdle && ++busyChecks === busyChecksMin) letV8Shrink(false)
     const heap = getHeapStatistics()
     // V8 may have released memory on its own.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
-    if (busyLooks >= busyLooksMin) {
-      if (quietLooks < quietLooksWhenWarmMin) return
-      busyLooks = 0
+    if (busyChecks >= busyChecksMin) {
+      if (idleChecks < idleChecksWhenWarmMin) return
+      busyChecks = 0
       letV8Shrink(true)
     }
     // One idle check is enough for the first collection, which frees the garbage from startup.
-    if (quietLooks < (keptBytes === 0 ? 1 : quietLooksMin)) return
-    if (keptBytes === 0) busyLooks = 0
+    if (idleChecks < (keptBytes === 0 ? 1 : idleChecksMin)) return
+    if (keptBytes === 0) busyChecks = 0
     if (heap.used_heap_size > heapBytesMax) return
     if (heap.total_physical_size - keptBytes < grownBytesMin) return
     const isThorough = heap.used_heap_size <= thoroughBytesMax

@@ -22,7 +22,7 @@ interface Name {
   /** Why the last lookup failed; null if it succeeded. */
   failure: string | null
   isPending: boolean
-  hasAnswer: boolean
+  hasResult: boolean
   nextMs: number
 }
 
@@ -48,7 +48,7 @@ export class HostNames {
   }
 
   isFirstPending(host: string): boolean {
-    return this.#names.get(host)?.hasAnswer === false
+    return this.#names.get(host)?.hasResult === false
   }
 
   /** Describes why the name cannot be resolved; null if its last lookup succeeded. */
@@ -65,7 +65,7 @@ export class HostNames {
       addresses: [],
       failure: null,
       isPending: false,
-      hasAnswer: false,
+      hasResult: false,
       nextMs: -Infinity,
     }
     this.#names.set(host, name)
@@ -77,7 +77,7 @@ export class HostNames {
       name.nextMs = nowMs + Math.min(Math.max(nowMs - startMs, pauseMinMs), pauseMaxMs)
       name.failure = failure
       name.isPending = false
-      name.hasAnswer = true
+      name.hasResult = true
     }
     this.#lookUp(host).then(
       found => {

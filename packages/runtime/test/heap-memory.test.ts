@@ -17,7 +17,7 @@ const quietProcess = `
   import { systemRandom } from '${new URL('../src/random.ts', import.meta.url).href}'
   releaseMemoryWhenQuiet(systemRandom())
   const takes = () => getHeapStatistics().total_physical_size
-  // This runs after the first look, which frees what loading has left.
+  // This runs after the first idle check, which frees the garbage from startup.
   setTimeout(() => {
     let garbage = Array.from({ length: 300_000 }, (_, at) => ({ at, twice: [at, at] }))
     const before = takes()

@@ -19,7 +19,7 @@ interface End {
 function run(script: string, format = 'json'): Promise<End> {
   const prelude = `
     const { openLogger } = await import(${sourceOf('logger.ts')})
-    const { endAtOnce } = await import(${sourceOf('end-at-once.ts')})
+    const { exitImmediately } = await import(${sourceOf('end-at-once.ts')})
     const logger = openLogger({ level: 'info', format: '${format}', base: { nodeId: 1 } })
   `
   const child = spawn(process.execPath, ['--input-type=module', '-e', prelude + script], {
@@ -84,7 +84,7 @@ test.skipIf(process.platform === 'win32')(
       setTimeout(() => {
         logger.logEvent('fatal', 'last words')
         logger.flush()
-        endAtOnce(1)
+        exitImmediately(1)
       }, 100)
     `)
     expect(signal).toBe('SIGKILL')
@@ -96,7 +96,7 @@ test.skipIf(process.platform === 'win32')(
 // Retried because the process must start and exit within 1.9 s of wall-clock time.
 test('a process in which nothing hangs exits with its own exit code', { retry: 1 }, async () => {
   const startMs = performance.now()
-  expect(await run('endAtOnce(130)')).toMatchObject({ code: 130, signal: null })
+  expect(await run('exitImmediately(130)')).toMatchObject({ code: 130, signal: null })
   expect(performance.now() - startMs).toBeLessThan(1_900)
 })
 
@@ -109,7 +109,7 @@ test.skipIf(!existsSync('/dev/full'))(
     full.logEvent('info', 'first')
     console.log(await full.drained())
     full.logEvent('fatal', 'last')
-    endAtOnce(7, () => full.flush())
+    exitImmediately(7, () => full.flush())
   `)
     expect({ code, lines }).toEqual({ code: 7, lines: ['true'] })
   },
@@ -124,7 +124,7 @@ test.skipIf(process.platform === 'win32')(
     const { openSync } = await import('node:fs')
     const stuck = openLogger({ level: 'info', base: {}, descriptor: openSync(${JSON.stringify(pipe)}, 'r+') })
     stuck.logEvent('fatal', 'x'.repeat(500_000))
-    endAtOnce(1, () => stuck.flush())
+    exitImmediately(1, () => stuck.flush())
   `)
     expect(signal).toBe('SIGKILL')
   },

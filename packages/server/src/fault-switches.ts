@@ -3,7 +3,7 @@ import type { LogEvent, Random } from '@trimaran/common'
 import type { NodeStorage } from './node-host.ts'
 import type { StorageOnDisk } from './node-storage.ts'
 import { isLoopback } from '@trimaran/runtime/addresses'
-import { DiskTrouble, FaultyDisk } from '@trimaran/storage/faults/faulty-disk'
+import { DiskFaults, FaultyDisk } from '@trimaran/storage/faults/faulty-disk'
 import { FaultyQuorumStore } from '@trimaran/storage/faults/faulty-quorum-store'
 
 export interface FaultSwitchesOptions {
@@ -24,12 +24,12 @@ const plainText = 'text/plain; charset=utf-8'
  */
 export class FaultSwitches {
   readonly #options: FaultSwitchesOptions
-  readonly #trouble: DiskTrouble
+  readonly #trouble: DiskFaults
   #disk: FaultyDisk | null = null
 
   constructor(options: FaultSwitchesOptions) {
     this.#options = options
-    this.#trouble = new DiskTrouble(options.random)
+    this.#trouble = new DiskFaults(options.random)
   }
 
   wrap(storage: StorageOnDisk): NodeStorage {
@@ -61,13 +61,13 @@ export class FaultSwitches {
       send(403, 'fault injection is allowed only from localhost')
     else if (request.method !== 'POST') send(405, 'method not allowed; use POST')
     else {
-      const refusal = this.#act(pathname.slice('/faults/'.length), searchParams)
-      send(refusal === null ? 200 : 400, refusal ?? 'done')
+      const problem = this.#inject(pathname.slice('/faults/'.length), searchParams)
+      send(problem === null ? 200 : 400, problem ?? 'done')
     }
     return true
   }
 
-  #act(fault: string, parameters: URLSearchParams): string | null {
+  #inject(fault: string, parameters: URLSearchParams): string | null {
     const { logEvent } = this.#options
     switch (fault) {
       case 'slow-disk': {

@@ -60,7 +60,7 @@ class LoopDelay {
     this.#watchers.add(watcher)
     if (this.#timer === undefined) {
       this.#lastMs = performance.now()
-      this.#lookAt(this.#lastMs + sampleIntervalMs)
+      this.#sampleAt(this.#lastMs + sampleIntervalMs)
     }
     return () => {
       this.#watchers.delete(watcher)
@@ -70,12 +70,12 @@ class LoopDelay {
     }
   }
 
-  #lookAt(dueMs: number): void {
+  #sampleAt(dueMs: number): void {
     this.#dueMs = dueMs
-    this.#timer = setTimeout(() => this.#look(), Math.ceil(dueMs - this.#lastMs)).unref()
+    this.#timer = setTimeout(() => this.#sample(), Math.ceil(dueMs - this.#lastMs)).unref()
   }
 
-  #look(): void {
+  #sample(): void {
     const nowMs = performance.now()
     const elapsedMs = nowMs - this.#lastMs
     const lateMs = Math.max(0, nowMs - this.#dueMs)
@@ -92,7 +92,7 @@ class LoopDelay {
       watcher.sample()
       isIdle &&= !watcher.hasClients()
     }
-    this.#lookAt(nextRunMs(Math.max(nowMs, this.#dueMs), isIdle ? tickMs : sampleIntervalMs))
+    this.#sampleAt(nextRunMs(Math.max(nowMs, this.#dueMs), isIdle ? tickMs : sampleIntervalMs))
   }
 }
 
@@ -192,14 +192,14 @@ export const cpuLoad = (): number =>
  */
 export function keepRates(clock: Clock, registries: () => readonly MetricsRegistry[]): () => void {
   let cancel = (): void => {}
-  const look = (): void => {
+  const update = (): void => {
     const nowMs = clock.monotonicMs()
     const { user, system } = process.cpuUsage()
     cpuMicroseconds.look(nowMs, user + system)
     for (const registry of registries()) registry.look(nowMs)
-    cancel = clock.wakeAt(nextRunMs(nowMs, ratesIntervalMs), look)
+    cancel = clock.wakeAt(nextRunMs(nowMs, ratesIntervalMs), update)
   }
-  look()
+  update()
   return () => cancel()
 }
 

@@ -15,7 +15,7 @@ import { SmallWrites } from '@trimaran/storage/small-writes/small-writes'
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
   /** Records the fatal error in the journal and synchronously writes the queued events. */
-  readonly writeLastWords: (error: unknown) => void
+  readonly flushOnFatalError: (error: unknown) => void
 }
 
 export interface DiskStorageOptions {
@@ -27,7 +27,7 @@ export interface DiskStorageOptions {
   readonly onFailure: (error: ClusterError) => void
   readonly whenFull?: WhenFull
   /** The node has enough memory for a thread that batches small writes. */
-  readonly hasRoomForThread?: boolean
+  readonly hasMemoryForThread?: boolean
   readonly logEvent?: LogEvent
 }
 
@@ -61,13 +61,13 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
         logEvent,
       })
       const journal = new Journal(files)
-      const smallWrites = options.hasRoomForThread ? new SmallWrites(logEvent) : undefined
+      const smallWrites = options.hasMemoryForThread ? new SmallWrites(logEvent) : undefined
       return {
         identity,
         journal,
-        writeLastWords: error => {
+        flushOnFatalError: error => {
           journal.tellDeath(deathOf(options.nodeId, error))
-          files.writeLastWords()
+          files.flushOnFatalError()
         },
         disk: new NodeDisk(dataDirectory, smallWrites),
         logDirectory: dataDirectory,

@@ -39,11 +39,11 @@ import { controllerConfigOf } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { openLogs } from './node/open-logs.ts'
-import { QuorumCheckpointWriter, recordedBeside } from './node/quorum-checkpoint.ts'
+import { QuorumCheckpointWriter, verifiedCheckpoint } from './node/quorum-checkpoint.ts'
 import { QuorumWatch } from './node/quorum-watch.ts'
 import { raftConfigOf } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
-import { SilenceWatch } from './node/silence-watch.ts'
+import { PeerMonitor } from './node/silence-watch.ts'
 import { StartGate } from './node/start-gate.ts'
 import { OverrideWatch } from './overrides/override-watch.ts'
 import { hashingWith } from '@trimaran/runtime/hashing'
@@ -69,7 +69,7 @@ export type { ClusterNodeOptions } from './node/node-options.ts'
  * Container runtimes send SIGKILL ten seconds after SIGTERM. Half of that time is left for closing
  * the logs.
  */
-const handOverMaxMs = 5_000
+const leadershipTransferTimeoutMs = 5_000
 
 /**
  * One node: wires the Raft quorum, controller and broker to the injected ports. It has no sockets
@@ -113,10 +113,10 @@ export class ClusterNode {
   readonly #addresses: AddressBook
   readonly #checkpoint: QuorumCheckpointWriter
   readonly #watch: QuorumWatch
-  readonly #silence: SilenceWatch
+  readonly #peerMonitor: PeerMonitor
   readonly #gate: StartGate
   readonly #gone = new Set<NodeId>()
-  #abandonHandOver: () => void = () => {}
+  #abortTransfer: () => void = () => {}
   #overrides: OverrideWatch | null = null
   #stopping: Promise<void> | null = null
 
@@ -151,17 +151,17 @@ export class ClusterNode {
     this.#gate = new StartGate(clock)
     this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
     this.#watch = new QuorumWatch(config, this.#ports, () => this.raft.status)
-    this.raft = this.#makeRaft(settings)
+    this.raft = this.#createRaft(settings)
     const observer = new ReplicatedEvents(this.#record, logEvent)
     this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
     this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings, clock)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
-    this.controller = config.roles.controller ? this.#makeController(settings) : null
+    this.controller = config.roles.controller ? this.#createController(settings) : null
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
-    this.#rpc = this.#makeRpc(settings)
-    this.#silence = new SilenceWatch(options, this.#ports, this, this.#rpc)
-    this.#channel = this.#makeChannel()
+    this.#rpc = this.#createRpc(settings)
+    this.#peerMonitor = new PeerMonitor(options, this.#ports, this, this.#rpc)
+    this.#channel = this.#createChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
     const own = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
@@ -181,14 +181,14 @@ export class ClusterNode {
             logs: this.#logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),
-            lease: this.#silence.lease,
+            lease: this.#peerMonitor.lease,
             onFatal: error => this.#failStop.fail(error),
             metrics,
             diskReport,
             hungDisk,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
-    this.#endpoint = this.#makeEndpoint(settings, metrics)
+    this.#endpoint = this.#createEndpoint(settings, metrics)
   }
 
   get image(): Image {
@@ -244,7 +244,7 @@ export class ClusterNode {
       gone: (nodeId, isRefused) => failStop.guard(() => this.#peerGone(nodeId, isRefused)),
       reachable: nodeId => failStop.guard(() => this.#peerReachable(nodeId)),
       ofOtherCluster: nodeId => {
-        this.#watch.metOtherCluster(nodeId)
+        this.#watch.sawOtherCluster(nodeId)
         failStop.guard(() => this.raft.peerOfOtherCluster(nodeId))
       },
       quorumFrameMoved: (nodeId, way) => failStop.guard(() => this.raft.messageMoved(nodeId, way)),
@@ -365,25 +365,25 @@ export class ClusterNode {
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()
-    this.#gate.refuseAll()
-    this.#abandonHandOver()
+    this.#gate.rejectAll()
+    this.#abortTransfer()
   }
 
   async #shutdown(handOver: boolean): Promise<void> {
     if (this.#failStop.isHalted) return
-    this.#events.tellOwn('node.stopping')
-    if (handOver) await this.#handOver(this.broker?.controlledShutdown())
+    this.#events.emitLifecycle('node.stopping')
+    if (handOver) await this.#awaitTransfer(this.broker?.controlledShutdown())
     this.#space.stop()
     await this.broker?.stop()
     this.#failStop.guard(() => this.#checkpoint.close())
     if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })
     await this.diskSettled()
-    if (handOver) await this.#handOver(this.raft.resign())
+    if (handOver) await this.#awaitTransfer(this.raft.resign())
     this.controller?.stop()
     this.#endpoint.stop()
     this.#channel.stop()
     this.#rpc.stop()
-    this.#events.tellOwn('node.stopped')
+    this.#events.emitLifecycle('node.stopped')
     this.halt()
   }
 
@@ -391,12 +391,12 @@ export class ClusterNode {
    * Waits for a leadership transfer, with a timeout: if the other nodes are also stopping, none can
    * take over.
    */
-  #handOver(done: Promise<void> | undefined): Promise<void> {
+  #awaitTransfer(done: Promise<void> | undefined): Promise<void> {
     if (done === undefined || this.#isMajorityGone()) return Promise.resolve()
     return new Promise((resolve, reject) => {
-      const deadlineMs = this.#ports.clock.monotonicMs() + handOverMaxMs
+      const deadlineMs = this.#ports.clock.monotonicMs() + leadershipTransferTimeoutMs
       const cancel = this.#ports.clock.wakeAt(deadlineMs, resolve)
-      this.#abandonHandOver = resolve
+      this.#abortTransfer = resolve
       done.finally(cancel).then(resolve, reject)
     })
   }
@@ -414,10 +414,10 @@ export class ClusterNode {
     this.#failStop.fail(error)
   }
 
-  #makeRaft(settings: Settings): RaftDriver {
+  #createRaft(settings: Settings): RaftDriver {
     const { config, durable, links } = this.#options
     const { store } = this.#storage
-    const recorded = recordedBeside(durable, this.#disk, config)
+    const recorded = verifiedCheckpoint(durable, this.#disk, config)
     return new RaftDriver({
       config: raftConfigOf(config, settings, recorded, this.#ports),
       durable,
@@ -432,7 +432,7 @@ export class ClusterNode {
     })
   }
 
-  #makeRpc(settings: Settings): PeerRpc {
+  #createRpc(settings: Settings): PeerRpc {
     const { links } = this.#options
     return new PeerRpc({
       ...this.#ports,
@@ -444,7 +444,7 @@ export class ClusterNode {
     })
   }
 
-  #makeChannel(): PeerControllerChannel {
+  #createChannel(): PeerControllerChannel {
     const { nodeId, roles } = this.#options.config
     return new PeerControllerChannel({
       clock: this.#ports.clock,
@@ -456,13 +456,13 @@ export class ClusterNode {
     })
   }
 
-  #makeController(settings: Settings): Controller {
+  #createController(settings: Settings): Controller {
     const parts = { raft: this.raft, clock: this.#ports.clock, addresses: this.#addresses }
     const config = controllerConfigOf(this.#options.config, settings, parts)
     return new Controller({ ...this.#ports, log: this.#metadataLog, config })
   }
 
-  #makeEndpoint(settings: Settings, metrics: BrokerMetrics): ControllerEndpoint {
+  #createEndpoint(settings: Settings, metrics: BrokerMetrics): ControllerEndpoint {
     const { nodeId, clusterId, properties: given } = this.#options.config
     return new ControllerEndpoint({
       nodeId,
@@ -489,7 +489,7 @@ export class ClusterNode {
     this.controller?.committed(image)
     this.#endpoint.onImage(image)
     this.#imageWaiters.onImage(image)
-    this.#silence.lease.onMetadata()
+    this.#peerMonitor.lease.onMetadata()
     if (!this.#gate.isOpen && this.broker?.isAdmitted === true) this.#gate.open()
   }
 
@@ -507,10 +507,10 @@ export class ClusterNode {
       leading: epoch => this.#activation.activate(epoch, this.image),
       resigned: () => {
         this.controller?.resign()
-        this.#activation.refuseWaiting()
+        this.#activation.rejectWaiting()
       },
       leaderChanged: (_epoch, leaderId) => {
-        if (leaderId !== this.#options.config.nodeId) this.#activation.refuseWaiting()
+        if (leaderId !== this.#options.config.nodeId) this.#activation.rejectWaiting()
         this.#channel.leaderChanged(leaderId)
         if (leaderId !== null) this.broker?.controllerMoved()
       },
@@ -523,7 +523,7 @@ export class ClusterNode {
   }
 
   #frame(from: NodeId, frame: Uint8Array): void {
-    this.#silence.heard(from)
+    this.#peerMonitor.heard(from)
     let envelope
     try {
       envelope = decodeEnvelope(frame)
@@ -545,17 +545,17 @@ export class ClusterNode {
   #peerGone(nodeId: NodeId, isRefused = false): void {
     this.#events.peerGone(nodeId, isRefused)
     this.#gone.add(nodeId)
-    this.#silence.gone(nodeId, isRefused)
+    this.#peerMonitor.gone(nodeId, isRefused)
     this.#rpc.gone(nodeId)
     this.raft.peerGone(nodeId)
     this.controller?.peerGone(nodeId)
-    if (this.#isMajorityGone()) this.#abandonHandOver()
+    if (this.#isMajorityGone()) this.#abortTransfer()
   }
 
   #peerReachable(nodeId: NodeId): void {
     this.#events.peerReachable(nodeId)
     this.#gone.delete(nodeId)
-    this.#silence.heard(nodeId)
+    this.#peerMonitor.heard(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)
     this.#rpc.reachable(nodeId)
@@ -571,7 +571,7 @@ export class ClusterNode {
       const kind: PeerRequestKind = call
       if (kind === 'clientRequest') return await serveRelayed(from, request as never, this.#options)
       if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
-        return this.#silence.lease.localView()
+        return this.#peerMonitor.lease.localView()
       if (!isBrokerCall(kind)) {
         const controller = await this.#activation.whenActive()
         return await controller.request(kind, request as never)

@@ -11,12 +11,12 @@ import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import type { ConsoleDoor, ConsoleNode } from './console/door.ts'
 import type { FaultSwitches } from './fault-switches.ts'
 import type { StoredMeeting } from '@trimaran/config/zookeeper'
-import type { MeetingPorts } from './zookeeper-discovery/meeting.ts'
-import type { StartRoom } from './start-room.ts'
+import type { DiscoveryPorts } from './zookeeper-discovery/meeting.ts'
+import type { StartupSpace } from './start-space.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
-import { endAtOnce } from '@trimaran/runtime/end-at-once'
+import { exitImmediately } from '@trimaran/runtime/end-at-once'
 import type { Logger } from '@trimaran/runtime/logger'
 
 export interface RunNodeOptions {
@@ -96,7 +96,7 @@ export async function runConfiguredNode(
   widenThreadPool()
   const { joinLoggers, openLogger } = await import('@trimaran/runtime/logger')
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
-  const stored = await meetingInDirectory(config)
+  const stored = await storedDiscovery(config)
   // A broker without a configured ID gets one during ZooKeeper discovery.
   const nodeId = stored === null || config.meeting?.isIdGiven ? config.nodeId : stored.nodeId
   const base = {
@@ -113,30 +113,33 @@ export async function runConfiguredNode(
   } catch (err) {
     logger.logEvent('warn', 'log file cannot be opened', { err })
   }
-  const lastWords: LastWords = { write: () => {} }
-  const die = dieOnUnhandledErrors(logger, lastWords)
-  const asked = stopSignal(logger)
-  const opening = open(config, logger, { die, lastWords, stored, ...options }).catch(
+  const fatalErrors: FatalErrorRecorder = { write: () => {} }
+  const die = dieOnUnhandledErrors(logger, fatalErrors)
+  const stopRequested = stopSignal(logger)
+  const opening = open(config, logger, { die, fatalErrors, stored, ...options }).catch(
     (error: unknown): never => {
       // No file operation is hanging here, so a normal exit works.
       logger.logEvent('fatal', fatalPhrase, { err: error })
-      lastWords.write(error)
+      fatalErrors.write(error)
       logger.flush()
       process.exit(1)
     },
   )
-  const shutdown = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
+  const shutdown = await Promise.race([
+    opening,
+    stopRequested.then(() => sleep(openingGraceMs, null)),
+  ])
   if (shutdown === null) {
     // Log recovery is still running. The next start repeats it.
     logger.logEvent('info', 'node stopped during startup')
     logger.flush()
     process.exit(0)
   }
-  await asked
+  await stopRequested
   await shutdown()
   logger.logEvent('info', 'node stopped')
   // A write to a pipe that nobody reads blocks a thread, and `process.exit` would wait for it.
-  if (!(await logger.drained())) endAtOnce(0)
+  if (!(await logger.drained())) exitImmediately(0)
   // Remaining handles, such as idle timers or a monitoring connection, must not keep the process
   // alive.
   setImmediate(() => process.exit(0))
@@ -146,7 +149,7 @@ export async function runConfiguredNode(
  * Returns null unless the node uses ZooKeeper discovery, or did so before `zookeeper.connect` was
  * removed.
  */
-async function meetingInDirectory(config: ServerConfig): Promise<StoredMeeting | null> {
+async function storedDiscovery(config: ServerConfig): Promise<StoredMeeting | null> {
   if (config.meeting === null) return null
   const { storedMeeting } = await import('@trimaran/config/zookeeper')
   try {
@@ -182,17 +185,20 @@ export function readConfigFile(path: string): string {
 const fatalPhrase = 'node stops at once'
 
 /** Records a fatal error in the journal. It is a no-op until the journal is open. */
-interface LastWords {
+interface FatalErrorRecorder {
   write: (error: unknown) => void
 }
 
 /** Logs unhandled errors and exits, because the process state can no longer be trusted. */
-function dieOnUnhandledErrors(logger: Logger, lastWords: LastWords): (error: unknown) => never {
+function dieOnUnhandledErrors(
+  logger: Logger,
+  fatalErrors: FatalErrorRecorder,
+): (error: unknown) => never {
   const die = (error: unknown): never => {
     logger.logEvent('fatal', fatalPhrase, { err: error })
-    return endAtOnce(1, () => {
+    return exitImmediately(1, () => {
       logger.flush()
-      lastWords.write(error)
+      fatalErrors.write(error)
     })
   }
   process.on('uncaughtException', die)
@@ -202,23 +208,23 @@ function dieOnUnhandledErrors(logger: Logger, lastWords: LastWords): (error: unk
 
 interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'startedBy'> {
   readonly die: (error: unknown) => never
-  readonly lastWords: LastWords
+  readonly fatalErrors: FatalErrorRecorder
   readonly stored: StoredMeeting | null
 }
 
 /** Loading gRPC and LevelDB dominates startup time, so both are loaded concurrently and early. */
 async function loadParts() {
-  const [host, storage, clock, random, room, recovery] = await Promise.all([
+  const [host, storage, clock, random, space, recovery] = await Promise.all([
     import('./node-host.ts'),
     import('./node-storage.ts'),
     import('@trimaran/runtime/clock'),
     import('@trimaran/runtime/random'),
-    import('./start-room.ts'),
+    import('./start-space.ts'),
     import('./recovery/recovery-request.ts'),
     import('@grpc/grpc-js'),
     import('@trimaran/storage/quorum-store/load-level').then(({ loadLevel }) => loadLevel()),
   ])
-  return { ...host, ...storage, ...clock, ...random, ...room, ...recovery }
+  return { ...host, ...storage, ...clock, ...random, ...space, ...recovery }
 }
 
 /** Resolves to the function that shuts the node down gracefully. */
@@ -236,25 +242,25 @@ async function open(
   // would leave no cache.
   module.flushCompileCache?.()
   const random = parts.systemRandom()
-  const room = new parts.StartRoom(given, logEvent)
+  const space = new parts.StartupSpace(given, logEvent)
   const faults = given.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
-  let door: ConsoleDoor | null = null
+  let lazyConsole: ConsoleDoor | null = null
   const node = (): ClusterNode | null => host?.node ?? null
   // Start HTTP first, so that liveness probes succeed while the node waits or recovers its logs.
-  const http = await answerHttp(given, { faults, node, door: () => door, logEvent, onHttp })
+  const http = await startHttp(given, { faults, node, door: () => lazyConsole, logEvent, onHttp })
   const ports = { random, logEvent, host: () => host }
-  const { config, clusterId } = await claim(given, stored, room, ports)
+  const { config, clusterId } = await claim(given, stored, space, ports)
   // A newly generated cluster ID cannot be shared with other nodes.
   const isAlone = given.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
-    const place = { config, clusterId, random, logEvent, room, faults, isAlone }
+    const place = { config, clusterId, random, logEvent, space, faults, isAlone }
     host = await openHost(parts, place, options)
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
-    const openDoor = await prepareConsole(config, logEvent, options.startedBy)
+    const openConsole = await prepareConsole(config, logEvent, options.startedBy)
     const started = host.start(config.voters)
-    door = openDoor(host, http?.port ?? null)
+    lazyConsole = openConsole(host, http?.port ?? null)
     return [host, started]
   }
   const [{ endpoints, boundPorts }, first] = await start()
@@ -269,13 +275,13 @@ async function open(
   })
   afterStart(first, { config, clusterId, endpoints, logEvent }, options)
   const whileClosed = async (work: () => Promise<void>): Promise<void> => {
-    const closing = [door?.close(), host?.shutdown({ handOver: false })]
-    host = door = null
+    const closing = [lazyConsole?.close(), host?.shutdown({ handOver: false })]
+    host = lazyConsole = null
     await Promise.all(closing)
     await work()
     await start()
   }
-  const endRequests = parts.takeRecoveryRequests({ config, logEvent, node, whileClosed })
+  const endRequests = parts.serveRecoveryRequests({ config, logEvent, node, whileClosed })
   return async () => {
     await endRequests()
     await host?.shutdown()
@@ -284,15 +290,15 @@ async function open(
 
 interface HostPlace extends Pick<StartedNode, 'config' | 'clusterId' | 'logEvent'> {
   readonly random: Random
-  readonly room: StartRoom
+  readonly space: StartupSpace
   readonly faults: FaultSwitches | null
   readonly isAlone: boolean
 }
 
 function openHost(
   parts: Awaited<ReturnType<typeof loadParts>>,
-  { config, clusterId, random, logEvent, room, faults, isAlone }: HostPlace,
-  { die, lastWords }: OpenOptions,
+  { config, clusterId, random, logEvent, space, faults, isAlone }: HostPlace,
+  { die, fatalErrors }: OpenOptions,
 ): Promise<NodeHost> {
   return parts.NodeHost.open({
     config,
@@ -301,12 +307,14 @@ function openHost(
     random,
     logEvent,
     openStorage: async () => {
-      const whenFull = { ballast: room.ofQuorum, logEvent }
-      const wishes = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
-      const hasRoomForThread = config.memory.threadCount > 0
-      const opened = await room.with(() => parts.openDiskStorage({ ...wishes, hasRoomForThread }))
-      const storage = { ...opened, ballast: room.ofLogs }
-      lastWords.write = storage.writeLastWords
+      const whenFull = { ballast: space.ofQuorum, logEvent }
+      const storageOptions = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
+      const hasMemoryForThread = config.memory.threadCount > 0
+      const opened = await space.with(() =>
+        parts.openDiskStorage({ ...storageOptions, hasMemoryForThread }),
+      )
+      const storage = { ...opened, ballast: space.ofLogs }
+      fatalErrors.write = storage.flushOnFatalError
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,
@@ -333,23 +341,28 @@ function afterStart(
 async function claim(
   given: ServerConfig,
   stored: StoredMeeting | null,
-  room: StartRoom,
-  ports: MeetingPorts,
+  space: StartupSpace,
+  ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
   const { claimDirectory, storedClusterId } = await import('@trimaran/config/data-directory')
-  const met =
+  const discovered =
     stored === null || given.meeting === null
       ? null
       : await (
           await import('./zookeeper-discovery/meeting.ts')
-        ).meet(given, given.meeting, stored, ports)
+        ).discoverCluster(given, given.meeting, stored, ports)
   const { withKeptCredentials } = await import('@trimaran/config/initial-security')
-  const config = withKeptCredentials(met?.config ?? given)
+  const config = withKeptCredentials(discovered?.config ?? given)
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
-  const { clusterId } = await room.with(() =>
-    claimDirectory(config.dataDirectory, { ...config, clusterId: wanted }, ports.random, met?.role),
+  const { clusterId } = await space.with(() =>
+    claimDirectory(
+      config.dataDirectory,
+      { ...config, clusterId: wanted },
+      ports.random,
+      discovered?.role,
+    ),
   )
-  met?.attend()
+  discovered?.attend()
   return { config, clusterId }
 }
 
@@ -392,7 +405,7 @@ interface HttpOptions {
 }
 
 /** Returns null if the node has no HTTP listener. */
-async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<HttpServer | null> {
+async function startHttp(config: ServerConfig, options: HttpOptions): Promise<HttpServer | null> {
   const { socketsOf } = await import('./exposure/sockets.ts')
   const httpListener = socketsOf(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
@@ -495,17 +508,17 @@ async function createInitialTopics(
  */
 function stopSignal(logger: Logger): Promise<void> {
   return new Promise(resolve => {
-    let isAsked = false
+    let isStopping = false
     const stop = (signal: NodeJS.Signals): void => {
-      if (isAsked) {
+      if (isStopping) {
         logger.logEvent('warn', 'second signal received, exiting immediately', { signal })
-        endAtOnce(130, () => logger.flush())
+        exitImmediately(130, () => logger.flush())
       }
-      isAsked = true
+      isStopping = true
       logger.logEvent('info', 'node is stopping', { signal })
       setTimeout(() => {
         logger.logEvent('error', 'shutdown timed out', { deadlineMs: shutdownDeadlineMs })
-        endAtOnce(1, () => logger.flush())
+        exitImmediately(1, () => logger.flush())
       }, shutdownDeadlineMs).unref()
       resolve()
     }

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { LogEvent } from '@trimaran/common'
 import type { Ballast } from '@trimaran/storage/ballast'
 import { BallastFile } from '@trimaran/storage/ballast-file'
-import { diskError, isNoRoom } from '@trimaran/storage/disk-errors'
-import { hasSomeRoom } from '@trimaran/storage/room-probe'
+import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
+import { hasFreeSpace } from '@trimaran/storage/room-probe'
 
 const retryEveryMs = 1000
 const reportEveryMs = 60_000
@@ -20,7 +20,7 @@ interface Directories {
  * own ballast: they may be on different volumes, and on a shared volume records must not use the
  * last bytes that votes need.
  */
-export class StartRoom {
+export class StartupSpace {
   readonly ofLogs: Ballast
   readonly ofQuorum: Ballast
   readonly #directories: Directories
@@ -48,11 +48,11 @@ export class StartRoom {
   async with<T>(open: () => T | Promise<T>): Promise<T> {
     for (let reportAtMs = 0; ;) {
       try {
-        await this.#requireRoom(this.#directories.dataDirectory, this.ofLogs)
-        await this.#requireRoom(this.#directories.metadataDirectory, this.ofQuorum)
+        await this.#requireSpace(this.#directories.dataDirectory, this.ofLogs)
+        await this.#requireSpace(this.#directories.metadataDirectory, this.ofQuorum)
         return await open()
       } catch (err) {
-        if (!isNoRoom(err)) throw err
+        if (!isOutOfSpace(err)) throw err
         if (this.ofQuorum.release() || this.ofLogs.release()) continue
         if (await this.#removeDeleted()) continue
         if (performance.now() >= reportAtMs) {
@@ -65,8 +65,8 @@ export class StartRoom {
     }
   }
 
-  async #requireRoom(directory: string, ballast: Ballast): Promise<void> {
-    while (!(await hasSomeRoom(directory))) {
+  async #requireSpace(directory: string, ballast: Ballast): Promise<void> {
+    while (!(await hasFreeSpace(directory))) {
       if (!ballast.release())
         throw diskError('write to', directory, {
           code: 'ENOSPC',

@@ -22,7 +22,7 @@ function watched(totalMebibytes, more = {}) {
   })
   const stateAt = async freeMebibytes => {
     volume.usableBytes = freeMebibytes * mebibyte
-    await space.look()
+    await space.check()
     return space.state
   }
   return { space, phrases, told, metrics, stateAt }
@@ -89,7 +89,7 @@ test('a volume that reports no size is not treated as full', async () => {
 test('a hung disk gets only one free space check', async () => {
   let asked = 0
   const { space } = watched(200, { volume: () => new Promise(() => asked++) })
-  void space.look()
-  await space.look()
+  void space.check()
+  await space.check()
   expect(asked).toBe(1)
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { DiskTrouble, FaultyDisk } from '../../storage/src/faults/faulty-disk.ts'
+import { DiskFaults, FaultyDisk } from '../../storage/src/faults/faulty-disk.ts'
 import { FaultyQuorumStore } from '../../storage/src/faults/faulty-quorum-store.ts'
 import { FaultSwitches } from '../src/fault-switches.ts'
 import { UnsyncedWrites } from '../../storage/src/faults/unsynced-writes.ts'
@@ -18,9 +18,9 @@ import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 const scratch = scratchDirectory()
 const newRoot = (): string => fs.mkdtempSync(join(scratch, 'disk-'))
 
-function faulty(seed = 1): { disk: FaultyDisk; trouble: DiskTrouble; root: string } {
+function faulty(seed = 1): { disk: FaultyDisk; trouble: DiskFaults; root: string } {
   const root = newRoot()
-  const trouble = new DiskTrouble(new Prng(seed))
+  const trouble = new DiskFaults(new Prng(seed))
   return { disk: new FaultyDisk(new NodeDisk(root), root, trouble), trouble, root }
 }
 

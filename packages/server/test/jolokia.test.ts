@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { registryBeans } from '@trimaran/broker'
 import { bean, MetricsRegistry } from '@trimaran/common/metrics'
-import { answerRequest } from '../src/http/jolokia/agent.ts'
+import { executeRequest } from '../src/http/jolokia/agent.ts'
 import { BeanTable } from '../src/http/jolokia/bean-table.ts'
 import { pathParts, requestOfPath } from '../src/http/jolokia/requests.ts'
 import { killNodes, nodeWithOrders } from './support/node-process.ts'
@@ -153,7 +153,7 @@ test('patterns that scan too many beans are rejected', () => {
   const source = { domain: null, common: [], beans: () => registryBeans(registry) }
   const table = new BeanTable([source])
   const ask = (path: string): number =>
-    answerRequest(requestOfPath(path, new URLSearchParams()), table, 0)['status'] as number
+    executeRequest(requestOfPath(path, new URLSearchParams()), table, 0)['status'] as number
   expect(ask('/search/kafka.x:*')).toBe(500)
   expect(ask('/search/kafka.x:name=A,*')).toBe(200)
   const statuses = Array.from({ length: 12 }, () => ask('/search/kafka.x:at=1,*'))

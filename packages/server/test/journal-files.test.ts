@@ -129,7 +129,7 @@ test('a fatal error is on disk when the call returns', async () => {
   const directory = newDirectory()
   const { files, tell } = await opened(directory)
   const id = tell(gone())
-  files.writeLastWords()
+  files.flushOnFatalError()
   expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8')).toContain(id)
 })
 
@@ -139,7 +139,7 @@ test("a file at the folder's path is left alone, and the journal continues in me
   const { files, journal, phrases, tell } = await opened(directory)
   const id = tell(gone())
   await files.close()
-  files.writeLastWords()
+  files.flushOnFatalError()
   expect(await allPages(journal, 'node')).toMatchObject([[{ id }]])
   expect(phrases).toEqual(['journal cannot be written'])
   expect(fs.readFileSync(join(directory, 'events'), 'utf8')).toBe('mine')

@@ -236,12 +236,12 @@ test('a filling disk is reported each time free space halves, with the time left
   const events = new DiskEvents({ nodeId: 1, clock, tell })
   const sizes = usableBytes => ({ totalBytes: 100_000, reserveBytes: 100, usableBytes })
   for (const usableBytes of [600, 500, 399, 410, 390, 199, 210, 190]) {
-    events.looked(sizes(usableBytes))
+    events.checked(sizes(usableBytes))
     await clock.run(1000)
   }
   events.stateChanged('full', sizes(99))
   events.stateChanged('hasRoom', sizes(150))
-  events.looked(sizes(150))
+  events.checked(sizes(150))
   const all = journal.events()
   expect(kindsOf(journal)).toEqual(['disk.low', 'disk.low', 'disk.full', 'disk.freed'])
   expect(all.slice(1).map(({ cause }) => cause)).toEqual(all.slice(0, -1).map(({ id }) => id))

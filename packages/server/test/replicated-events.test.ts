@@ -109,7 +109,7 @@ test.each([
   const [totalBytes, usableBytes, waitMs, state] = row
   const volume = async () => ({ totalBytes, usableBytes })
   const space = new DiskSpace({ ...ports(), volume, reserveBytes: -1 })
-  await space.look()
+  await space.check()
   const report = space.report(waitMs)
   expect(report?.state).toBe(state)
   expect(Number.isSafeInteger(report?.usableBytes ?? 0)).toBe(true)

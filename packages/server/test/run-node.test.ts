@@ -158,8 +158,8 @@ test('a node needs the cluster ID to join, and then becomes a broker', async () 
   const joining = { 'controller.quorum.bootstrap.servers': servers, 'process.roles': 'broker' }
   const stranger = new NodeProcess({ ...broker(2), ...joining })
   expect(await stranger.exited).toBe(1)
-  const lastWords = JSON.stringify(stranger.lines) + stranger.stderr
-  expect(lastWords).toContain('cluster.id is missing')
+  const output = JSON.stringify(stranger.lines) + stranger.stderr
+  expect(output).toContain('cluster.id is missing')
   expect(existsSync(join(scratch, 'joining-2', 'meta.properties'))).toBe(false)
   const other = { ...broker(3), ...joining, 'cluster.id': 'another' }
   const refused = await new NodeProcess(other).logged('link refused')

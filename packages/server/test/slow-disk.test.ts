@@ -5,7 +5,7 @@ import type { AsyncDisk } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { DiskTrouble, FaultyDisk } from '../../storage/src/faults/faulty-disk.ts'
+import { DiskFaults, FaultyDisk } from '../../storage/src/faults/faulty-disk.ts'
 import { NodeHost } from '../src/node-host.ts'
 import { openDiskStorage } from '../src/node-storage.ts'
 import { systemClock } from '../../runtime/src/clock.ts'
@@ -155,7 +155,7 @@ test(
           onFailure: error => failures.push(error),
         })
         // The wrapper of `test.faults` must not block either.
-        const faulty = new FaultyDisk(storage.disk, directory, new DiskTrouble(random))
+        const faulty = new FaultyDisk(storage.disk, directory, new DiskFaults(random))
         const disk: AsyncDisk = slowed(faulty, () => isSlow)
         return { ...storage, disk }
       },

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { startsAlone } from '../src/zookeeper-discovery/first-start.ts'
 import {
-  decodeRoll,
-  emptyRoll,
-  encodeRoll,
+  decodeRoster,
+  emptyRoster,
+  encodeRoster,
   memberStep,
   newcomerStep,
 } from '../src/zookeeper-discovery/roll.ts'
@@ -13,11 +13,11 @@ import type {
   Arrival,
   Newcomer,
   Presence,
-  Roll,
+  Roster,
 } from '../src/zookeeper-discovery/roll.ts'
 import { nextVoter } from '../src/zookeeper-discovery/voters.ts'
 
-const [answerMs, patienceMs] = [3_000, 18_000]
+const [memberResponseMs, extendedWaitMs] = [3_000, 18_000]
 let tickets = 0
 const newcomer = (nodeId: number | null, host = `kafka${nodeId}`): Newcomer => ({
   ticket: `ticket-${++tickets}`,
@@ -28,15 +28,22 @@ const newcomer = (nodeId: number | null, host = `kafka${nodeId}`): Newcomer => (
 
 /** A fake ZooKeeper that brokers poll sequentially. Each roster is encoded and decoded. */
 class Place {
-  roll = emptyRoll
+  roll = emptyRoster
 
-  #store(roll: Roll): void {
-    this.roll = decodeRoll(encodeRoll(roll))!
+  #store(roll: Roster): void {
+    this.roll = decodeRoster(encodeRoster(roll))!
   }
 
   arrive(self: Newcomer, quietMs = 0, more: Partial<Arrival> = {}) {
     const clusterId = `of-${self.ticket}`
-    const arrival = { self, clusterId, answerMs, patienceMs, suspectsLoneBroker: false, ...more }
+    const arrival = {
+      self,
+      clusterId,
+      memberResponseMs,
+      extendedWaitMs,
+      suspectsLoneBroker: false,
+      ...more,
+    }
     for (;;) {
       const step = newcomerStep(this.roll, { ...arrival, quietMs })
       if (step.kind !== 'write') return step
@@ -83,9 +90,10 @@ describe('new brokers', () => {
   test('bootstrap exactly one cluster, and the first node admits the others when it has a quorum', () => {
     const place = new Place()
     const [one, two, three] = [newcomer(1), newcomer(2), newcomer(3)]
-    for (const each of [one, two, three]) expect(place.arrive(each, answerMs - 1).kind).toBe('wait')
+    for (const each of [one, two, three])
+      expect(place.arrive(each, memberResponseMs - 1).kind).toBe('wait')
     const clusterId = `of-${two.ticket}`
-    expect(place.admission(two, answerMs)).toEqual({
+    expect(place.admission(two, memberResponseMs)).toEqual({
       role: 'founder',
       nodeId: 2,
       clusterId,
@@ -105,9 +113,9 @@ describe('new brokers', () => {
   test('wait for a first node that died after its claim, which bootstraps when it is back', () => {
     const place = new Place()
     const two = newcomer(2)
-    place.arrive(newcomer(1), answerMs)
+    place.arrive(newcomer(1), memberResponseMs)
     expect(place.arrive(two, Infinity)).toMatchObject({ kind: 'wait', missing: [{ nodeId: 1 }] })
-    expect(place.admission(newcomer(1), answerMs)?.role).toBe('founder')
+    expect(place.admission(newcomer(1), memberResponseMs)?.role).toBe('founder')
     place.attend(1)
     expect(place.admission(two)?.role).toBe('joiner')
   })
@@ -118,8 +126,8 @@ describe('new brokers', () => {
     expect(place.arrive(newcomer(4), Infinity).kind).toBe('wait')
     expect(place.arrive(newcomer(2), Infinity)).toMatchObject({ missing: [{ nodeId: 3 }] })
     const three = newcomer(3)
-    expect(place.arrive(three, answerMs - 1).kind).toBe('wait')
-    expect(place.admission(three, answerMs)).toMatchObject({
+    expect(place.arrive(three, memberResponseMs - 1).kind).toBe('wait')
+    expect(place.admission(three, memberResponseMs)).toMatchObject({
       role: 'founder',
       clusterId: `of-${three.ticket}`,
     })
@@ -144,14 +152,14 @@ describe('new brokers', () => {
 
   test('wait longer where a broker may have started alone', () => {
     const [place, two] = [new Place(), newcomer(2)]
-    expect(place.arrive(two, answerMs, { suspectsLoneBroker: true }).kind).toBe('wait')
-    expect(place.arrive(two, patienceMs, { suspectsLoneBroker: true }).kind).toBe('start')
+    expect(place.arrive(two, memberResponseMs, { suspectsLoneBroker: true }).kind).toBe('wait')
+    expect(place.arrive(two, extendedWaitMs, { suspectsLoneBroker: true }).kind).toBe('start')
   })
 
   test('without ids are numbered from 1001, and get the id of the member that had their address', () => {
     const place = new Place()
     const [a, b, c] = ['a', 'b', 'c'].map(host => newcomer(null, host))
-    expect(place.admission(a, answerMs)?.nodeId).toBe(1001)
+    expect(place.admission(a, memberResponseMs)?.nodeId).toBe(1001)
     for (const each of [b, c]) place.arrive(each)
     place.attend(1001)
     expect([b, c].map(each => place.admission(each)?.nodeId)).toEqual([1002, 1003])
@@ -163,10 +171,10 @@ describe('new brokers', () => {
 
   test('without an ID or a host name replace such a member only after a long timeout', () => {
     const place = new Place()
-    place.arrive(newcomer(null, '0123456789ab'), answerMs)
+    place.arrive(newcomer(null, '0123456789ab'), memberResponseMs)
     const next = newcomer(null, 'ba9876543210')
-    expect(place.arrive(next, patienceMs - 1).kind).toBe('wait')
-    expect(place.admission(next, patienceMs)?.role).toBe('founder')
+    expect(place.arrive(next, extendedWaitMs - 1).kind).toBe('wait')
+    expect(place.admission(next, extendedWaitMs)?.role).toBe('founder')
   })
 })
 
@@ -202,10 +210,14 @@ describe('a member', () => {
 test.each([
   'text',
   'null',
-  encodeRoll(emptyRoll).replace('"version":1', '"version":2'),
-  encodeRoll({ ...emptyRoll, clusterId: 'a\nnode.id=7' }),
-  encodeRoll({ ...emptyRoll, clusterId: 'a', members: [{ nodeId: 1, host: 'a', port: 70_000 }] }),
-])('%j is not a valid roster', text => expect(decodeRoll(text)).toBeNull())
+  encodeRoster(emptyRoster).replace('"version":1', '"version":2'),
+  encodeRoster({ ...emptyRoster, clusterId: 'a\nnode.id=7' }),
+  encodeRoster({
+    ...emptyRoster,
+    clusterId: 'a',
+    members: [{ nodeId: 1, host: 'a', port: 70_000 }],
+  }),
+])('%j is not a valid roster', text => expect(decodeRoster(text)).toBeNull())
 
 test.each([
   // settings, in a container, ZooKeeper, the wait

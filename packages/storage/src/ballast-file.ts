@@ -26,7 +26,7 @@ const restorePauseMs = 10_000
 export class BallastFile implements Ballast {
   readonly #directory: string
   readonly #path: string
-  #isWhole = false
+  #isComplete = false
   #isGrowing = false
   #restoreAtMs = 0
 
@@ -37,7 +37,7 @@ export class BallastFile implements Ballast {
 
   /** Blocks the event loop on disk I/O, which is acceptable because releases are very rare. */
   release(): boolean {
-    this.#isWhole = false
+    this.#isComplete = false
     this.#restoreAtMs = performance.now() + restorePauseMs
     try {
       const { size } = fs.statSync(this.#path)
@@ -50,7 +50,7 @@ export class BallastFile implements Ballast {
   }
 
   restore(): void {
-    if (this.#isWhole || this.#isGrowing || performance.now() < this.#restoreAtMs) return
+    if (this.#isComplete || this.#isGrowing || performance.now() < this.#restoreAtMs) return
     this.#isGrowing = true
     void this.#grow()
       .catch(() => (this.#restoreAtMs = performance.now() + restorePauseMs))
@@ -71,7 +71,7 @@ export class BallastFile implements Ballast {
         await promisify(randomFill)(chunk)
         size += (await file.write(chunk)).bytesWritten
       }
-      this.#isWhole = restoreAtMs === this.#restoreAtMs
+      this.#isComplete = restoreAtMs === this.#restoreAtMs
     } finally {
       await file.close()
     }

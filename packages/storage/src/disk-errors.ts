@@ -1,13 +1,13 @@
 import { ClusterError } from '@trimaran/common'
 
-const noRoomCodes = new Set(['DISK_FULL', 'ENOSPC', 'EDQUOT'])
+const outOfSpaceCodes = new Set(['DISK_FULL', 'ENOSPC', 'EDQUOT'])
 /** LevelDB reports only the text of the system error. */
-const noRoomText = /^IO error: .*(No space left on device|quota exceeded|not enough space)/i
+const outOfSpaceText = /^IO error: .*(No space left on device|quota exceeded|not enough space)/i
 
 /** True if the call failed for lack of disk space or quota. */
-export function isNoRoom(error: unknown): boolean {
+export function isOutOfSpace(error: unknown): boolean {
   const { code = '', message = '' } = (error ?? {}) as NodeJS.ErrnoException
-  return noRoomCodes.has(code) || noRoomText.test(message)
+  return outOfSpaceCodes.has(code) || outOfSpaceText.test(message)
 }
 
 /**
@@ -16,6 +16,6 @@ export function isNoRoom(error: unknown): boolean {
  */
 export function diskError(doing: string, path: string, cause: unknown): ClusterError {
   const error = cause as NodeJS.ErrnoException
-  const code = isNoRoom(error) ? 'DISK_FULL' : 'DISK_FAILED'
+  const code = isOutOfSpace(error) ? 'DISK_FULL' : 'DISK_FAILED'
   return new ClusterError(code, `${doing} ${path}: ${error.code ?? ''} ${error.message}`, { cause })
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { rm, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isNoRoom } from './disk-errors.ts'
+import { isOutOfSpace } from './disk-errors.ts'
 
 /** Enough for the small files that LevelDB and the logs write when they open. */
 const probeBytes = 128 * 1024
@@ -10,7 +10,7 @@ const probeBytes = 128 * 1024
  * Returns false if the directory's volume is practically full. A test write confirms what `statfs`
  * reports, because some file systems reserve blocks for root and some report no size.
  */
-export async function hasSomeRoom(directory: string): Promise<boolean> {
+export async function hasFreeSpace(directory: string): Promise<boolean> {
   const path = join(directory, '.probe')
   try {
     const { bsize, bavail } = await statfs(directory)
@@ -19,6 +19,6 @@ export async function hasSomeRoom(directory: string): Promise<boolean> {
     return true
   } catch (error) {
     // Any other problem with the directory is reported when it is opened.
-    return !isNoRoom(error)
+    return !isOutOfSpace(error)
   }
 }

@@ -9,7 +9,7 @@ import {
   servingDiskSuite,
   SimDisk,
 } from '@trimaran/log/testing'
-import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
+import { DiskFaults, FaultyDisk } from '../src/faults/faulty-disk.ts'
 import { servingDiskOf } from '../../server/src/node/former-disk.ts'
 import { GuardedDisk } from '../src/guarded-disk.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
@@ -30,7 +30,7 @@ function onFiles(): DiskUnderTest<AsyncDisk> {
 
 function faulty(): DiskUnderTest<AsyncDisk> {
   const root = newRoot()
-  const disk = new FaultyDisk(new NodeDisk(root), root, new DiskTrouble(new Prng(1)))
+  const disk = new FaultyDisk(new NodeDisk(root), root, new DiskFaults(new Prng(1)))
   const kill = () => new NodeDisk(root)
   const cutPower = () => {
     disk.unsynced.cutPower(new Prng(1))

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { NodeDisk } from '../src/node-disk.ts'
 import {
-  crowdedWritesMin,
-  quietLooksMax,
+  overlappingWritesMin,
+  idleChecksMax,
   SmallWrites,
   smallWriteBytesMax,
 } from '../src/small-writes/small-writes.ts'
@@ -101,9 +101,9 @@ test('only many concurrent small writes start a thread, which idles when they be
   const files = Array.from({ length: 51 }, (_, index) => disk.open(`${index}`, { create: true }))
   const appendToAll = bytes => Promise.all(files.map(file => file.appendAsync([bytes])))
   const x = Buffer.from('x')
-  for (let count = 0; count < crowdedWritesMin; count++) await files[0].appendAsync([x])
+  for (let count = 0; count < overlappingWritesMin; count++) await files[0].appendAsync([x])
   await appendToAll(Buffer.alloc(smallWriteBytesMax + 1))
-  for (let round = 1; round < crowdedWritesMin / 50; round++) await appendToAll(x)
+  for (let round = 1; round < overlappingWritesMin / 50; round++) await appendToAll(x)
   expect(start).not.toHaveBeenCalled()
 
   await appendToAll(x)
@@ -112,7 +112,7 @@ test('only many concurrent small writes start a thread, which idles when they be
   await appendToAll(Buffer.from('end'))
   expect(throughThread).toHaveBeenCalledTimes(files.length)
   expect(readFileSync(join(root, '7'), 'latin1')).toMatch(/\0x{20}end$/)
-  vi.advanceTimersByTime(2_000 * quietLooksMax)
+  vi.advanceTimersByTime(2_000 * idleChecksMax)
   await files[0].appendAsync([x])
   expect(throughThread).toHaveBeenCalledTimes(files.length)
   expect(smallWrites.hasThread).toBe(true)

@@ -4,12 +4,12 @@ const windowMs = 500
  * Dispatching a job to a thread and receiving its result costs the event loop about this much, so
  * offloading a shorter job gains nothing.
  */
-const handOverMs = 0.02
+const dispatchCostMs = 0.02
 /**
  * Jobs must take this share of a window to justify a thread, which needs 20 MB and up to 250 ms to
  * start.
  */
-const worthShare = 0.2
+const offloadShare = 0.2
 /** Above this utilization of a thread, jobs start to queue. */
 const fullShare = 0.7
 /** One thread stays in use for this long after demand drops, because load comes in bursts. */
@@ -21,22 +21,22 @@ export class Demand {
   #busyMs = 0
   /** The number of threads that the previous window needed. */
   #neededCount = 0
-  #worthUntilMs = -Infinity
+  #offloadUntilMs = -Infinity
 
   threadCount(nowMs: number): number {
     this.#moveWindow(nowMs)
-    return nowMs < this.#worthUntilMs ? Math.max(this.#neededCount, 1) : 0
+    return nowMs < this.#offloadUntilMs ? Math.max(this.#neededCount, 1) : 0
   }
 
   /** Records a finished job, whether it ran on the event loop or in a thread. */
   ran(elapsedMs: number, nowMs: number): void {
     this.#moveWindow(nowMs)
-    this.#busyMs += Math.max(elapsedMs - handOverMs, 0)
-    if (this.#busyMs >= worthShare * windowMs) this.needsThread(nowMs)
+    this.#busyMs += Math.max(elapsedMs - dispatchCostMs, 0)
+    if (this.#busyMs >= offloadShare * windowMs) this.needsThread(nowMs)
   }
 
   needsThread(nowMs: number): void {
-    this.#worthUntilMs = nowMs + lingerMs
+    this.#offloadUntilMs = nowMs + lingerMs
   }
 
   #moveWindow(nowMs: number): void {

@@ -1,7 +1,14 @@
 import { Worker } from 'node:worker_threads'
 import type { Job, LateResult, Parcel } from '@trimaran/common'
 import { lightThread } from './light-thread.ts'
-import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
+import {
+  type Message,
+  type JobRequest,
+  type JobResult,
+  parcelsOf,
+  post,
+  ready,
+} from './messages.ts'
 
 /** A job that is queued or running. */
 export interface Task {
@@ -12,8 +19,8 @@ export interface Task {
 }
 
 export interface ThreadEvents {
-  hasRoom(): void
-  finished(task: Task, outcome: Parcel<Outcome>): void
+  hasCapacity(): void
+  finished(task: Task, outcome: Parcel<JobResult>): void
   /** The thread has exited. `error` is null unless the exit was unexpected. */
   ended(unfinished: readonly Task[], error: unknown): void
 }
@@ -22,7 +29,7 @@ export interface ThreadEvents {
 export class JobThread {
   readonly #worker: Worker
   readonly #events: ThreadEvents
-  readonly #unanswered: (readonly Task[])[] = []
+  readonly #pending: (readonly Task[])[] = []
   readonly #idle: NodeJS.Timeout
   #isReady = false
   #hasEnded = false
@@ -30,12 +37,14 @@ export class JobThread {
   constructor(entry: URL, idleMs: number, events: ThreadEvents) {
     this.#events = events
     this.#worker = new Worker(entry, { ...lightThread(), name: 'jobs' })
-    this.#worker.on('message', message => this.#hear(message as Message<Outcome> | typeof ready))
+    this.#worker.on('message', message =>
+      this.#onMessage(message as Message<JobResult> | typeof ready),
+    )
     this.#worker.on('error', error => this.end(error))
     this.#worker.on('exit', code => this.end(new Error(`worker thread exited with code ${code}`)))
     this.#worker.unref()
     this.#idle = setTimeout(() => {
-      if (this.#isReady && this.#unanswered.length === 0) this.end()
+      if (this.#isReady && this.#pending.length === 0) this.end()
     }, idleMs).unref()
   }
 
@@ -44,7 +53,7 @@ export class JobThread {
   }
 
   get messageCount(): number {
-    return this.#unanswered.length
+    return this.#pending.length
   }
 
   send(tasks: readonly Task[]): void {
@@ -52,8 +61,8 @@ export class JobThread {
       data: { name: job.name, input: input.data },
       bytes: input.bytes,
     }))
-    post<Order>(this.#worker, orders)
-    this.#unanswered.push(tasks)
+    post<JobRequest>(this.#worker, orders)
+    this.#pending.push(tasks)
   }
 
   /** Terminates the thread without waiting for the running job. */
@@ -62,18 +71,18 @@ export class JobThread {
     this.#hasEnded = true
     clearTimeout(this.#idle)
     void this.#worker.terminate()
-    this.#events.ended(this.#unanswered.splice(0).flat(), error)
+    this.#events.ended(this.#pending.splice(0).flat(), error)
   }
 
-  #hear(message: Message<Outcome> | typeof ready): void {
+  #onMessage(message: Message<JobResult> | typeof ready): void {
     if (this.#hasEnded) return
     this.#idle.refresh()
     if (message === ready) this.#isReady = true
     else {
-      const tasks = this.#unanswered.shift() as readonly Task[]
+      const tasks = this.#pending.shift() as readonly Task[]
       for (const [at, outcome] of parcelsOf(message).entries())
         this.#events.finished(tasks[at] as Task, outcome)
     }
-    this.#events.hasRoom()
+    this.#events.hasCapacity()
   }
 }

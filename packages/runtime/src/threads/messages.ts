@@ -10,13 +10,13 @@ export interface Message<T> {
   readonly buffer: ArrayBuffer
 }
 
-export interface Order {
+export interface JobRequest {
   readonly name: string
   readonly input: unknown
 }
 
 /** Null if the job threw. */
-export type Outcome = { readonly output: unknown; readonly elapsedMs: number } | null
+export type JobResult = { readonly output: unknown; readonly elapsedMs: number } | null
 
 /** The first message that a worker sends. */
 export const ready = 'ready'

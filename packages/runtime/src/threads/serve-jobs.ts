@@ -1,13 +1,20 @@
 import { parentPort } from 'node:worker_threads'
 import type { Job, Parcel } from '@trimaran/common'
-import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
+import {
+  type Message,
+  type JobRequest,
+  type JobResult,
+  parcelsOf,
+  post,
+  ready,
+} from './messages.ts'
 
 /** Runs the worker side of the pool: responds to each message with the results of its jobs. */
 export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
   const port = parentPort
   if (port === null) throw new Error('serveJobs must be called in a worker thread')
   const byName = new Map(jobs.map(job => [job.name, job]))
-  const run = ({ data: { name, input }, bytes }: Parcel<Order>): Parcel<Outcome> => {
+  const run = ({ data: { name, input }, bytes }: Parcel<JobRequest>): Parcel<JobResult> => {
     const job = byName.get(name)
     if (job === undefined) throw new Error(`the job ${name} is not listed in threads/jobs.ts`)
     const startMs = performance.now()
@@ -21,7 +28,7 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
       return { data: null, bytes: [] }
     }
   }
-  port.on('message', (message: Message<Order>) => {
+  port.on('message', (message: Message<JobRequest>) => {
     post(port, parcelsOf(message).map(run))
     // Detaching frees the memory for the next message without waiting for a GC.
     message.buffer.transfer(0)

@@ -2,7 +2,7 @@ import { beside } from '@trimaran/common'
 import type { Clock, Job, LateResult, LogEvent, Parcel, Threads } from '@trimaran/common'
 import { Demand } from './demand.ts'
 import { JobThread, type Task } from './job-thread.ts'
-import { type Outcome, sizeOf } from './messages.ts'
+import { type JobResult, sizeOf } from './messages.ts'
 
 export interface ThreadPoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
@@ -46,8 +46,8 @@ export class ThreadPool implements Threads {
   readonly #threads: JobThread[] = []
   #waiting: Task[] = []
   /** Jobs that fell back to the event loop. One runs per iteration. */
-  #returned: Task[] = []
-  #isTurnPlanned = false
+  #fallbackTasks: Task[] = []
+  #isDispatchScheduled = false
   #startsAgainMs = -Infinity
   #isClosed = false
 
@@ -74,7 +74,7 @@ export class ThreadPool implements Threads {
     const result = new Promise<LateResult<unknown>>((resolve, reject) => {
       this.#waiting.push({ job, input, resolve, reject })
     })
-    this.#planTurn()
+    this.#scheduleDispatch()
     return result as Promise<LateResult<Output>>
   }
 
@@ -83,7 +83,7 @@ export class ThreadPool implements Threads {
     this.#isClosed = true
     for (const thread of this.#threads.slice()) thread.end()
     this.#waiting = []
-    this.#returned = []
+    this.#fallbackTasks = []
   }
 
   get #nowMs(): number {
@@ -103,13 +103,13 @@ export class ThreadPool implements Threads {
     const { entry = new URL(beside(import.meta, 'jobs')), idleMs = defaultIdleMs } = this.#options
     try {
       const thread: JobThread = new JobThread(entry, idleMs, {
-        hasRoom: () => this.#planTurn(),
+        hasCapacity: () => this.#scheduleDispatch(),
         finished: (task, outcome) => this.#finished(task, outcome),
         ended: (unfinished, error) => {
           this.#threads.splice(this.#threads.indexOf(thread), 1)
-          this.#returned = this.#returned.concat(unfinished)
+          this.#fallbackTasks = this.#fallbackTasks.concat(unfinished)
           if (error !== null) this.#failed(error)
-          this.#planTurn()
+          this.#scheduleDispatch()
         },
       })
       this.#threads.push(thread)
@@ -126,30 +126,31 @@ export class ThreadPool implements Threads {
     })
   }
 
-  #finished(task: Task, { data, bytes }: Parcel<Outcome>): void {
-    if (data === null) this.#returned.push(task)
+  #finished(task: Task, { data, bytes }: Parcel<JobResult>): void {
+    if (data === null) this.#fallbackTasks.push(task)
     else {
       this.#demand.ran(data.elapsedMs, this.#nowMs)
       task.resolve({ data: data.output, bytes, elapsedMs: data.elapsedMs })
     }
   }
 
-  #planTurn(): void {
-    if (this.#isTurnPlanned || this.#waiting.length + this.#returned.length === 0) return
-    this.#isTurnPlanned = true
+  #scheduleDispatch(): void {
+    if (this.#isDispatchScheduled || this.#waiting.length + this.#fallbackTasks.length === 0) return
+    this.#isDispatchScheduled = true
     setImmediate(() => {
-      this.#isTurnPlanned = false
+      this.#isDispatchScheduled = false
       if (this.#isClosed) return
-      if (this.#waiting.length > 0) this.#handOver()
-      const task = this.#returned.shift()
+      if (this.#waiting.length > 0) this.#dispatch()
+      const task = this.#fallbackTasks.shift()
       if (task !== undefined) this.#runOnLoop(task)
-      if (this.#returned.length > 0) this.#planTurn()
+      if (this.#fallbackTasks.length > 0) this.#scheduleDispatch()
     })
   }
 
-  #handOver(): void {
+  #dispatch(): void {
     const threads = this.#threadsInUse(Math.max(this.#demand.threadCount(this.#nowMs), 1))
-    if (threads.length === 0) this.#returned = this.#returned.concat(this.#waiting.splice(0))
+    if (threads.length === 0)
+      this.#fallbackTasks = this.#fallbackTasks.concat(this.#waiting.splice(0))
     const started = threads.filter(thread => thread.isReady)
     const jobCountMax = Math.ceil(this.#waiting.length / started.length)
     for (let held = 0; held < messagesPerThread; held++) {

@@ -67,8 +67,8 @@ export class InnerRequests {
    * rejects.
    */
   async answer(request: ClientRequest, ended: AbortSignal | null): Promise<ClientResponse> {
-    const refusal = this.#refusalOf(request)
-    if (refusal !== null) return closedFor(refusal)
+    const rejection = this.#rejectionOf(request)
+    if (rejection !== null) return closedFor(rejection)
     const { listenerName, principal, remoteAddress, ceiling, isObserver, frame } = request
     const context = Object.assign(this.#contextOf(listenerName, remoteAddress), {
       principal,
@@ -161,7 +161,7 @@ export class InnerRequests {
     return context
   }
 
-  #refusalOf({ listenerName, principal, isObserver, frame }: ClientRequest): string | null {
+  #rejectionOf({ listenerName, principal, isObserver, frame }: ClientRequest): string | null {
     const { listeners, securityProtocols } = this.#config
     if (this.#open.size >= requestsMax)
       return `too many concurrent console requests (the limit is ${requestsMax})`
@@ -172,8 +172,8 @@ export class InnerRequests {
     if (!listeners.some(({ name }) => name === listenerName))
       return `this node has no listener ${listenerName}`
     // While security is being enabled node by node, the sender may not require authentication yet.
-    const wantsLogin = usesSasl(securityProtocols.get(listenerName) ?? 'PLAINTEXT')
-    return wantsLogin && principal === anonymous && !isObserver
+    const requiresAuthentication = usesSasl(securityProtocols.get(listenerName) ?? 'PLAINTEXT')
+    return requiresAuthentication && principal === anonymous && !isObserver
       ? `listener ${listenerName} of this node requires authentication`
       : null
   }

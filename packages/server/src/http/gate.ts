@@ -28,7 +28,7 @@ export const openAccess: HttpAccess = {
   allowedHosts: [],
 }
 
-export interface Visit {
+export interface AccessDecision {
   readonly path: string
   readonly refusal: {
     readonly status: number
@@ -46,7 +46,11 @@ export const isConsolePath = (path: string): boolean => /^\/(?:$|assets\/|api\/)
 export const isJolokiaPath = (path: string): boolean => /^\/jolokia(?:\/|$)/.test(path)
 
 /** Authorizes an HTTP request. `boundAddress` is the address on which the server listens. */
-export function admit(request: IncomingMessage, access: HttpAccess, boundAddress: string): Visit {
+export function admit(
+  request: IncomingMessage,
+  access: HttpAccess,
+  boundAddress: string,
+): AccessDecision {
   const { headers } = request
   const path = (request.url ?? '/').split('?', 1)[0] ?? ''
   const hasToken = access.token !== null && isEqual(tokenOf(headers), access.token)
@@ -58,26 +62,29 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
   const needsTls = access.https !== null && !isEncrypted(request) && !isLocal
   const isTrusted = hasToken || isLocal
   const maySeeNames = !isForeignSite && (isTrusted || !(access.isSecured || needsTls))
-  const visit = { path, isTrusted, maySeeNames, refusal: null }
-  const refuse = (status: number, text: string): Visit => ({ ...visit, refusal: { status, text } })
-  if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return visit
+  const decision = { path, isTrusted, maySeeNames, refusal: null }
+  const reject = (status: number, text: string): AccessDecision => ({
+    ...decision,
+    refusal: { status, text },
+  })
+  if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return decision
   if (needsTls) {
     const text = 'this port requires TLS (http.ssl.enable); use https://'
     // Only the page is redirected. A script that followed would keep sending secrets in plaintext.
     const url = path === '/' && isKnownHost ? URL.parse(`https://${headers.host ?? ''}`) : null
-    if (url === null) return refuse(400, text)
-    return { ...visit, refusal: { status: 307, text, location: `${url.origin}/` } }
+    if (url === null) return reject(400, text)
+    return { ...decision, refusal: { status: 307, text, location: `${url.origin}/` } }
   }
   // Monitoring systems reach a node under host names that it cannot know.
   const isForMonitors = (path === '/metrics' || isJolokiaPath(path)) && !isLoopback(boundAddress)
   if (!isKnownHost && !isForMonitors)
-    return refuse(421, 'unknown host name; add it to http.allowed.hosts')
+    return reject(421, 'unknown host name; add it to http.allowed.hosts')
   if (isForeignSite)
-    return refuse(403, 'cross-site requests are not allowed; add the site to http.allowed.hosts')
+    return reject(403, 'cross-site requests are not allowed; add the site to http.allowed.hosts')
   // The console has its own authentication, and must be able to serve its login page.
-  if (maySeeNames || isConsolePath(path)) return visit
+  if (maySeeNames || isConsolePath(path)) return decision
   const orLocally = access.trustsLoopback ? ', or connect to localhost without a proxy' : ''
-  return refuse(
+  return reject(
     401,
     `this node is secured: send its http.token as "Authorization: Bearer TOKEN"${orLocally}`,
   )

@@ -11,9 +11,9 @@ import {
   isConsolePath,
   isJolokiaPath,
   openAccess,
-  type Visit,
+  type AccessDecision,
 } from './gate.ts'
-import { answerJolokia } from './jolokia/answer.ts'
+import { serveJolokia } from './jolokia/answer.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { ConsoleDoor } from '../console/door.ts'
 import { healthEvents } from '../health/health-events.ts'
@@ -22,7 +22,7 @@ import { processMetricsText } from '../metrics.ts'
 import { bindHostsOf } from '@trimaran/runtime/addresses'
 import { waitText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
-import { answerProfile } from './profile.ts'
+import { serveProfile } from './profile.ts'
 
 /**
  * An `import` of this module evaluates every export and so loads WebSocket support, which wastes 45
@@ -38,7 +38,7 @@ export interface HttpServer {
 }
 
 /** Returns true if it has handled the request. */
-type Answerer = (request: IncomingMessage, response: ServerResponse) => boolean
+type RequestHandler = (request: IncomingMessage, response: ServerResponse) => boolean
 
 /**
  * Serves the read-only endpoints: /healthz for load balancers, /livez for liveness probes, /readyz
@@ -50,22 +50,22 @@ type Answerer = (request: IncomingMessage, response: ServerResponse) => boolean
 export async function serveHttp(
   address: BindAddress,
   node: () => ClusterNode | null,
-  faults: Answerer | null = null,
+  faults: RequestHandler | null = null,
   access: HttpAccess = openAccess,
-  door: (() => ConsoleDoor | null) | null = null,
+  getConsole: (() => ConsoleDoor | null) | null = null,
 ): Promise<HttpServer> {
   const connections = new ConnectionTable()
   // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
   // connections.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
     const boundAddress = (server.address() as AddressInfo | null)?.address ?? ''
-    const visit = admit(request, access, boundAddress)
-    const isForConsole = isConsolePath(visit.path) && visit.path !== '/api/health'
-    const console = isForConsole && visit.refusal === null ? (door?.() ?? null) : null
-    const isLong = console !== null || (visit.isTrusted && visit.path === '/profile')
+    const decision = admit(request, access, boundAddress)
+    const isForConsole = isConsolePath(decision.path) && decision.path !== '/api/health'
+    const console = isForConsole && decision.refusal === null ? (getConsole?.() ?? null) : null
+    const isLong = console !== null || (decision.isTrusted && decision.path === '/profile')
     connections.used(request.socket, isLong ? response : null)
-    if (visit.refusal !== null) {
-      const { status, text, location } = visit.refusal
+    if (decision.refusal !== null) {
+      const { status, text, location } = decision.refusal
       if (location !== undefined) response.setHeader('location', location)
       // Never challenge with Basic: a browser would then also send the password on cross-site
       // requests.
@@ -73,10 +73,10 @@ export async function serveHttp(
       respond(response, status, textType, `${text}\n`)
     } else if (console !== null)
       console.serve(request, response, access.trustsLoopback && isLoopback(boundAddress))
-    else if (isForConsole && door !== null) respond(response, 503, textType, 'starting\n')
-    else if (!visit.isTrusted && visit.path.startsWith('/faults/') && faults !== null)
+    else if (isForConsole && getConsole !== null) respond(response, 503, textType, 'starting\n')
+    else if (!decision.isTrusted && decision.path.startsWith('/faults/') && faults !== null)
       respond(response, 403, textType, 'fault injection is allowed only from localhost\n')
-    else if (faults?.(request, response) !== true) answer(request, response, node(), visit)
+    else if (faults?.(request, response) !== true) route(request, response, node(), decision)
   })
   access.https?.attach(server, connections)
   server.on('connection', socket => connections.add(socket))
@@ -131,11 +131,11 @@ function respond(response: ServerResponse, code: number, type: string, body: str
   response.writeHead(code, { 'content-type': type, ...headers }).end(body)
 }
 
-function answer(
+function route(
   request: IncomingMessage,
   response: ServerResponse,
   node: ClusterNode | null,
-  { path, isTrusted, maySeeNames }: Visit,
+  { path, isTrusted, maySeeNames }: AccessDecision,
 ): void {
   const send = (code: number, type: string, body: string): void =>
     respond(response, code, type, body)
@@ -150,14 +150,14 @@ function answer(
     return
   }
   if (path === '/healthz') {
-    const ill = node === null ? 'starting' : unhealthyReason(node, maySeeNames)
+    const problem = node === null ? 'starting' : unhealthyReason(node, maySeeNames)
     const peers = maySeeNames ? (node?.unreachable ?? []).map(unreachableText) : []
     if (peers.length > 0) response.setHeader('trimaran-unreachable', asHeader(peers))
     // Scripts compare the body with `ok`, and must not consider every node unhealthy because one is
     // down.
-    const isVerbose = ill !== null || /[?&]verbose\b/.test(request.url ?? '')
-    const lines = [ill ?? 'ok', ...(isVerbose ? peers : [])]
-    send(ill === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
+    const isVerbose = problem !== null || /[?&]verbose\b/.test(request.url ?? '')
+    const lines = [problem ?? 'ok', ...(isVerbose ? peers : [])]
+    send(problem === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
   }
   // A node is unready only before it first becomes ready, and during shutdown.
   else if (path === '/readyz') {
@@ -169,10 +169,10 @@ function answer(
   else if (path === '/livez') send(200, textType, 'ok\n')
   // The path and response that CMAK uses.
   else if (path === '/api/health') send(200, textType, 'healthy')
-  else if (path === '/profile') answerProfile(request, response, isTrusted)
+  else if (path === '/profile') serveProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
   else if (path === '/metrics') sendMetrics(response, node)
-  else if (isJolokia) answerJolokia(request, response, node)
+  else if (isJolokia) serveJolokia(request, response, node)
   else if (path === '/status')
     send(200, jsonType, statusText(node, isTrusted && /[?&]events\b/.test(request.url ?? '')))
   else

@@ -16,38 +16,38 @@ let isProfiling = false
 /**
  * Profiles this process for the requested number of seconds and responds with a `.cpuprofile` file.
  */
-export function answerProfile(
+export function serveProfile(
   request: IncomingMessage,
   response: ServerResponse,
   isTrusted: boolean,
 ): void {
-  const refuse = (code: number, text: string): void => {
+  const reject = (code: number, text: string): void => {
     response
       .writeHead(code, { 'content-type': textType, 'cache-control': 'no-store' })
       .end(`${text}\n`)
   }
   if (request.method !== 'GET') {
-    refuse(405, 'method not allowed; use GET')
+    reject(405, 'method not allowed; use GET')
     return
   }
   if (!isTrusted) {
-    refuse(403, 'profiling is allowed only from localhost (127.0.0.1 or ::1) or with http.token')
+    reject(403, 'profiling is allowed only from localhost (127.0.0.1 or ::1) or with http.token')
     return
   }
   const seconds = secondsOf(request.url ?? '')
   if (seconds === null) {
-    refuse(400, `seconds must be an integer from 1 to ${secondsMax}`)
+    reject(400, `seconds must be an integer from 1 to ${secondsMax}`)
     return
   }
   if (isProfiling) {
-    refuse(409, 'a profile is already running; retry when it has finished')
+    reject(409, 'a profile is already running; retry when it has finished')
     return
   }
   isProfiling = true
   void send(response, seconds)
     .catch((error: unknown) => {
       if (response.headersSent) response.destroy()
-      else refuse(500, error instanceof Error ? error.message : String(error))
+      else reject(500, error instanceof Error ? error.message : String(error))
     })
     .finally(() => (isProfiling = false))
 }
@@ -68,8 +68,8 @@ async function send(response: ServerResponse, seconds: number): Promise<void> {
     if (profile === null) return
     response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' })
     for (const chunk of chunksOf(profile)) {
-      const hasRoom = response.write(chunk)
-      await (hasRoom ? nextTurn() : drained(response))
+      const canWrite = response.write(chunk)
+      await (canWrite ? nextIteration() : drained(response))
       if (response.destroyed) return
     }
     response.end()
@@ -97,7 +97,7 @@ async function take(
   return response.destroyed ? null : profile
 }
 
-const nextTurn = (): Promise<void> =>
+const nextIteration = (): Promise<void> =>
   new Promise(resolve => systemClock.wakeAt(systemClock.monotonicMs(), resolve))
 
 const drained = (response: ServerResponse): Promise<void> =>

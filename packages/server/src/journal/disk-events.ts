@@ -29,22 +29,22 @@ export class DiskEvents {
    * Handles a free space check of a disk that is not full. A threshold is rearmed at 1.5 times its
    * value, to avoid flapping.
    */
-  looked(sizes: DiskFacts): void {
+  checked(sizes: DiskFacts): void {
     const { totalBytes, usableBytes, reserveBytes } = sizes
     if (totalBytes === null || usableBytes === null || !reserveBytes) return
     const { nodeId, clock, tell } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
     // A small volume that is half full deserves no warning.
-    const firstMark = lowFromReserves * reserveBytes > totalBytes / 4 ? 2 : lowFromReserves
+    const firstThreshold = lowFromReserves * reserveBytes > totalBytes / 4 ? 2 : lowFromReserves
     const reserves = usableBytes / reserveBytes
     const now = { atMs: clock.monotonicMs(), usableBytes }
-    if (reserves >= 1.5 * firstMark) {
+    if (reserves >= 1.5 * firstThreshold) {
       if (this.#isLow) tell({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'low' } })
       this.#isLow = false
       this.#cause = null
       this.#last = now
-      this.#nextReserves = firstMark
-    } else if (reserves < Math.min(this.#nextReserves, firstMark)) {
+      this.#nextReserves = firstThreshold
+    } else if (reserves < Math.min(this.#nextReserves, firstThreshold)) {
       const facts = { ...sizes, fullInMs: this.#fullInMs(now.atMs, usableBytes, reserveBytes) }
       this.#cause = tell({ ...common, kind: 'disk.low', facts })
       this.#isLow = true

@@ -48,7 +48,7 @@ export const unwrittenBytesMax = 2 * mebibyte
  * Events come in bursts, which are batched into one write. A killed process loses at most this
  * much.
  */
-const gatherMs = 20
+const batchDelayMs = 20
 const retryMs = 1000
 /** An ongoing event is rewritten after a quarter of its age, so one hour costs about 35 lines. */
 const amendAfterShare = 1 / 4
@@ -152,7 +152,7 @@ export class JournalFiles implements JournalStore {
 
   append(event: ClusterEvent, line: string): void {
     this.#queue(streamOf(event), line)
-    this.#writeIn(this.#isFailing ? retryMs : gatherMs)
+    this.#writeIn(this.#isFailing ? retryMs : batchDelayMs)
   }
 
   amend(event: ClusterEvent): void {
@@ -162,7 +162,7 @@ export class JournalFiles implements JournalStore {
       return
     }
     if (this.#amended.size >= amendedCountMax) this.#queueAmended(Infinity)
-    const afterMs = Math.max(gatherMs, (lastTimeOf(event) - event.time) * amendAfterShare)
+    const afterMs = Math.max(batchDelayMs, (lastTimeOf(event) - event.time) * amendAfterShare)
     this.#amended.set(event.id, { event, dueMs: performance.now() + afterMs })
     this.#writeIn(Math.min(afterMs, retryMs))
   }
@@ -200,20 +200,20 @@ export class JournalFiles implements JournalStore {
   async close(): Promise<void> {
     this.#queueAmended(Infinity)
     this.#stop()
-    await this.#atMost(Promise.resolve(this.#writing).then(() => this.#write()))
+    await this.#withTimeout(Promise.resolve(this.#writing).then(() => this.#write()))
   }
 
   /** Stops without writing the queued events, like a killed process. */
   async abandon(): Promise<void> {
     this.#stop()
-    await this.#atMost(this.#writing ?? Promise.resolve())
+    await this.#withTimeout(this.#writing ?? Promise.resolve())
   }
 
   /**
    * Synchronously writes the queued events to the reserve file, for a process that is about to
    * exit.
    */
-  writeLastWords(): void {
+  flushOnFatalError(): void {
     if (!this.#isClaimed || this.#isClosed) return
     this.#queueAmended(Infinity)
     this.#stop()
@@ -231,7 +231,7 @@ export class JournalFiles implements JournalStore {
     clearTimeout(this.#timer?.handle)
   }
 
-  async #atMost(work: Promise<void>): Promise<void> {
+  async #withTimeout(work: Promise<void>): Promise<void> {
     const timeout = new AbortController()
     await Promise.race([work, sleep(closeMaxMs, null, timeout).catch(() => {})])
     timeout.abort()
@@ -270,7 +270,7 @@ export class JournalFiles implements JournalStore {
       this.#queueAmended(performance.now())
       if (this.#hasUnwritten) await (this.#writing = this.#write())
       this.#writing = null
-      if (this.#hasUnwritten && !this.#isFailing) this.#writeIn(gatherMs)
+      if (this.#hasUnwritten && !this.#isFailing) this.#writeIn(batchDelayMs)
       else if (this.#hasUnwritten || this.#amended.size > 0) this.#writeIn(retryMs)
     }
     this.#timer = { dueMs, handle: setTimeout(() => void write(), delayMs).unref() }

@@ -29,8 +29,8 @@ export async function claimFolder(
   if (stored === null) return null
   if (stored.clusterId === clusterId && stored.directoryId === directoryId) {
     const { version, settings } = stored.start ?? {}
-    const isWhole = typeof version === 'string' && typeof settings === 'object' && settings !== null
-    return isWhole ? { version, settings } : null
+    const isValid = typeof version === 'string' && typeof settings === 'object' && settings !== null
+    return isValid ? { version, settings } : null
   }
   const isOwn = (name: string): boolean => name === reserveFileName || parseFileName(name) !== null
   const names = (await fs.readdir(folder)).filter(isOwn)

@@ -88,7 +88,7 @@ export class Journal {
     const recent = (): RecentEvents =>
       new RecentEvents(store === null ? recentBytesWithoutStore : recentBytes)
     this.#recent = { metadata: recent(), node: recent(), clients: recent() }
-    if (store !== null) for (const stream of streams) this.#recall(stream, store)
+    if (store !== null) for (const stream of streams) this.#loadStored(stream, store)
   }
 
   /**
@@ -113,16 +113,16 @@ export class Journal {
   }
 
   /** Records a local event. This implements the `EmitEvent` port. */
-  readonly tell = (told: NewEvent): EventId => {
+  readonly tell = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
-    this.#hasDied ||= told.kind === 'node.died'
-    const event = this.#complete(told, this.#ports)
+    this.#hasDied ||= newEvent.kind === 'node.died'
+    const event = this.#complete(newEvent, this.#ports)
     const recent = this.#recent[streamOf(event)]
-    const continued = told.continues === undefined ? undefined : recent.get(told.continues)
+    const continued = newEvent.continues === undefined ? undefined : recent.get(newEvent.continues)
     if (continued !== undefined) return this.#amend(amended(continued, event, false))
     const repeated = this.#repeated(event, recent, this.#ports.clock.monotonicMs())
     const id = repeated?.id ?? event.id
-    this.#log({ ...event, id }, told.details)
+    this.#log({ ...event, id }, newEvent.details)
     if (repeated !== undefined) return this.#amend(amended(repeated, event, true))
     this.#count++
     this.#append(event)
@@ -149,7 +149,7 @@ export class Journal {
     // log.
     const { offset, time } = this.#replicated
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
-    this.#noteReplicated(event)
+    this.#trackReplicated(event)
     // Log only what this process decided, not what it replays or replicates.
     if (event.node === this.#ports?.nodeId && event.time >= this.#beganMs) this.#log(event, {})
     this.#append(event)
@@ -163,8 +163,8 @@ export class Journal {
   /** Returns the newest in-memory event that matches, for use as a cause. */
   readonly find = (
     stream: Stream,
-    fulfils: (event: ClusterEvent) => boolean,
-  ): ClusterEvent | undefined => this.#recent[stream].find(fulfils)
+    matches: (event: ClusterEvent) => boolean,
+  ): ClusterEvent | undefined => this.#recent[stream].find(matches)
 
   /** Returns the in-memory events in time order. */
   events(): ClusterEvent[] {
@@ -197,42 +197,41 @@ export class Journal {
       events.push(eventOf(entry))
       sizeBytes += entry.line.length
     }
-    const hasOlder = this.#store !== null && recent.forgottenUntilMs >= sinceMs
+    const hasOlder = this.#store !== null && recent.evictedUntilMs >= sinceMs
     return { events, cursor: hasOlder ? 'stored' : null }
   }
 
-  #recall(stream: Stream, store: JournalStore): void {
+  #loadStored(stream: Stream, store: JournalStore): void {
     const { events, hasOlder } = store.takePast(stream)
     const recent = this.#recent[stream]
-    if (hasOlder)
-      recent.forgottenUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
+    if (hasOlder) recent.evictedUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
     for (const event of events) {
       recent.put(event, lineOf(event))
-      if (stream === 'metadata') this.#noteReplicated(event)
+      if (stream === 'metadata') this.#trackReplicated(event)
       else this.#incarnation = Math.max(this.#incarnation, incarnationOf(event.id))
     }
   }
 
-  #noteReplicated({ id, time }: ClusterEvent): void {
+  #trackReplicated({ id, time }: ClusterEvent): void {
     this.#replicated = { offset: offsetOf(id) ?? 0, time: Math.max(time, this.#replicated.time) }
   }
 
-  #complete(told: NewEvent, { nodeId, clock }: JournalPorts): ClusterEvent {
+  #complete(newEvent: NewEvent, { nodeId, clock }: JournalPorts): ClusterEvent {
     const time = Math.floor(clock.wallMs())
-    const isOpen = told.cause === undefined && told.continues === undefined
-    const found = isOpen ? causeOf(told, { nodeId, time, find: this.find }) : null
+    const isOpen = newEvent.cause === undefined && newEvent.continues === undefined
+    const found = isOpen ? causeOf(newEvent, { nodeId, time, find: this.find }) : null
     return {
       v: 1,
       id: `${nodeId}.${this.#incarnation.toString(36)}.${this.#count + 1}`,
       time,
       node: nodeId,
-      kind: told.kind,
-      about: told.about,
-      cause: found?.id ?? (told.cause || null),
-      certainty: found?.certainty ?? told.certainty ?? 'known',
-      by: told.by ?? null,
-      facts: told.facts,
-      cost: told.cost ?? {},
+      kind: newEvent.kind,
+      about: newEvent.about,
+      cause: found?.id ?? (newEvent.cause || null),
+      certainty: found?.certainty ?? newEvent.certainty ?? 'known',
+      by: newEvent.by ?? null,
+      facts: newEvent.facts,
+      cost: newEvent.cost ?? {},
     } as ClusterEvent
   }
 

@@ -14,13 +14,13 @@ import type { RaftStatus } from '@trimaran/raft'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { Journal, StartRecord } from './journal.ts'
 
-const lookEveryMs = 1000
+const checkIntervalMs = 1000
 /** A check that runs this late means that the process was paused. GC pauses are much shorter. */
 const pausedFromMs = 1000
 /**
  * An election takes a few seconds at worst, and the nodes of a cluster do not all start at once.
  */
-const leaderlessLooksMax = { running: 2, starting: 10 }
+const leaderlessChecksMax = { running: 2, starting: 10 }
 const errorLengthMax = 1000
 
 interface Absence {
@@ -39,7 +39,7 @@ export class NodeEvents {
   readonly #clock: Clock
   readonly #tell: Tell
   readonly #absent = new Map<NodeId, Absence>()
-  #leaderlessLooks = 0
+  #leaderlessChecks = 0
   #quorumLoss: EventId | null = null
 
   constructor(
@@ -72,10 +72,10 @@ export class NodeEvents {
         changedSettings: before === null ? [] : changesBetween(before, start),
       },
     })
-    this.#lookAgain(quorum)
+    this.#scheduleCheck(quorum)
   }
 
-  tellOwn(kind: 'node.stopping' | 'node.stopped'): void {
+  emitLifecycle(kind: 'node.stopping' | 'node.stopped'): void {
     this.#tell({ kind, about: { nodes: [this.#nodeId] }, facts: {} })
   }
 
@@ -115,17 +115,17 @@ export class NodeEvents {
     this.#tell({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: absence.eventId, facts })
   }
 
-  #lookAgain(quorum: () => QuorumState): void {
-    const dueMs = nextRunMs(this.#clock.monotonicMs(), lookEveryMs)
+  #scheduleCheck(quorum: () => QuorumState): void {
+    const dueMs = nextRunMs(this.#clock.monotonicMs(), checkIntervalMs)
     this.#clock.wakeAt(dueMs, () => {
       const pauseMs = Math.round(this.#clock.monotonicMs() - dueMs)
       if (pauseMs >= pausedFromMs) {
         const about = { nodes: [this.#nodeId] }
         this.#tell({ kind: 'node.paused', about, facts: {}, cost: { pauseMs } })
       }
-      this.#tellUnreachable()
-      this.#tellQuorum(quorum())
-      this.#lookAgain(quorum)
+      this.#reportUnreachable()
+      this.#reportQuorum(quorum())
+      this.#scheduleCheck(quorum)
     })
   }
 
@@ -133,24 +133,24 @@ export class NodeEvents {
    * Nothing is replicated without a leader, so these local events are the only record of quorum
    * loss or of a network partition.
    */
-  #tellQuorum({ leaderId, role, voters, hasHeardLeader }: QuorumState): void {
+  #reportQuorum({ leaderId, role, voters, hasHeardLeader }: QuorumState): void {
     const about = { nodes: [this.#nodeId] }
     if (leaderId !== null && (role === 'leader' || role === 'follower')) {
-      const cost = { pauseMs: this.#leaderlessLooks * lookEveryMs }
+      const cost = { pauseMs: this.#leaderlessChecks * checkIntervalMs }
       const cause = this.#quorumLoss
       if (cause !== null)
         this.#tell({ kind: 'quorum.found', about, cause, facts: { leader: leaderId }, cost })
       this.#quorumLoss = null
-      this.#leaderlessLooks = 0
+      this.#leaderlessChecks = 0
     } else if (
-      ++this.#leaderlessLooks > leaderlessLooksMax[hasHeardLeader ? 'running' : 'starting']
+      ++this.#leaderlessChecks > leaderlessChecksMax[hasHeardLeader ? 'running' : 'starting']
     ) {
       const facts = { voters: voters.map(({ nodeId }) => nodeId) }
       this.#quorumLoss ??= this.#tell({ kind: 'quorum.lost', about, facts })
     }
   }
 
-  #tellUnreachable(): void {
+  #reportUnreachable(): void {
     for (const { nodeId, reason, forMs } of this.#links.unreachable?.() ?? []) {
       if (nodeId === null || this.#absent.get(nodeId)?.isUnreachable === true) continue
       const about = { nodes: [nodeId] }

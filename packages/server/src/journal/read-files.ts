@@ -18,7 +18,7 @@ export const journalFolderName = 'events'
 export const reserveFileName = 'reserve.jsonl'
 
 /** A position between two lines. `end` is Infinity for the end of the file. */
-export interface Place {
+export interface FilePosition {
   readonly number: number
   readonly end: number
 }
@@ -55,7 +55,7 @@ export interface Block {
   readonly events: readonly ClusterEvent[]
   readonly sizeBytes: number
   /** Where the block starts. */
-  readonly place: Place
+  readonly place: FilePosition
 }
 
 /**
@@ -65,7 +65,7 @@ export interface Block {
 export async function* blocksBefore(
   folder: string,
   stream: Stream,
-  before: Place = { number: Infinity, end: Infinity },
+  before: FilePosition = { number: Infinity, end: Infinity },
 ): AsyncGenerator<Block> {
   for (const number of (await fileNumbers(folder, stream)).toReversed()) {
     if (number > before.number) continue

@@ -21,7 +21,7 @@ export const eventOf = ({ parsed, line }: Entry): ClusterEvent =>
 /** The newest events of one stream, kept in memory up to a byte limit. */
 export class RecentEvents {
   /** Events that were last updated at or before this time may have been evicted. */
-  forgottenUntilMs = -Infinity
+  evictedUntilMs = -Infinity
   readonly #bytesMax: number
   readonly #entries: Entry[] = []
   readonly #byId = new Map<EventId, Entry>()
@@ -38,9 +38,9 @@ export class RecentEvents {
   }
 
   /** Returns the newest matching event. */
-  find(fulfils: (event: ClusterEvent) => boolean): ClusterEvent | undefined {
+  find(matches: (event: ClusterEvent) => boolean): ClusterEvent | undefined {
     return (
-      this.#entries.findLast(entry => fulfils((entry.parsed = eventOf(entry))))?.parsed ?? undefined
+      this.#entries.findLast(entry => matches((entry.parsed = eventOf(entry))))?.parsed ?? undefined
     )
   }
 
@@ -69,13 +69,13 @@ export class RecentEvents {
       this.#byId.set(id, entry)
     }
     this.#sizeBytes += line.length
-    while (this.#sizeBytes > this.#bytesMax && this.#entries.length > 1) this.#forgetOldest()
+    while (this.#sizeBytes > this.#bytesMax && this.#entries.length > 1) this.#evictOldest()
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     const oldest = this.#entries.shift() as Entry
     this.#sizeBytes -= oldest.line.length
     if (this.#byId.get(oldest.id) === oldest) this.#byId.delete(oldest.id)
-    this.forgottenUntilMs = Math.max(this.forgottenUntilMs, oldest.lastTime)
+    this.evictedUntilMs = Math.max(this.evictedUntilMs, oldest.lastTime)
   }
 }

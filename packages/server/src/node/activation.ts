@@ -36,7 +36,7 @@ export class Activation {
     for (const { resolve } of this.#waiting.splice(0)) resolve(this.#controller)
   }
 
-  refuseWaiting(): void {
+  rejectWaiting(): void {
     const error = this.#notController()
     for (const { reject } of this.#waiting.splice(0)) reject(error)
   }

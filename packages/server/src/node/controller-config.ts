@@ -5,7 +5,7 @@ import type { RaftDriver } from '@trimaran/raft'
 import type { AddressBook } from './address-book.ts'
 import type { NodeConfig } from './node-options.ts'
 import { describeQuorum } from './node-status.ts'
-import { fencesSilent } from './silence-watch.ts'
+import { fencesUnresponsive } from './silence-watch.ts'
 
 export function controllerConfigOf(
   config: NodeConfig,
@@ -15,7 +15,7 @@ export function controllerConfigOf(
   return {
     clusterId: config.clusterId,
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
-    detectsSilence: fencesSilent(settings),
+    detectsSilence: fencesUnresponsive(settings),
     defaultPartitionCount: settings.number('num.partitions'),
     defaultReplicationFactor: settings.number('default.replication.factor'),
     staticBrokerConfig: config.properties,

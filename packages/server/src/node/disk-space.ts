@@ -19,13 +19,13 @@ const mebibyte = 1024 * 1024
  * Free space is polled because other programs also write to the volume. The node's own writes are
  * counted, and can trigger an earlier check.
  */
-const lookEveryMs = 1000
+const checkIntervalMs = 1000
 /**
  * With this much free space, checks are less frequent. If another program fills it between two
  * checks, writes wait for free space.
  */
 const ampleBytes = 8 * 1024 * mebibyte
-const rareLookEveryMs = 5000
+const relaxedCheckIntervalMs = 5000
 /** Retry interval for a write that failed on a full disk. */
 const retryEveryMs = 250
 /** A volume holds at least this many segments. */
@@ -72,9 +72,9 @@ export class DiskSpace implements DiskRoom {
   #queuedBytes = 0
   #seenBytes = 0
   #writtenBytes = 0
-  #nextLookAtBytes = Infinity
+  #nextCheckAtBytes = Infinity
   #waitingCount = 0
-  #isLooking = false
+  #isChecking = false
   #isStopping = false
   #isHalted = false
   readonly #stopWaiters = new Set<() => void>()
@@ -128,9 +128,9 @@ export class DiskSpace implements DiskRoom {
 
   get warnings(): string[] {
     if (this.state === 'hasRoom') return []
-    const refused =
+    const rejected =
       this.state === 'full' ? 'produce requests' : 'all writes, including offset commits'
-    return [`${this.refusal} It rejects ${refused}. To free space, ${diskRemedy}.`]
+    return [`${this.refusal} It rejects ${rejected}. To free space, ${diskRemedy}.`]
   }
 
   /**
@@ -180,9 +180,9 @@ export class DiskSpace implements DiskRoom {
 
   start(): void {
     const { clock } = this.#options
-    void this.look()
+    void this.check()
     const isAmple = this.#size !== null && this.#usableBytes > 2 * this.#reserveBytes + ampleBytes
-    const intervalMs = isAmple ? rareLookEveryMs : lookEveryMs
+    const intervalMs = isAmple ? relaxedCheckIntervalMs : checkIntervalMs
     clock.wakeAt(nextRunMs(clock.monotonicMs(), intervalMs), () => this.start())
   }
 
@@ -201,8 +201,8 @@ export class DiskSpace implements DiskRoom {
   /** Counts queued bytes immediately, because producers can fill the disk between two checks. */
   queued(sizeBytes: number): void {
     this.#queuedBytes += sizeBytes
-    this.#judge()
-    if (this.#queuedBytes >= this.#nextLookAtBytes) void this.look()
+    this.#updateState()
+    if (this.#queuedBytes >= this.#nextCheckAtBytes) void this.check()
   }
 
   /** These queued bytes have reached the kernel, so the next check includes them. */
@@ -222,7 +222,7 @@ export class DiskSpace implements DiskRoom {
   async untilWritten(attempt: () => Promise<boolean>): Promise<boolean> {
     if (this.#isHalted) return false
     this.#waitingCount++
-    this.#judge()
+    this.#updateState()
     try {
       // Of several writes that fail together, only one releases ballast. The others may fit into
       // the freed space.
@@ -244,14 +244,14 @@ export class DiskSpace implements DiskRoom {
     this.#stopWaiters.delete(resolve)
   }
 
-  async look(): Promise<void> {
+  async check(): Promise<void> {
     // On a hung disk, each concurrent check would block another pool thread.
-    if (this.#isLooking) return
-    this.#isLooking = true
+    if (this.#isChecking) return
+    this.#isChecking = true
     const writtenBytes = this.#writtenBytes
     const isFirst = this.#size === null
     const size = await this.#options.volume()
-    this.#isLooking = false
+    this.#isChecking = false
     // Some network and FUSE file systems report a size of zero.
     this.#size = size === null || size.totalBytes === 0 ? null : size
     this.#seenBytes = writtenBytes
@@ -261,18 +261,18 @@ export class DiskSpace implements DiskRoom {
     // The byte count ignores block rounding, so check more often as free space approaches the
     // reserve.
     const stepBytes = Math.max(this.#usableBytes - this.#reserveBytes, this.#reserveBytes) / 8
-    this.#nextLookAtBytes = this.#queuedBytes + stepBytes
+    this.#nextCheckAtBytes = this.#queuedBytes + stepBytes
     // Commits are rejected at the floor, so they never consume the ballast. Only the check at
     // startup releases enough to get back above the floor.
-    const isChoked =
+    const isBelowFloor =
       (this.#size?.usableBytes ?? Infinity) < this.#floorBytes * (isFirst ? 2 : 1 / 2)
-    if (isChoked || this.#waitingCount > 0) this.releaseBallast()
+    if (isBelowFloor || this.#waitingCount > 0) this.releaseBallast()
     else ballast?.restore()
-    this.#judge()
-    if (this.state === 'hasRoom') this.#events.looked(this.#facts())
+    this.#updateState()
+    if (this.state === 'hasRoom') this.#events.checked(this.#facts())
   }
 
-  #judge(): void {
+  #updateState(): void {
     const state = this.#stateNow()
     if (state === this.state) return
     this.state = state

@@ -9,7 +9,7 @@ import { servingDiskOf } from './former-disk.ts'
 import { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { HungDiskDetector } from '@trimaran/storage/hung-disk-detector'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { PatientDisk } from './patient-disk.ts'
+import { RetryingDisk } from './patient-disk.ts'
 
 /** A short `replica.lag.time.max.ms` must not turn ordinary writeback into a failed probe. */
 const hungTimeoutMinMs = 5_000
@@ -53,7 +53,7 @@ export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: 
     given.disk,
     disk =>
       new WriteBehindDisk({
-        disk: new PatientDisk(disk, space),
+        disk: new RetryingDisk(disk, space),
         root: given.config.logDirectory,
         openFileCountMax: given.openFileCountMax,
         failed: ports.failed,

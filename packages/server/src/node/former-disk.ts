@@ -31,18 +31,18 @@ export function servingDiskOf(
   given: Disk | FormerDisk,
   writeBehind: (disk: AsyncDisk) => ServingDisk,
 ): ServingDisk {
-  const loose = ('syncDirectoryAsync' in given ? given : respelled(given)) as LooseDisk
-  const disk = completed(loose)
+  const loose = ('syncDirectoryAsync' in given ? given : withLegacyNames(given)) as LooseDisk
+  const disk = withDefaults(loose)
   if ('openAsync' in disk) return writeBehind(disk as AsyncDisk)
   return {
     ...writeThrough(disk),
-    open: (path, options) => new FormerFile(loose.open(path, options)),
+    open: (path, options) => new LegacyFile(loose.open(path, options)),
     inOrder: path => loose.inOrder?.(path),
     settled: async path => loose.settled?.(path),
   }
 }
 
-class FormerFile extends WriteThroughFile {
+class LegacyFile extends WriteThroughFile {
   readonly #file: LooseFile
 
   constructor(file: LooseFile) {
@@ -56,7 +56,7 @@ class FormerFile extends WriteThroughFile {
 }
 
 /** Fills in missing methods with defaults. Returns the disk itself if it has all of them. */
-function completed(disk: LooseDisk): Disk {
+function withDefaults(disk: LooseDisk): Disk {
   const defaults: Pick<Disk, Optional> = {
     readFileAsync: async path => disk.readFile(path),
     pageCacheId: () => null,
@@ -76,18 +76,18 @@ function completed(disk: LooseDisk): Disk {
   }) as Disk
 }
 
-const formerName = (key: string | symbol): string | symbol =>
+const legacyName = (key: string | symbol): string | symbol =>
   typeof key === 'string' ? key.replace(/Async$/, 'Later') : key
 
-function respelled(diskOrFile: object): object {
+function withLegacyNames(diskOrFile: object): object {
   return new Proxy(diskOrFile, {
-    has: (target, key) => formerName(key) in target,
+    has: (target, key) => legacyName(key) in target,
     get(target, key) {
-      const value: unknown = Reflect.get(target, formerName(key))
+      const value: unknown = Reflect.get(target, legacyName(key))
       if (typeof value !== 'function') return value
       const method = value.bind(target)
-      if (key === 'open') return (...args: unknown[]) => respelled(method(...args))
-      if (key === 'openAsync') return (...args: unknown[]) => method(...args).then(respelled)
+      if (key === 'open') return (...args: unknown[]) => withLegacyNames(method(...args))
+      if (key === 'openAsync') return (...args: unknown[]) => method(...args).then(withLegacyNames)
       return method
     },
   })

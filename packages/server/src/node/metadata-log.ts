@@ -88,8 +88,8 @@ export class QuorumMetadataLog implements MetadataLog {
     if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return
     // A snapshot here would hide the events of a partly applied change, or of an election that no
     // stamp records yet.
-    const isUntold = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
-    if (isUntold && since.delays++ < snapshotDelayMax) return
+    const wouldHideEvents = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
+    if (wouldHideEvents && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
     const { image } = this.#loader
     this.#encodeSlice(encodeSnapshotInSlices(image, snapshotSliceRecords), image.endOffset)

@@ -139,7 +139,7 @@ export const stateNames: Readonly<Record<LifecycleState, BrokerStateName>> = {
   shuttingDown: 'SHUTTING_DOWN',
 }
 
-const damageWarningsMax = 10
+const corruptionWarningsMax = 10
 
 export interface StatusSources {
   readonly nowMs: number
@@ -167,7 +167,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     diskWaitMs: Math.round(sources.diskWaitMs),
     diskState: sources.diskState,
     formatVersion: image.formatVersion,
-    warnings: [...sources.warnings, ...damageWarnings(sources, partitions)],
+    warnings: [...sources.warnings, ...corruptionWarnings(sources, partitions)],
     unreachable: sources.unreachable,
     readiness: { isReady: waits.length === 0, waitsFor: waits.map(wait => waitText(wait)) },
     quorum: {
@@ -199,7 +199,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
 /**
  * A partition with a leader looks healthy even though its consumers stop at the corrupt records.
  */
-function damageWarnings(
+function corruptionWarnings(
   { config: { nodeId }, broker }: StatusSources,
   partitions: readonly PartitionStatus[],
 ): string[] {
@@ -217,7 +217,7 @@ function damageWarnings(
     )
     .filter(each => !unreadable.has(partitionKey(each.topicId, each.partition)))
     .map(each => explainDamagedLeader(each, null))
-  return reports.slice(0, damageWarningsMax).map(report =>
+  return reports.slice(0, corruptionWarningsMax).map(report =>
     leaderlessLines([report], null)
       .map(line => line.trim())
       .join(' '),
@@ -240,7 +240,7 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
   for (const topic of image.topicsById.values()) {
     for (const state of topic.partitions) {
       const key = partitionKey(topic.id, state.partition)
-      const local = withLack(localPart(hosted.get(key)), lacking.get(key))
+      const local = withMissingRecords(localPart(hosted.get(key)), lacking.get(key))
       const electionBlocker = broker?.replicas.electionBlocker(topic.id, state.partition)
       parts.push({
         topic: topic.name,
@@ -263,7 +263,7 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-function withLack(
+function withMissingRecords(
   local: PartitionStatus['local'],
   lack: LackingReplica | undefined,
 ): PartitionStatus['local'] {

@@ -15,7 +15,7 @@ const isDiskFull = (error: unknown): boolean =>
  * A failed fsync is never retried, because the retry may report success for pages that the first
  * one lost.
  */
-export class PatientDisk implements AsyncDisk {
+export class RetryingDisk implements AsyncDisk {
   readonly #disk: AsyncDisk
   readonly #space: Space
 
@@ -26,12 +26,12 @@ export class PatientDisk implements AsyncDisk {
 
   open(path: string, options?: OpenOptions): AsyncFile {
     const file = now(this.#space, () => this.#disk.open(path, options))
-    return new PatientFile(file, this.#space)
+    return new RetryingFile(file, this.#space)
   }
 
   async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
     const file = await later(this.#space, () => this.#disk.openAsync(path, options))
-    return new PatientFile(file, this.#space)
+    return new RetryingFile(file, this.#space)
   }
 
   makeDirectory(directory: string): void {
@@ -116,7 +116,7 @@ export class PatientDisk implements AsyncDisk {
  * A partial append is truncated before it is retried, which also frees its space for smaller
  * writes.
  */
-class PatientFile implements AsyncFile {
+class RetryingFile implements AsyncFile {
   readonly #file: AsyncFile
   readonly #space: Space
 

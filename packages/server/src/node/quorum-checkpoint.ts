@@ -6,7 +6,7 @@ import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-na
 /** Each write costs two syncs, and a busy controller commits a thousand times a second. */
 const writeIntervalMinMs = 1_000
 
-export interface CheckpointPlace {
+export interface CheckpointLocation {
   readonly logDirectory: string
   /**
    * `rm -r DIRECTORY/*` leaves this dotfile behind. The ID keeps it from applying to the next data
@@ -15,23 +15,23 @@ export interface CheckpointPlace {
   readonly directoryId: Uuid
 }
 
-const pathOf = ({ logDirectory }: CheckpointPlace): string =>
+const pathOf = ({ logDirectory }: CheckpointLocation): string =>
   `${logDirectory}/${quorumCheckpointFileName}`
 
 /** Returns null if the checkpoint is missing or invalid. */
 export function readQuorumCheckpoint(
   disk: DiskCalls,
-  place: CheckpointPlace,
+  place: CheckpointLocation,
 ): QuorumCheckpoint | null {
   if (!disk.exists(pathOf(place))) return null
   try {
     const text = Buffer.from(disk.readFile(pathOf(place))).toString()
     const { directoryId, history, epoch, committedOffset } = JSON.parse(text) ?? {}
-    const isWhole =
+    const isValid =
       typeof history === 'string' &&
       Number.isSafeInteger(epoch) &&
       Number.isSafeInteger(committedOffset)
-    return isWhole && directoryId === place.directoryId ? { history, epoch, committedOffset } : null
+    return isValid && directoryId === place.directoryId ? { history, epoch, committedOffset } : null
   } catch (error) {
     if (error instanceof SyntaxError) return null
     throw error
@@ -43,10 +43,10 @@ export function readQuorumCheckpoint(
  * starts with.
  * @throws ClusterError WRONG_DIRECTORY if the two belong to different quorum histories
  */
-export function recordedBeside(
+export function verifiedCheckpoint(
   { vote, entries, snapshot }: DurableState,
   disk: DiskCalls,
-  place: CheckpointPlace,
+  place: CheckpointLocation,
 ): QuorumCheckpoint | null {
   const recorded = readQuorumCheckpoint(disk, place)
   if (recorded === null) {
@@ -55,17 +55,17 @@ export function recordedBeside(
     const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, place)
     return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
   }
-  const [stored, beside] = [vote.history, recorded.history]
-  if (stored === undefined || beside === null || stored === beside) return recorded
-  if (continues(stored, beside) || continues(beside, stored)) return recorded
+  const [stored, checkpointed] = [vote.history, recorded.history]
+  if (stored === undefined || checkpointed === null || stored === checkpointed) return recorded
+  if (continues(stored, checkpointed) || continues(checkpointed, stored)) return recorded
   throw new ClusterError(
     'WRONG_DIRECTORY',
-    `the partitions in ${place.logDirectory} belong to quorum history ${beside}, but this node's metadata log belongs to ${stored}; ` +
+    `the partitions in ${place.logDirectory} belong to quorum history ${checkpointed}, but this node's metadata log belongs to ${stored}; ` +
       'set metadata.log.dir to the matching metadata directory, or to an empty one',
   )
 }
 
-const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointPlace): boolean =>
+const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointLocation): boolean =>
   disk
     .list(logDirectory)
     .some(name => /-\d+$/.test(name) && disk.list(`${logDirectory}/${name}`).length > 0)
@@ -76,14 +76,14 @@ const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointPlace): bool
  */
 export class QuorumCheckpointWriter {
   readonly #disk: ServingDisk
-  readonly #place: CheckpointPlace
+  readonly #place: CheckpointLocation
   readonly #clock: Clock
   #latest: QuorumCheckpoint | null = null
   #written: QuorumCheckpoint | null = null
   #cancelPause: (() => void) | null = null
   #isClosed = false
 
-  constructor(disk: ServingDisk, place: CheckpointPlace, clock: Clock) {
+  constructor(disk: ServingDisk, place: CheckpointLocation, clock: Clock) {
     this.#disk = disk
     this.#place = place
     this.#clock = clock

@@ -143,7 +143,7 @@ export class QuorumLease implements LeaderLease {
     }
     this.#rounds = [...this.#rounds.slice(-retriesUntilQuorumLoss), round]
     this.#cancelRetry = clock.wakeAt(round.sentMs + retryIntervalMs, () => this.#retry())
-    for (const voter of round.voters) if (voter !== nodeId) void this.#ask(voter, round)
+    for (const voter of round.voters) if (voter !== nodeId) void this.#query(voter, round)
   }
 
   #retry(): void {
@@ -158,7 +158,7 @@ export class QuorumLease implements LeaderLease {
     if (this.#isQuorumLost()) this.#notify()
   }
 
-  async #ask(voter: NodeId, round: Round): Promise<void> {
+  async #query(voter: NodeId, round: Round): Promise<void> {
     const pending = this.#pendingByVoter.get(voter) ?? 0
     if (pending >= pendingPerVoterMax) return
     this.#pendingByVoter.set(voter, pending + 1)

@@ -3,10 +3,10 @@ import type { RaftStatus, StandingAside } from '@trimaran/raft'
 import type { NodeConfig } from './node-options.ts'
 
 /** States that every startup passes through cause a warning only if they last this long. */
-const patienceMs = 6_000
+const startupGraceMs = 6_000
 
 /** A quorum problem that needs an operator. */
-interface Trouble {
+interface QuorumProblem {
   readonly level: 'warn' | 'error'
   readonly phrase: string
   /** The problem and how to fix it. */
@@ -22,7 +22,7 @@ export class QuorumWatch {
   readonly #logEvent: LogEvent
   readonly #status: () => RaftStatus
   #logged = new Set<string>()
-  #isPatient = true
+  #isInGracePeriod = true
   #otherCluster: NodeId | null = null
 
   constructor(
@@ -37,47 +37,47 @@ export class QuorumWatch {
   }
 
   get warnings(): readonly string[] {
-    return this.#troubles(this.#status()).map(({ text }) => text)
+    return this.#problems(this.#status()).map(({ text }) => text)
   }
 
   start(): void {
-    this.#clock.wakeAt(this.#clock.monotonicMs() + patienceMs, () => {
-      this.#isPatient = false
+    this.#clock.wakeAt(this.#clock.monotonicMs() + startupGraceMs, () => {
+      this.#isInGracePeriod = false
       this.log()
       this.#logMissingVoters()
     })
   }
 
-  metOtherCluster(nodeId: NodeId): void {
+  sawOtherCluster(nodeId: NodeId): void {
     this.#otherCluster = nodeId
   }
 
   /** Logs each problem once, and again if it recurs. */
   log(): void {
-    const troubles = this.#troubles(this.#status())
-    for (const { level, phrase, text } of troubles) {
+    const problems = this.#problems(this.#status())
+    for (const { level, phrase, text } of problems) {
       if (!this.#logged.has(text)) this.#logEvent(level, phrase, { reason: text })
     }
-    this.#logged = new Set(troubles.map(({ text }) => text))
+    this.#logged = new Set(problems.map(({ text }) => text))
   }
 
-  #troubles(status: RaftStatus): readonly Trouble[] {
+  #problems(status: RaftStatus): readonly QuorumProblem[] {
     const { nodeId } = this.#config
     const { asideBecause, history, strangers } = status
     if (asideBecause !== null) {
-      const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${asideText(asideBecause, history)}`
+      const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${withdrawalText(asideBecause, history)}`
       return [{ level: 'error', phrase: 'node withdrew from the quorum', text }]
     }
-    const met = [...strangers].map(([peer, theirs]): Trouble => ({
+    const conflicts = [...strangers].map(([peer, theirs]): QuorumProblem => ({
       level: 'error',
       phrase: 'conflicting quorum detected',
       text:
         `Node ${peer} is in a quorum that was bootstrapped separately from node ${nodeId}'s (history ${theirs}, not ${history}). ` +
         "The two quorums do not communicate. Choose the one to keep, and restart the other's nodes with empty data directories.",
     }))
-    const waiting = this.#isPatient ? null : this.#waitingText(status)
-    if (waiting === null) return met
-    return [...met, { level: 'warn', phrase: 'no quorum', text: waiting }]
+    const waiting = this.#isInGracePeriod ? null : this.#waitingText(status)
+    if (waiting === null) return conflicts
+    return [...conflicts, { level: 'warn', phrase: 'no quorum', text: waiting }]
   }
 
   /**
@@ -126,7 +126,7 @@ export class QuorumWatch {
   }
 }
 
-function asideText({ cause, peer, history }: StandingAside, own: string | null): string {
+function withdrawalText({ cause, peer, history }: StandingAside, own: string | null): string {
   const choice =
     "To keep this node's metadata, stop it and run trimaran quorum recover on it. " +
     'To discard that metadata, stop the node, move its metadata directory away and restart it.'

@@ -17,7 +17,7 @@ const probeTimeoutMs = 30_000
 const replaces = (timeoutKey: string, settings: Settings): boolean =>
   settings.boolean('silence.detection.enable') && !settings.isGiven(timeoutKey)
 
-export const fencesSilent = (settings: Settings): boolean =>
+export const fencesUnresponsive = (settings: Settings): boolean =>
   replaces('broker.session.timeout.ms', settings)
 
 interface Node {
@@ -37,7 +37,7 @@ interface Ports {
  * node monitors the leader. Suspected peers are reported to Raft and to the controller, unless
  * their respective timeouts are configured explicitly.
  */
-export class SilenceWatch {
+export class PeerMonitor {
   readonly lease: QuorumLease
   readonly #detector = new SilenceDetector()
   readonly #options: Pick<ClusterNodeOptions, 'config' | 'links'>
@@ -47,12 +47,12 @@ export class SilenceWatch {
   readonly #deposes: boolean
   readonly #fences: boolean
   #watched: ReadonlySet<NodeId> = new Set()
-  #lookedMs = -Infinity
+  #checkedMs = -Infinity
 
   constructor(options: ClusterNodeOptions, ports: Ports, node: Node, rpc: PeerRpc) {
     const settings = new Settings(options.config.properties)
     this.#deposes = replaces('controller.quorum.fetch.timeout.ms', settings)
-    this.#fences = fencesSilent(settings)
+    this.#fences = fencesUnresponsive(settings)
     this.#options = options
     this.#ports = ports
     this.#node = node
@@ -70,8 +70,8 @@ export class SilenceWatch {
   heard(nodeId: NodeId): void {
     this.lease.peerHeard(nodeId)
     if (!this.#deposes && !this.#fences) return
-    if (this.#detector.heard(nodeId, this.#ports.clock.monotonicMs())) this.#tellController()
-    else if (this.#detector.deadlineMs === Infinity) this.#look()
+    if (this.#detector.heard(nodeId, this.#ports.clock.monotonicMs())) this.#notifyController()
+    else if (this.#detector.deadlineMs === Infinity) this.#check()
   }
 
   gone(nodeId: NodeId, isRefused: boolean): void {
@@ -79,23 +79,23 @@ export class SilenceWatch {
     this.#detector.gone(nodeId)
   }
 
-  #look(): void {
+  #check(): void {
     const { clock, logEvent } = this.#ports
     const detector = this.#detector
     const nowMs = clock.monotonicMs()
     const suspectCount = detector.suspects.size
     for (const nodeId of this.#watched) if (this.#isReceiving(nodeId)) detector.heard(nodeId, nowMs)
-    this.#lookedMs = nowMs
+    this.#checkedMs = nowMs
     this.#watched = this.#expectedPeers() ?? this.#watched
     const { probe, suspected } = detector.look(this.#watched, nowMs)
-    if (detector.deadlineMs < Infinity) clock.wakeAt(detector.deadlineMs, () => this.#look())
+    if (detector.deadlineMs < Infinity) clock.wakeAt(detector.deadlineMs, () => this.#check())
     for (const nodeId of probe) this.#probe(nodeId)
     for (const nodeId of suspected) {
       const patienceMs = detector.suspects.get(nodeId)?.patienceMs
       logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs })
       if (this.#deposes) this.#node.raft.peerSilent(nodeId)
     }
-    if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#tellController()
+    if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#notifyController()
   }
 
   /**
@@ -119,7 +119,7 @@ export class SilenceWatch {
     const { links } = this.#options
     return lanes.some(lane => {
       const transfer = links.transfer?.(nodeId, lane, 'incoming')
-      return transfer?.isUnfinished === true && transfer.movedMs > this.#lookedMs
+      return transfer?.isUnfinished === true && transfer.movedMs > this.#checkedMs
     })
   }
 
@@ -135,7 +135,7 @@ export class SilenceWatch {
       })
   }
 
-  #tellController(): void {
+  #notifyController(): void {
     if (this.#fences) this.#node.controller?.peersSilent(this.#detector.suspects)
   }
 }

@@ -52,7 +52,7 @@ export class StartGate {
     for (const { pass } of this.#held) pass()
   }
 
-  refuseAll(): void {
+  rejectAll(): void {
     for (const { refuse } of this.#held) refuse()
   }
 }

@@ -29,8 +29,8 @@ export interface ReadinessOptions {
 }
 
 /** The check interval is a tenth of the time since startup, within these bounds. */
-const lookMinMs = 25
-const lookMaxMs = 1_000
+const checkIntervalMinMs = 25
+const checkIntervalMaxMs = 1_000
 const reportEveryMs = 10_000
 /**
  * Once the last replica of a partition is back, its election takes milliseconds unless it needs an
@@ -38,8 +38,8 @@ const reportEveryMs = 10_000
  */
 const electionsMaxMs = 5_000
 /** A live voter fetches twice a second. */
-const voterSilenceMaxMs = 3_000
-const askTimeoutMs = 5_000
+const voterFetchTimeoutMs = 3_000
+const requestTimeoutMs = 5_000
 /**
  * The batch size of the controller's own rebalance. Each leader change makes clients refresh their
  * metadata.
@@ -59,15 +59,15 @@ export class Readiness {
   #admittedMs: number | null = null
   #behind: readonly Replica[] = []
   #behindCountMax = 0
-  #hasAskedToLead = false
+  #hasRequestedLeadership = false
   #isStopped = false
-  #cancelLook: () => void = () => {}
+  #cancelCheck: () => void = () => {}
 
   constructor(options: ReadinessOptions) {
     this.#options = options
     this.#startedMs = options.clock.monotonicMs()
     this.#reportedMs = this.#startedMs
-    this.#lookSoon()
+    this.#scheduleCheck()
   }
 
   /** Empty if the node is ready. */
@@ -79,17 +79,20 @@ export class Readiness {
 
   stop(): void {
     this.#isStopped = true
-    this.#cancelLook()
+    this.#cancelCheck()
   }
 
-  #lookSoon(): void {
+  #scheduleCheck(): void {
     const { clock } = this.#options
     const nowMs = clock.monotonicMs()
-    const pauseMs = Math.min(Math.max((nowMs - this.#startedMs) / 10, lookMinMs), lookMaxMs)
-    this.#cancelLook = clock.wakeAt(nowMs + pauseMs, () => void this.#look())
+    const pauseMs = Math.min(
+      Math.max((nowMs - this.#startedMs) / 10, checkIntervalMinMs),
+      checkIntervalMaxMs,
+    )
+    this.#cancelCheck = clock.wakeAt(nowMs + pauseMs, () => void this.#check())
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { clock, logEvent } = this.#options
     try {
       this.#waits = await this.#findWaits()
@@ -108,7 +111,7 @@ export class Readiness {
       const waitsFor = this.#waits.map(wait => waitText(wait))
       logEvent('info', 'node is not ready yet', { elapsedMs, waitsFor })
     }
-    this.#lookSoon()
+    this.#scheduleCheck()
   }
 
   async #findWaits(): Promise<readonly Wait[]> {
@@ -152,12 +155,14 @@ export class Readiness {
     const { voters } = await controllerChannel.request(
       'describeQuorum',
       { isLocal: false },
-      askTimeoutMs,
+      requestTimeoutMs,
     )
     // The timestamps are from the leader's clock.
     const latestMs = Math.max(...voters.map(voter => voter.lastFetchTimestampMs))
     return voters
-      .filter(({ lastFetchTimestampMs: atMs }) => atMs >= 0 && latestMs - atMs < voterSilenceMaxMs)
+      .filter(
+        ({ lastFetchTimestampMs: atMs }) => atMs >= 0 && latestMs - atMs < voterFetchTimeoutMs,
+      )
       .map(voter => voter.nodeId)
       .filter(id => voterIds.includes(id))
   }
@@ -185,18 +190,18 @@ export class Readiness {
   /** Makes one attempt. Remaining partitions are left to the controller's periodic rebalance. */
   async #takeLeadershipBack(): Promise<void> {
     const { node, nodeId, takesLeadershipBack } = this.#options
-    if (!takesLeadershipBack || this.#hasAskedToLead || node.diskState !== 'hasRoom') return
-    this.#hasAskedToLead = true
-    const isLent = ({ replicas, leader, isr }: PartitionImage): boolean =>
+    if (!takesLeadershipBack || this.#hasRequestedLeadership || node.diskState !== 'hasRoom') return
+    this.#hasRequestedLeadership = true
+    const needsElection = ({ replicas, leader, isr }: PartitionImage): boolean =>
       replicas[0] === nodeId && leader !== nodeId && isr.includes(nodeId)
-    const lent = replicasWhere(node.image, nodeId, isLent)
-    for (let at = 0; at < lent.length && !this.#isStopped; at += electionsPerRequest) {
-      this.#waits = [{ what: `the leadership of ${count(lent.length - at, 'partition')}` }]
-      const partitions = lent
+    const pending = replicasWhere(node.image, nodeId, needsElection)
+    for (let at = 0; at < pending.length && !this.#isStopped; at += electionsPerRequest) {
+      this.#waits = [{ what: `the leadership of ${count(pending.length - at, 'partition')}` }]
+      const partitions = pending
         .slice(at, at + electionsPerRequest)
         .map(({ topic, partition }) => ({ topic, partition }))
       const request = { kind: 'preferred', partitions } as const
-      await node.controllerChannel.request('electLeaders', request, askTimeoutMs)
+      await node.controllerChannel.request('electLeaders', request, requestTimeoutMs)
     }
   }
 }

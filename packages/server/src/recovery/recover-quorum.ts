@@ -88,7 +88,7 @@ export function withStoredPartitions(image: Image, adoption: Adoption): Image {
     if (known === undefined) {
       delta.replay({ kind: 'topic', topicId, name })
       const isCompacted = internalCounts.has(name) && name !== shareGroupStateTopic
-      const settings = isCompacted ? compacted : keptForEver
+      const settings = isCompacted ? compacted : keptForever
       for (const [key, value] of Object.entries(settings)) {
         delta.replay({ kind: 'config', resourceType: 'topic', resourceName: name, key, value })
       }
@@ -119,7 +119,7 @@ export function withStoredPartitions(image: Image, adoption: Adoption): Image {
 }
 
 const compacted = { 'cleanup.policy': 'compact' }
-const keptForEver = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+const keptForever = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 export interface Recovery {
   /** The only voter after the recovery, with its directory ID. */

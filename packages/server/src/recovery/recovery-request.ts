@@ -21,17 +21,17 @@ interface Request {
   readonly untilMs: number
 }
 
-export type Outcome = { readonly formerLog: string | null } | { readonly failure: string }
+export type RecoveryResult = { readonly formerLog: string | null } | { readonly failure: string }
 
 const requestFile = 'recovery-request'
 const outcomeFile = 'recovery-outcome'
-const lookEveryMs = 1_000
-const takenWithinMs = 4 * lookEveryMs
+const pollIntervalMs = 1_000
+const takenWithinMs = 4 * pollIntervalMs
 /** Generous, because the node closes all its logs first. */
 const doneWithinMs = 300_000
 const pauseMs = 50
 
-async function put(path: string, value: Request | Outcome): Promise<void> {
+async function put(path: string, value: Request | RecoveryResult): Promise<void> {
   await writeFile(`${path}.tmp`, JSON.stringify(value))
   await rename(`${path}.tmp`, path)
 }
@@ -53,13 +53,16 @@ async function take<T>(path: string): Promise<T | null> {
  * Returns null if the node did not accept the request, because it has a leader or runs an earlier
  * release.
  */
-export async function askForRecovery(directory: string, from?: string): Promise<Outcome | null> {
+export async function askForRecovery(
+  directory: string,
+  from?: string,
+): Promise<RecoveryResult | null> {
   const [request, answer] = [join(directory, requestFile), join(directory, outcomeFile)]
   await rm(answer, { force: true })
   const untilMs = Date.now() + takenWithinMs
   await put(request, { from, untilMs })
   while (Date.now() < untilMs + doneWithinMs) {
-    const outcome = await take<Outcome>(answer)
+    const outcome = await take<RecoveryResult>(answer)
     if (outcome !== null) return outcome
     if (Date.now() > untilMs && (await take(request)) !== null) return null
     await sleep(pauseMs)
@@ -79,14 +82,14 @@ export interface RunningNode {
  * Polls for requests while the node has no leader. The returned function stops polling and waits
  * for a recovery in progress.
  */
-export function takeRecoveryRequests(running: RunningNode): () => Promise<void> {
+export function serveRecoveryRequests(running: RunningNode): () => Promise<void> {
   let busy: Promise<void> | null = null
-  const stopLooking = repeat(lookEveryMs, () => {
+  const stopPolling = repeat(pollIntervalMs, () => {
     if (!lacksLeader(running.node())) return
     busy ??= serve(running).finally(() => (busy = null))
   })
   return async () => {
-    stopLooking()
+    stopPolling()
     await busy
   }
 }
@@ -102,7 +105,7 @@ function lacksLeader(node: ClusterNode | null): boolean {
 async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<void> {
   const request = await take<Request>(join(config.metadataDirectory, requestFile))
   if (request === null || !(Date.now() <= request.untilMs)) return
-  const answer = (outcome: Outcome): Promise<void> =>
+  const answer = (outcome: RecoveryResult): Promise<void> =>
     put(join(config.metadataDirectory, outcomeFile), outcome).catch((err: unknown) =>
       logEvent('warn', 'cannot write the result of the quorum recovery', { err }),
     )

@@ -67,29 +67,29 @@ async function recordOf(start: Start): Promise<LocationRecord> {
   if (durable.snapshot === null && durable.entries.length === 0)
     return { address, location, state: 'empty', lineage: extend(null, startId, startId), peers: [] }
   let isReadable = true
-  const former = await readLocation(start.metadataDirectory).catch((err: unknown) => {
+  const previous = await readLocation(start.metadataDirectory).catch((err: unknown) => {
     logEvent('warn', 'node location unknown', { err })
     isReadable = false
     return null
   })
-  const lineage = extend(former?.lineage ?? null, former?.lineage.origin ?? '', startId)
+  const lineage = extend(previous?.lineage ?? null, previous?.lineage.origin ?? '', startId)
   // Port 0 means a different port at every start.
-  if (former === null || address.port === 0 || !isSameAddress(former.address, address)) {
-    const state = await stateFromMetadata(start, former, isReadable)
+  if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
+    const state = await stateFromMetadata(start, previous, isReadable)
     return { address, location, state, lineage, peers: [] }
   }
   // Backups of different nodes may be from different times, and must not reject each other.
-  const peers = former.peers.map(peer =>
-    former.location === location ? peer : { ...peer, lastStart: null },
+  const peers = previous.peers.map(peer =>
+    previous.location === location ? peer : { ...peer, lastStart: null },
   )
-  const state = former.state === 'relocated' ? 'relocated' : 'settled'
+  const state = previous.state === 'relocated' ? 'relocated' : 'settled'
   return { address, location, state, lineage, peers }
 }
 
-const extend = (former: Lineage | null, origin: string, startId: string): Lineage => ({
+const extend = (previous: Lineage | null, origin: string, startId: string): Lineage => ({
   origin,
-  startCount: (former?.startCount ?? 0) + 1,
-  startIds: [startId, ...(former?.startIds ?? [])].slice(0, startIdsMax),
+  startCount: (previous?.startCount ?? 0) + 1,
+  startIds: [startId, ...(previous?.startIds ?? [])].slice(0, startIdsMax),
 })
 
 /**
@@ -97,25 +97,25 @@ const extend = (former: Lineage | null, origin: string, startId: string): Lineag
  */
 async function stateFromMetadata(
   start: Start,
-  former: LocationRecord | null,
+  previous: LocationRecord | null,
   isReadable: boolean,
 ): Promise<RelocationState> {
   const { config, logEvent } = start
   const { brokers, voters } = await storedAddresses(start)
   const before =
-    former?.address ?? [...brokers, ...voters].find(({ nodeId }) => nodeId === config.nodeId)
+    previous?.address ?? [...brokers, ...voters].find(({ nodeId }) => nodeId === config.nodeId)
   const isUnmoved = before !== undefined && isSameAddress(before, config.nodeAdvertised)
-  if (former === null && isReadable && isUnmoved) return 'settled'
+  if (previous === null && isReadable && isUnmoved) return 'settled'
   // A voter's address may be a name that each site resolves to its own node. Only an address that a
   // peer advertised shows that the configuration refers to the same cluster as the metadata.
-  const controllers = (former?.peers ?? []).filter(({ nodeId }) =>
+  const controllers = (previous?.peers ?? []).filter(({ nodeId }) =>
     voters.some(voter => voter.nodeId === nodeId),
   )
   const others = [...brokers, ...controllers].filter(({ nodeId }) => nodeId !== config.nodeId)
   const configured = [...config.voters, ...config.bootstrapServers]
-  const namesFormerPeer = others.some(peer => configured.some(each => isSameAddress(each, peer)))
+  const namesPreviousPeer = others.some(peer => configured.some(each => isSameAddress(each, peer)))
   // The peers of a relocated node may be copies themselves.
-  if (namesFormerPeer && isReadable && former?.state !== 'relocated') return 'settled'
+  if (namesPreviousPeer && isReadable && previous?.state !== 'relocated') return 'settled'
   logEvent('info', 'node address has changed', {
     formerAddress: before && authority(before.host, before.port),
     hint: 'the data may be a restored copy, so stored peer addresses are not used until confirmed',

@@ -4,11 +4,11 @@ import type { EnsembleAddress } from '@trimaran/config/zookeeper'
 import { HostNames } from '@trimaran/runtime/host-names'
 import { isLoopback } from '@trimaran/runtime/addresses'
 import { systemClock } from '@trimaran/runtime/clock'
-import { decodeRoll, encodeRoll, type Roll } from './roll.ts'
+import { decodeRoster, encodeRoster, type Roster } from './roll.ts'
 import { type FailureKind, ZookeeperFailure, ZookeeperSession } from './zookeeper-session.ts'
 
 /** Why ZooKeeper could not be used. */
-export interface Absence {
+export interface Unavailability {
   readonly reason: string
   /**
    * `gone`: there is no sign of a ZooKeeper. `expected`: it may be starting. `present`: it responds
@@ -18,10 +18,10 @@ export interface Absence {
 }
 
 /** Other brokers may depend on a running ZooKeeper, even if this broker cannot use it. */
-export const isRunning = (zookeeper: Absence['zookeeper']): boolean =>
+export const isRunning = (zookeeper: Unavailability['zookeeper']): boolean =>
   zookeeper === 'present' || zookeeper === 'denied'
 
-const stateAfter: Readonly<Record<FailureKind, Absence['zookeeper']>> = {
+const stateAfter: Readonly<Record<FailureKind, Unavailability['zookeeper']>> = {
   foreign: 'gone',
   unreachable: 'expected',
   closed: 'expected',
@@ -30,7 +30,7 @@ const stateAfter: Readonly<Record<FailureKind, Absence['zookeeper']>> = {
   denied: 'denied',
 }
 
-export type Visit<T> = { readonly step: T } | { readonly absence: Absence }
+export type UpdateResult<T> = { readonly step: T } | { readonly absence: Unavailability }
 
 /** How long the first connection waits for DNS. Later ones use the cached addresses. */
 const lookUpWithinMs = 1_000
@@ -52,22 +52,24 @@ export class Ensemble {
    * Reads the roster and writes back the result of `decide`, until `decide` has nothing more to
    * write.
    */
-  async visit<T extends { readonly write?: Roll }>(decide: (roll: Roll) => T): Promise<Visit<T>> {
+  async visit<T extends { readonly write?: Roster }>(
+    decide: (roster: Roster) => T,
+  ): Promise<UpdateResult<T>> {
     const session = this.#session ?? (await this.#connect())
     if (!(session instanceof ZookeeperSession)) return { absence: session }
     this.#session = session
     try {
       for (;;) {
         const found = await session.read(this.path)
-        const roll = decodeRoll(found?.data ?? '')
-        if (roll === null) {
+        const roster = decodeRoster(found?.data ?? '')
+        if (roster === null) {
           const reason = `the znode ${this.path} cannot be read by this version of Trimaran`
           return { absence: { reason, zookeeper: 'present' } }
         }
-        const step = decide(roll)
+        const step = decide(roster)
         if (step.write === undefined) return { step }
-        if (found === null) await session.create(this.path, encodeRoll(step.write))
-        else await session.replace(this.path, encodeRoll(step.write), found.version)
+        if (found === null) await session.create(this.path, encodeRoster(step.write))
+        else await session.replace(this.path, encodeRoster(step.write), found.version)
       }
     } catch (error) {
       if (!(error instanceof ZookeeperFailure)) throw error
@@ -84,14 +86,14 @@ export class Ensemble {
 
   /** Returns true if any of the servers is a running ZooKeeper. */
   async isThere(): Promise<boolean> {
-    const visit = await this.visit(() => ({}))
+    const result = await this.visit(() => ({}))
     this.#session?.close()
     this.#session = null
-    return 'step' in visit || isRunning(visit.absence.zookeeper)
+    return 'step' in result || isRunning(result.absence.zookeeper)
   }
 
   /** Connects to all servers concurrently, so that those that are down cause no delay. */
-  async #connect(): Promise<ZookeeperSession | Absence> {
+  async #connect(): Promise<ZookeeperSession | Unavailability> {
     const { servers } = this.#address
     await this.#lookUp(servers)
     const reasons = servers.flatMap(({ host }) => this.#names.troubleOf(host) ?? [])

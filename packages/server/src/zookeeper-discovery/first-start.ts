@@ -5,19 +5,19 @@ import type { MeetingConfig } from '@trimaran/config/zookeeper'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
 import { type Hello, helloIn } from '@trimaran/transport/rpc/envelope'
-import { type Absence, type Ensemble, isRunning } from './ensemble.ts'
+import { type Unavailability, type Ensemble, isRunning } from './ensemble.ts'
 import {
   type Admission,
-  attendance,
+  fingerprint,
   isClusterId,
   type Member,
   type Newcomer,
   newcomerStep,
 } from './roll.ts'
 
-const askEveryMs = 200
+const pollIntervalMs = 200
 /** Members poll ZooKeeper every second. This allows two polls, plus one second to connect. */
-const answerMs = 3_000
+const memberResponseMs = 3_000
 /** Members redial a missing broker every second. This allows two attempts. */
 const dialledWithinMs = 2_000
 const reportAfterMs = 5_000
@@ -45,7 +45,7 @@ export interface FirstStart {
 /** The state of a broker that cannot reach ZooKeeper. */
 export interface Wait {
   readonly waitedMs: number
-  readonly zookeeper: Absence['zookeeper']
+  readonly zookeeper: Unavailability['zookeeper']
 }
 
 /** Decides whether a new broker stops waiting for ZooKeeper and bootstraps its own cluster. */
@@ -61,46 +61,46 @@ export function startsAlone(
 /** Finds the cluster of a broker with an empty data directory. It writes nothing to disk. */
 export async function findCluster(start: FirstStart): Promise<Admission> {
   const { meeting, ensemble, self, clusterId, logEvent } = start
-  const callers = await hearCallers(start)
+  const callers = await listenForPeers(start)
   const startMs = performance.now()
   let reportAtMs = startMs + reportAfterMs
   let quiet = { attendance: '', sinceMs: startMs }
-  let [hasMet, wasLate] = [false, false]
+  let [hasSeenZookeeper, wasLate] = [false, false]
   try {
     for (;;) {
-      const visit = await ensemble.visit(roll => {
-        const [nowMs, present] = [performance.now(), attendance(roll)]
+      const result = await ensemble.visit(roster => {
+        const [nowMs, present] = [performance.now(), fingerprint(roster)]
         if (present !== quiet.attendance) quiet = { attendance: present, sinceMs: nowMs }
-        return newcomerStep(roll, {
+        return newcomerStep(roster, {
           self,
           clusterId,
           quietMs: nowMs - quiet.sinceMs,
-          answerMs,
-          patienceMs: Math.max(answerMs, meeting.timeoutMs),
+          memberResponseMs,
+          extendedWaitMs: Math.max(memberResponseMs, meeting.timeoutMs),
           suspectsLoneBroker: wasLate && meeting.mayHaveLoneNeighbour,
         })
       })
-      const step = 'step' in visit ? visit.step : null
+      const step = 'step' in result ? result.step : null
       if (step?.kind === 'start') return await admitted(step.admission, start)
       if (step?.kind === 'refused') throw idInUse(start)
       if (callers.admission !== null) return callers.admission
       const waitedMs = performance.now() - startMs
-      hasMet ||= 'step' in visit || isRunning(visit.absence.zookeeper)
-      if ('absence' in visit) {
+      hasSeenZookeeper ||= 'step' in result || isRunning(result.absence.zookeeper)
+      if ('absence' in result) {
         quiet = { ...quiet, attendance: '' }
         wasLate ||= waitedMs > dialledWithinMs
-        const zookeeper = hasMet ? 'present' : visit.absence.zookeeper
-        if (startsAlone(meeting, { waitedMs, zookeeper })) return alone(visit.absence, start)
+        const zookeeper = hasSeenZookeeper ? 'present' : result.absence.zookeeper
+        if (startsAlone(meeting, { waitedMs, zookeeper })) return alone(result.absence, start)
       }
       const isQuiet = performance.now() - quiet.sinceMs > reportAfterMs
       const missing = step?.kind === 'wait' && isQuiet ? step.missing : []
-      if (performance.now() >= reportAtMs && ('absence' in visit || missing.length > 0)) {
+      if (performance.now() >= reportAtMs && ('absence' in result || missing.length > 0)) {
         reportAtMs = performance.now() + reportEveryMs
         const reason =
-          'absence' in visit ? absenceText(visit.absence, start) : missingText(missing, start)
+          'absence' in result ? absenceText(result.absence, start) : missingText(missing, start)
         logEvent('warn', 'new broker is waiting to join a cluster', { reason })
       }
-      await sleep(askEveryMs)
+      await sleep(pollIntervalMs)
     }
   } finally {
     callers.close()
@@ -111,13 +111,13 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
  * Listens for nodes that dial this broker as a member of their cluster. This lets a broker that has
  * lost its disk find its cluster even if ZooKeeper is gone or has also lost its data.
  */
-async function hearCallers(
+async function listenForPeers(
   start: FirstStart,
 ): Promise<{ admission: Admission | null; close(): void }> {
   const { self, listen, logEvent } = start
   const transport = await GrpcTransport.load(start.guard)
   const callers = { admission: null as Admission | null, close: () => transport.close() }
-  const hear = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
+  const onHello = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
     const isMeant = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
     if (
       !isMeant ||
@@ -136,7 +136,7 @@ async function hearCallers(
     accept: stream =>
       stream.onMessage(message => {
         const hello = helloIn(message)
-        if (hello !== null) hear(hello)
+        if (hello !== null) onHello(hello)
         stream.destroy()
       }),
   })
@@ -161,7 +161,7 @@ async function admitted(admission: Admission, start: FirstStart): Promise<Admiss
   return admission
 }
 
-function alone({ reason }: Absence, start: FirstStart): Admission {
+function alone({ reason }: Unavailability, start: FirstStart): Admission {
   const { meeting, loneId: nodeId, clusterId, logEvent } = start
   logEvent('warn', 'zookeeper is unreachable, starting as a single-node cluster', {
     reason,
@@ -177,7 +177,7 @@ const idInUse = ({ self, meeting }: FirstStart): ClusterError =>
       : `a running broker at ${meeting.connect} already has the ID ${self.nodeId}; give each broker its own broker.id, or each cluster its own path in zookeeper.connect`,
   )
 
-function absenceText({ reason, zookeeper }: Absence, { meeting }: FirstStart): string {
+function absenceText({ reason, zookeeper }: Unavailability, { meeting }: FirstStart): string {
   const { connect, signOfOthers, votersLine } = meeting
   if (zookeeper === 'denied') {
     return (

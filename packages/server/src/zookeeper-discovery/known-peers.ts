@@ -1,6 +1,6 @@
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { decodeRoll, emptyRoll, encodeRoll, type Member } from './roll.ts'
+import { decodeRoster, emptyRoster, encodeRoster, type Member } from './roll.ts'
 
 /**
  * The last known broker addresses. After a restart, a node knows only the addresses that the voters
@@ -19,15 +19,15 @@ export class KnownPeers {
 
   async read(): Promise<readonly Member[]> {
     this.#stored = await readFile(this.#path, 'utf8').catch(() => '')
-    const roll = decodeRoll(this.#stored)
-    return roll?.clusterId === this.#clusterId ? roll.members : []
+    const roster = decodeRoster(this.#stored)
+    return roster?.clusterId === this.#clusterId ? roster.members : []
   }
 
   async keep(brokers: readonly Member[]): Promise<void> {
     const members = brokers
       .map(({ nodeId, host, port }) => ({ nodeId, host, port }))
       .toSorted((a, b) => a.nodeId - b.nodeId)
-    const text = encodeRoll({ ...emptyRoll, clusterId: this.#clusterId, members })
+    const text = encodeRoster({ ...emptyRoster, clusterId: this.#clusterId, members })
     if (members.length < 2 || text === this.#stored) return
     try {
       await writeFile(`${this.#path}.tmp`, text)

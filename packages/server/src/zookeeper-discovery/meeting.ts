@@ -10,20 +10,20 @@ import { findCluster } from './first-start.ts'
 import { KnownPeers } from './known-peers.ts'
 import { memberStep, type Presence } from './roll.ts'
 
-const visitEveryMs = 1_000
+const pollIntervalMs = 1_000
 /** A joining broker normally receives the metadata log well within this time. */
 const historyWithinMs = 20_000
 /** Kafka's default replication factor for internal topics. */
 const internalReplicas = 3
 
-export interface MeetingPorts {
+export interface DiscoveryPorts {
   readonly random: Random
   readonly logEvent: LogEvent
   /** Returns null until the node's sockets and storage are open. */
   readonly host: () => NodeHost | null
 }
 
-export interface Met {
+export interface Discovery {
   readonly config: ServerConfig
   /** Stored with the node's identity. */
   readonly role: MeetingRole | null
@@ -35,12 +35,12 @@ export interface Met {
  * Completes the configuration of a broker that finds its cluster through `zookeeper.connect`. Only
  * a broker with an empty data directory waits for ZooKeeper.
  */
-export async function meet(
+export async function discoverCluster(
   config: ServerConfig,
   meeting: MeetingConfig,
   stored: StoredMeeting,
-  ports: MeetingPorts,
-): Promise<Met> {
+  ports: DiscoveryPorts,
+): Promise<Discovery> {
   refuseKafkasData(config.dataDirectory)
   const { random, logEvent } = ports
   const ensemble = meeting.ensemble === null ? null : new Ensemble(meeting.ensemble)
@@ -76,7 +76,10 @@ export async function meet(
     role,
     attend: () => {
       const known = new KnownPeers(config.dataDirectory, found.clusterId)
-      void attend({ ensemble, known, self: { ...self, ticket }, clusterId: found.clusterId }, ports)
+      void maintainRoster(
+        { ensemble, known, self: { ...self, ticket }, clusterId: found.clusterId },
+        ports,
+      )
     },
     config: {
       ...config,
@@ -93,7 +96,7 @@ export async function meet(
   }
 }
 
-interface Attendant extends Pick<Presence, 'self' | 'clusterId'> {
+interface Membership extends Pick<Presence, 'self' | 'clusterId'> {
   /** Null if `zookeeper.connect` is no longer configured. */
   readonly ensemble: Ensemble | null
   readonly known: KnownPeers
@@ -103,12 +106,12 @@ interface Attendant extends Pick<Presence, 'self' | 'clusterId'> {
  * Keeps this broker on the roster, admits newcomers, and finds the peers again after all their
  * addresses have changed.
  */
-async function attend(
-  { ensemble, known, self, clusterId }: Attendant,
-  { host, logEvent }: MeetingPorts,
+async function maintainRoster(
+  { ensemble, known, self, clusterId }: Membership,
+  { host, logEvent }: DiscoveryPorts,
 ): Promise<never> {
-  const formerPeers = await known.read()
-  let lonelyAtMs = performance.now() + historyWithinMs
+  const knownPeers = await known.read()
+  let warnAtMs = performance.now() + historyWithinMs
   let reported = 'listed'
   for (;;) {
     const node = host()?.node ?? null
@@ -120,11 +123,11 @@ async function attend(
       isLive: !broker.fenced,
     }))
     const presence = { self, clusterId, hasHistory, brokers }
-    const visit = (await ensemble?.visit(roll => memberStep(roll, presence))) ?? null
-    const step = visit !== null && 'step' in visit ? visit.step : null
+    const result = (await ensemble?.visit(roster => memberStep(roster, presence))) ?? null
+    const step = result !== null && 'step' in result ? result.step : null
     const state = step?.kind ?? 'absent'
-    if (state !== reported && visit !== null && 'absence' in visit) {
-      const { reason } = visit.absence
+    if (state !== reported && result !== null && 'absence' in result) {
+      const { reason } = result.absence
       logEvent('info', 'zookeeper is unavailable, but only new brokers need it', { reason })
     } else if (state !== reported && step?.kind === 'otherCluster') {
       const reason = otherClusterText(step.clusterId, clusterId, ensemble?.path ?? '')
@@ -133,13 +136,13 @@ async function attend(
     reported = state
     const isCurrent = node?.raft.status.hasCaughtUp === true
     if (step?.kind === 'listed') host()?.suggestPeers(step.members)
-    else if (!isCurrent) host()?.suggestPeers(formerPeers)
+    else if (!isCurrent) host()?.suggestPeers(knownPeers)
     if (isCurrent) await known.keep(brokers)
-    if (node?.raft.history === null && performance.now() > lonelyAtMs) {
-      lonelyAtMs = Infinity
-      logEvent('warn', 'no quorum', { reason: lonelyText })
+    if (node?.raft.history === null && performance.now() > warnAtMs) {
+      warnAtMs = Infinity
+      logEvent('warn', 'no quorum', { reason: isolatedText })
     }
-    await sleep(visitEveryMs)
+    await sleep(pollIntervalMs)
   }
 }
 
@@ -148,6 +151,6 @@ const otherClusterText = (theirs: string, own: string, path: string): string =>
   `To join the other cluster, restart this node with an empty data directory. If the other cluster is gone, run "delete ${path}" in zkCli.sh. ` +
   'To keep both, give each its own path in zookeeper.connect.'
 
-const lonelyText =
+const isolatedText =
   'This broker has joined a cluster but cannot reach any node that has its metadata. Brokers connect to each other at the ' +
   'advertised address of inter.broker.listener.name. If the nodes that had the metadata have lost their disks, restart all brokers with empty data directories.'

@@ -10,7 +10,7 @@ import { isGeneratedHost } from '@trimaran/config/zookeeper'
  * - A newcomer bootstraps a cluster only if the roster has no members, or if every member has been
  *   replaced by a newcomer, which means that no disk of the previous cluster is left.
  */
-export interface Roll {
+export interface Roster {
   /** Null until a cluster is bootstrapped. */
   readonly clusterId: string | null
   /** The ticket of the newcomer that bootstrapped the cluster; null if the roster was recreated. */
@@ -34,36 +34,36 @@ export interface Newcomer extends HostPort {
   readonly isRefused?: boolean
 }
 
-export const emptyRoll: Roll = { clusterId: null, founder: null, members: [], newcomers: [] }
+export const emptyRoster: Roster = { clusterId: null, founder: null, members: [], newcomers: [] }
 const formatVersion = 1
 /** The first ID that Kafka generates for brokers without a configured one. */
 const firstAssignedId = 1001
 /** Without a running member, dead newcomers stay on the roster. This many take about 100 kB. */
 const newcomersMax = 1000
 
-export const encodeRoll = (roll: Roll): string =>
-  JSON.stringify({ version: formatVersion, ...roll })
+export const encodeRoster = (roster: Roster): string =>
+  JSON.stringify({ version: formatVersion, ...roster })
 
 /** The ID is untrusted input that is written to meta.properties, so it must be a single word. */
 export const isClusterId = (text: unknown): boolean =>
   typeof text === 'string' && /^[\w+/=-]{1,64}$/.test(text)
 
 /** Returns null if the text is invalid or has a newer format version. */
-export function decodeRoll(text: string): Roll | null {
-  if (text === '') return emptyRoll
+export function decodeRoster(text: string): Roster | null {
+  if (text === '') return emptyRoster
   try {
-    const { version, clusterId, founder, members, newcomers } = JSON.parse(text) as Roll & {
+    const { version, clusterId, founder, members, newcomers } = JSON.parse(text) as Roster & {
       readonly version: unknown
     }
     const hasAddress = ({ host, port }: HostPort): boolean =>
       typeof host === 'string' && Number.isInteger(port) && port > 0 && port <= 65_535
     const isId = (nodeId: NodeId): boolean => Number.isSafeInteger(nodeId) && nodeId >= 0
-    const isWhole =
+    const isValid =
       version === formatVersion &&
       (clusterId === null ? members.length === 0 : isClusterId(clusterId)) &&
       members.every(each => hasAddress(each) && isId(each.nodeId)) &&
       newcomers.every(each => hasAddress(each) && (each.nodeId === null || isId(each.nodeId)))
-    return isWhole ? { clusterId, founder, members, newcomers } : null
+    return isValid ? { clusterId, founder, members, newcomers } : null
   } catch {
     return null
   }
@@ -76,9 +76,9 @@ export interface Arrival {
   /** How long the roster's `fingerprint` has been unchanged. */
   readonly quietMs: number
   /** Running members respond within this time. */
-  readonly answerMs: number
+  readonly memberResponseMs: number
   /** The longer timeout that applies when the evidence is weaker. */
-  readonly patienceMs: number
+  readonly extendedWaitMs: number
   /**
    * A broker may have started alone while ZooKeeper was down, and may reconnect later than this
    * one.
@@ -95,43 +95,46 @@ export interface Admission {
 }
 
 export type NewcomerStep =
-  | { readonly kind: 'write'; readonly write: Roll }
+  | { readonly kind: 'write'; readonly write: Roster }
   | { readonly kind: 'wait'; readonly write?: never; readonly missing: readonly Member[] }
   | { readonly kind: 'refused'; readonly write?: never }
   | { readonly kind: 'start'; readonly write?: never; readonly admission: Admission }
 
 /** Summarizes who is on the roster. Each change restarts the wait for members to respond. */
-export const attendance = ({ clusterId, members, newcomers }: Roll): string =>
+export const fingerprint = ({ clusterId, members, newcomers }: Roster): string =>
   JSON.stringify([clusterId, members, newcomers.map(identityOf).toSorted()])
 
 const addressOf = ({ host, port }: HostPort): string => `${host}:${port}`
 const identityOf = (newcomer: Newcomer): string => String(newcomer.nodeId ?? addressOf(newcomer))
-const waitingOf = ({ newcomers }: Roll): readonly Newcomer[] =>
+const waitingOf = ({ newcomers }: Roster): readonly Newcomer[] =>
   newcomers.filter(({ isRefused }) => isRefused !== true)
 
-export function newcomerStep(roll: Roll, arrival: Arrival): NewcomerStep {
-  const { self, quietMs, answerMs, patienceMs } = arrival
-  const member = roll.members.find(({ ticket }) => ticket === self.ticket)
-  if (member !== undefined && roll.clusterId !== null) {
-    const role = roll.founder === self.ticket ? 'founder' : 'joiner'
-    const brokerCount = roll.members.length + waitingOf(roll).length
-    const { clusterId } = roll
+export function newcomerStep(roster: Roster, arrival: Arrival): NewcomerStep {
+  const { self, quietMs, memberResponseMs, extendedWaitMs } = arrival
+  const member = roster.members.find(({ ticket }) => ticket === self.ticket)
+  if (member !== undefined && roster.clusterId !== null) {
+    const role = roster.founder === self.ticket ? 'founder' : 'joiner'
+    const brokerCount = roster.members.length + waitingOf(roster).length
+    const { clusterId } = roster
     return { kind: 'start', admission: { role, nodeId: member.nodeId, clusterId, brokerCount } }
   }
-  const signed = roll.newcomers.find(({ ticket }) => ticket === self.ticket)
-  const others = roll.newcomers.filter(each => identityOf(each) !== identityOf(self))
+  const signed = roster.newcomers.find(({ ticket }) => ticket === self.ticket)
+  const others = roster.newcomers.filter(each => identityOf(each) !== identityOf(self))
   if (signed === undefined) {
-    return { kind: 'write', write: { ...roll, newcomers: [...others, self].slice(-newcomersMax) } }
+    return {
+      kind: 'write',
+      write: { ...roster, newcomers: [...others, self].slice(-newcomersMax) },
+    }
   }
   if (signed.isRefused === true) return { kind: 'refused' }
-  const { missing, isGuessed } = replacements(roll)
-  const isDoubtful = isGuessed || (roll.members.length === 0 && arrival.suspectsLoneBroker)
-  if (missing.length > 0 || quietMs < (isDoubtful ? patienceMs : answerMs))
+  const { missing, isGuessed } = replacements(roster)
+  const isDoubtful = isGuessed || (roster.members.length === 0 && arrival.suspectsLoneBroker)
+  if (missing.length > 0 || quietMs < (isDoubtful ? extendedWaitMs : memberResponseMs))
     return { kind: 'wait', missing }
   const founded = {
     clusterId: arrival.clusterId,
     founder: self.ticket,
-    newcomers: waitingOf({ ...roll, newcomers: others }),
+    newcomers: waitingOf({ ...roster, newcomers: others }),
   }
   const nodeId = self.nodeId ?? freeId({ ...founded, members: [] })
   return { kind: 'write', write: { ...founded, members: [{ ...self, nodeId }] } }
@@ -142,13 +145,13 @@ export function newcomerStep(roll: Roll, arrival: Arrival): NewcomerStep {
  * address. If Docker generated that address, the newcomer is assumed to replace a member that also
  * has a generated one.
  */
-function replacements(roll: Roll): { readonly missing: readonly Member[]; isGuessed: boolean } {
-  const left = new Set(waitingOf(roll))
+function replacements(roster: Roster): { readonly missing: readonly Member[]; isGuessed: boolean } {
+  const left = new Set(waitingOf(roster))
   const take = (fits: (newcomer: Newcomer) => boolean): boolean => {
     const found = [...left].find(fits)
     return found !== undefined && left.delete(found)
   }
-  const unmatched = roll.members.filter(member => !take(each => replaces(each, member)))
+  const unmatched = roster.members.filter(member => !take(each => replaces(each, member)))
   const isNameless = ({ nodeId, host }: Newcomer): boolean =>
     nodeId === null && isGeneratedHost(host)
   const missing = unmatched.filter(
@@ -162,7 +165,7 @@ const replaces = (newcomer: Newcomer, member: Member): boolean =>
     ? addressOf(newcomer) === addressOf(member)
     : newcomer.nodeId === member.nodeId
 
-function freeId({ members, newcomers }: Roll): NodeId {
+function freeId({ members, newcomers }: Roster): NodeId {
   const ids = [...members, ...newcomers].map(({ nodeId }) => nodeId ?? 0)
   return Math.max(firstAssignedId - 1, ...ids) + 1
 }
@@ -177,17 +180,17 @@ export interface Presence {
 }
 
 export type MemberStep =
-  | { readonly kind: 'write'; readonly write: Roll }
+  | { readonly kind: 'write'; readonly write: Roster }
   | { readonly kind: 'listed'; readonly write?: never; readonly members: readonly Member[] }
   | { readonly kind: 'otherCluster'; readonly write?: never; readonly clusterId: string }
 
-export function memberStep(roll: Roll, presence: Presence): MemberStep {
+export function memberStep(roster: Roster, presence: Presence): MemberStep {
   const { self, clusterId, hasHistory, brokers } = presence
-  if (roll.clusterId !== null && roll.clusterId !== clusterId)
-    return { kind: 'otherCluster', clusterId: roll.clusterId }
+  if (roster.clusterId !== null && roster.clusterId !== clusterId)
+    return { kind: 'otherCluster', clusterId: roster.clusterId }
   // List brokers that are down too: while one of them may still have its disk, no newcomer may
   // bootstrap a cluster.
-  const members = new Map<NodeId, Member>(roll.members.map(each => [each.nodeId, each]))
+  const members = new Map<NodeId, Member>(roster.members.map(each => [each.nodeId, each]))
   for (const { nodeId, host, port } of brokers) {
     if (!members.has(nodeId)) members.set(nodeId, { nodeId, host, port })
   }
@@ -196,17 +199,17 @@ export function memberStep(roll: Roll, presence: Presence): MemberStep {
   const isLive = (nodeId: NodeId | null): boolean =>
     nodeId === ownId || brokers.some(each => each.nodeId === nodeId && each.isLive)
   const newcomers: Newcomer[] = []
-  for (const newcomer of roll.newcomers) {
+  for (const newcomer of roster.newcomers) {
     if (newcomer.ticket === self.ticket) continue
-    const listed = { ...roll, members: [...members.values()] }
+    const listed = { ...roster, members: [...members.values()] }
     const former = listed.members.find(member => replaces(newcomer, member))
     const nodeId = former?.nodeId ?? newcomer.nodeId ?? freeId(listed)
     if (nodeId === ownId) newcomers.push({ ...newcomer, isRefused: true })
     else if (!hasHistory || newcomer.isRefused === true || isLive(nodeId)) newcomers.push(newcomer)
     else members.set(nodeId, { ...newcomer, nodeId })
   }
-  const next = { ...roll, clusterId, members: [...members.values()], newcomers }
-  return encodeRoll(next) === encodeRoll(roll)
-    ? { kind: 'listed', members: roll.members }
+  const next = { ...roster, clusterId, members: [...members.values()], newcomers }
+  return encodeRoster(next) === encodeRoster(roster)
+    ? { kind: 'listed', members: roster.members }
     : { kind: 'write', write: next }
 }

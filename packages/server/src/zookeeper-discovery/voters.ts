@@ -5,7 +5,7 @@ import type { ClusterNode } from '../node.ts'
 
 /** Two voters are worse than one, because both are needed. Three survive the loss of any one. */
 const votersWanted = 3
-const askEveryMs = 250
+const pollIntervalMs = 250
 
 type Quorum = Pick<
   ControllerRequests['describeQuorum']['response'],
@@ -51,6 +51,6 @@ export async function becomeVoter(node: ClusterNode, nodeId: NodeId): Promise<vo
       // The quorum has no leader at the moment. The next iteration retries.
       if (!(error instanceof ClusterError)) throw error
     }
-    await sleep(askEveryMs)
+    await sleep(pollIntervalMs)
   }
 }

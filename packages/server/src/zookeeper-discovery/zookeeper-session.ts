@@ -2,7 +2,7 @@ import { createConnection, type Socket } from 'node:net'
 import type { HostPort } from '@trimaran/common'
 
 /** Timeout for the handshake and for each request. */
-const answerWithinMs = 2_000
+const responseTimeoutMs = 2_000
 /** The caller polls every second, which keeps the session alive without pings. */
 const sessionTimeoutMs = 10_000
 /** ZooKeeper limits a znode's data to 1 MiB (`jute.maxbuffer`). */
@@ -114,7 +114,7 @@ export class ZookeeperSession {
     if (this.#failure !== null) return
     this.#failure = new ZookeeperFailure('closed', 'the session is closed')
     this.#socket.end(sized(int(++this.#lastId), int(operations.close)))
-    this.#socket.setTimeout(answerWithinMs, () => this.#socket.destroy()).unref()
+    this.#socket.setTimeout(responseTimeoutMs, () => this.#socket.destroy()).unref()
   }
 
   /** Returns the body of the reply, or null for one of the `expected` errors. */
@@ -142,9 +142,9 @@ export class ZookeeperSession {
     const giveUp = (): void =>
       void this.#fail(
         this.#isConnected ? 'silent' : 'unreachable',
-        `no response within ${answerWithinMs} ms`,
+        `no response within ${responseTimeoutMs} ms`,
       )
-    const timer = setTimeout(giveUp, answerWithinMs)
+    const timer = setTimeout(giveUp, responseTimeoutMs)
     return this.#waiting.promise.finally(() => clearTimeout(timer))
   }
 

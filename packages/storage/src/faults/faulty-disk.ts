@@ -14,7 +14,7 @@ import { diskError } from '../disk-errors.ts'
 import { type FileState, UnsyncedWrites } from './unsynced-writes.ts'
 
 /** The injected faults of the device that holds a node's partition logs and metadata log. */
-export class DiskTrouble {
+export class DiskFaults {
   /** Maximum delay of an fsync, a read or a stalled write; 0 for no delay. */
   slowMaxMs = 0
   isFull = false
@@ -58,8 +58,8 @@ export class DiskTrouble {
     if (this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1) this.stall()
   }
 
-  requireRoom(doing: string, path: string): void {
-    if (this.isFull) throw noRoom(doing, path)
+  requireSpace(doing: string, path: string): void {
+    if (this.isFull) throw diskFull(doing, path)
   }
 
   #drawMs(): number {
@@ -69,7 +69,7 @@ export class DiskTrouble {
 
 const stallOneIn = 100
 
-const noRoom = (doing: string, path: string): ClusterError =>
+const diskFull = (doing: string, path: string): ClusterError =>
   diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device (injected fault)' })
 
 /**
@@ -81,9 +81,9 @@ export class FaultyDisk implements AsyncDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #nameChanges = new Set<Promise<void>>()
-  readonly #trouble: DiskTrouble
+  readonly #trouble: DiskFaults
 
-  constructor(disk: AsyncDisk, root: string, trouble: DiskTrouble) {
+  constructor(disk: AsyncDisk, root: string, trouble: DiskFaults) {
     this.#disk = disk
     this.#root = root
     this.#trouble = trouble
@@ -91,13 +91,13 @@ export class FaultyDisk implements AsyncDisk {
 
   open(path: string, options?: OpenOptions): AsyncFile {
     const isNew = options?.create === true && !this.#disk.exists(path)
-    if (isNew) this.#trouble.requireRoom('open', path)
+    if (isNew) this.#trouble.requireSpace('open', path)
     return this.#opened(path, isNew, this.#disk.open(path, options))
   }
 
   async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
     const isNew = options?.create === true && !(await this.#existsAsync(path))
-    if (isNew) this.#trouble.requireRoom('open', path)
+    if (isNew) this.#trouble.requireSpace('open', path)
     return this.#opened(path, isNew, await this.#disk.openAsync(path, options))
   }
 
@@ -119,7 +119,7 @@ export class FaultyDisk implements AsyncDisk {
     for (let at = this.#full(directory); !(await this.#existsAsync(at)); at = dirname(at))
       made.unshift(at)
     if (made.length === 0) return
-    this.#trouble.requireRoom('make directory', directory)
+    this.#trouble.requireSpace('make directory', directory)
     await this.#changeName(this.#disk.makeDirectoryAsync(directory), () => {
       for (const path of made) this.unsynced.madeDirectory(path)
     })
@@ -156,7 +156,7 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    this.#trouble.requireRoom('write', path)
+    this.#trouble.requireSpace('write', path)
     const names = this.unsynced.namesIn(dirname(this.#full(path)))
     await this.#trouble.delay()
     await this.#disk.writeFileAtomicAsync(path, content)
@@ -173,7 +173,7 @@ export class FaultyDisk implements AsyncDisk {
 
   makeDirectory(directory: string): void {
     if (this.#disk.exists(directory)) return
-    this.#trouble.requireRoom('make directory', directory)
+    this.#trouble.requireSpace('make directory', directory)
     const made: string[] = []
     for (let at = this.#full(directory); !this.#disk.exists(at); at = dirname(at)) made.push(at)
     this.#disk.makeDirectory(directory)
@@ -205,7 +205,7 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
-    this.#trouble.requireRoom('write', path)
+    this.#trouble.requireSpace('write', path)
     this.#trouble.stall()
     const names = this.unsynced.namesIn(dirname(this.#full(path)))
     this.#disk.writeFileAtomic(path, content)
@@ -255,10 +255,10 @@ export class FaultyDisk implements AsyncDisk {
 class FaultyFile implements AsyncFile {
   readonly path: string
   readonly #file: AsyncFile
-  readonly #trouble: DiskTrouble
+  readonly #trouble: DiskFaults
   readonly #state: FileState
 
-  constructor(file: AsyncFile, trouble: DiskTrouble, state: FileState) {
+  constructor(file: AsyncFile, trouble: DiskFaults, state: FileState) {
     this.path = file.path
     this.#file = file
     this.#trouble = trouble
@@ -274,7 +274,7 @@ class FaultyFile implements AsyncFile {
     if (this.#trouble.isFull) {
       const [first] = parts
       if (first !== undefined) this.#file.append([first.subarray(0, first.length >> 1)])
-      throw noRoom('append to', this.path)
+      throw diskFull('append to', this.path)
     }
     this.#trouble.stallSometimes()
     this.#file.append(parts)

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { QuorumStore, QuorumWrite } from '@trimaran/raft'
-import type { DiskTrouble } from './faulty-disk.ts'
+import type { DiskFaults } from './faulty-disk.ts'
 
 const retryEveryMs = 250
 
@@ -10,11 +10,11 @@ const retryEveryMs = 250
  */
 export class FaultyQuorumStore implements QuorumStore {
   readonly #store: QuorumStore
-  readonly #trouble: DiskTrouble
+  readonly #trouble: DiskFaults
   #waiting = 0
   #last: Promise<void> = Promise.resolve()
 
-  constructor(store: QuorumStore, trouble: DiskTrouble) {
+  constructor(store: QuorumStore, trouble: DiskFaults) {
     this.#store = store
     this.#trouble = trouble
   }

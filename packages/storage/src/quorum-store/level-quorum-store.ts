@@ -6,8 +6,8 @@ import { assert, ClusterError, type LogEvent, type Offset } from '@trimaran/comm
 import { crc32c } from '@trimaran/protocol'
 import type { DurableState, Entry, QuorumStore, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { Ballast } from '../ballast.ts'
-import { diskError, isNoRoom } from '../disk-errors.ts'
-import { hasSomeRoom } from '../room-probe.ts'
+import { diskError, isOutOfSpace } from '../disk-errors.ts'
+import { hasFreeSpace } from '../room-probe.ts'
 import { loadLevel } from './load-level.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {
@@ -35,7 +35,7 @@ const chunkKey = (generation: number, chunk: number): string =>
  */
 const snapshotChunkBytes = 1024 * 1024
 /** Values per iterator call. Each call is one round trip to the thread pool. */
-const entriesAtOnce = 1000
+const entriesPerRead = 1000
 
 /** Retry interval for a write that failed on a full disk. */
 const retryEveryMs = 250
@@ -216,7 +216,7 @@ export class LevelQuorumStore implements QuorumStore {
         // A stale marker is still correct, so a full disk is not fatal here.
         this.#marker
           .advance(sequence)
-          .catch((error: unknown) => isNoRoom(error) || this.#fail(error))
+          .catch((error: unknown) => isOutOfSpace(error) || this.#fail(error))
       }
     } catch (error) {
       this.#fail(error)
@@ -231,7 +231,7 @@ export class LevelQuorumStore implements QuorumStore {
    * Applying a batch twice is harmless.
    */
   async #repeat(operations: Operation[], failure: unknown): Promise<void> {
-    if (!isNoRoom(failure)) throw failure
+    if (!isOutOfSpace(failure)) throw failure
     this.#whenFull?.logEvent('error', 'disk is full, the metadata log is waiting for free space', {
       err: failure,
     })
@@ -240,14 +240,14 @@ export class LevelQuorumStore implements QuorumStore {
       if (this.#dead || this.#isClosing) throw failure
       // Closing the database releases the directory lock, so reopen only when it is likely to
       // succeed.
-      if (!(await hasSomeRoom(this.#db.location))) continue
+      if (!(await hasFreeSpace(this.#db.location))) continue
       try {
         await this.#db.close()
         await openDatabase(this.#db)
         await this.#db.batch(operations, { sync: true })
         return this.#whenFull?.logEvent('info', 'metadata log writes resumed')
       } catch (error) {
-        if (!isNoRoom(error)) throw error
+        if (!isOutOfSpace(error)) throw error
       }
     }
   }
@@ -329,7 +329,7 @@ async function loadEntries(
   const iterator = db.iterator({ gte: 'e', lt: 'f' })
   try {
     for (;;) {
-      const found = await iterator.nextv(entriesAtOnce)
+      const found = await iterator.nextv(entriesPerRead)
       if (found.length === 0) break
       for (const [key, value] of found) {
         if (key !== entryKey(offset)) {
@@ -369,8 +369,8 @@ export async function snapshotContent(
   const keys = Array.from({ length: chunkCount }, (_, chunk) => chunkKey(generation, chunk))
   const chunks = await db.getMany(keys)
   const content = Buffer.concat(chunks.filter(chunk => chunk !== undefined))
-  const isWhole = content.length === votersBytes + stateBytes
-  if (!isWhole || crc32c(content, 0, content.length) !== crc) return null
+  const isComplete = content.length === votersBytes + stateBytes
+  if (!isComplete || crc32c(content, 0, content.length) !== crc) return null
   return { voters: content.subarray(0, votersBytes), state: content.subarray(votersBytes) }
 }
 

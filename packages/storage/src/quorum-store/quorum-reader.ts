@@ -30,7 +30,7 @@ export type QuorumItem =
 
 /** The copy is retried if the node compacts its database meanwhile. */
 const copyAttemptsMax = 10
-const entriesAtOnce = 1000
+const entriesPerRead = 1000
 
 /**
  * Reads the metadata log in `directory`, even while its node is running. LevelDB allows only one
@@ -111,7 +111,7 @@ async function* itemsOf(db: Database): AsyncGenerator<QuorumItem> {
   const iterator = db.iterator({ gte: 'e', lt: 'f' })
   try {
     for (;;) {
-      const found = await iterator.nextv(entriesAtOnce)
+      const found = await iterator.nextv(entriesPerRead)
       if (found.length === 0) break
       for (const [key, value] of found) {
         const offset = Number(key.slice(1))

@@ -93,14 +93,14 @@ export async function replaceStore(
   const store = await LevelQuorumStore.open({ directory: made, onFailure: written.reject })
   store.write(write, written.resolve)
   await written.promise.finally(() => store.close())
-  const former = join(directory, `before-${suffix}`)
+  const backup = join(directory, `before-${suffix}`)
   const present = storeNames.filter(name => fs.existsSync(join(directory, name)))
-  if (present.length > 0) fs.mkdirSync(former)
-  for (const name of present) fs.renameSync(join(directory, name), join(former, name))
+  if (present.length > 0) fs.mkdirSync(backup)
+  for (const name of present) fs.renameSync(join(directory, name), join(backup, name))
   for (const name of storeNames) fs.renameSync(join(made, name), join(directory, name))
   fs.rmdirSync(made)
   syncDirectoryAt(directory)
-  return present.length > 0 ? former : null
+  return present.length > 0 ? backup : null
 }
 
 /** LevelDB's lock shows whether a node is running. A corrupt store cannot be in use. */

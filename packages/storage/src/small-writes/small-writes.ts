@@ -3,17 +3,17 @@ import { type Write, writeInPool, WriteThread } from './write-thread.ts'
 
 /** A larger write takes longer than dispatching it, and would delay the rest of its batch. */
 export const smallWriteBytesMax = 32 * 1024
-const lookEveryMs = 2_000
+const checkIntervalMs = 2_000
 /**
  * Overlapping small writes per check interval that start the thread. A tenth of this keeps it in
  * use.
  */
-export const crowdedWritesMin = 1_000
+export const overlappingWritesMin = 1_000
 /**
  * An idle thread is kept for two minutes, because load comes in bursts and a new thread has to
  * start and warm up.
  */
-export const quietLooksMax = 60
+export const idleChecksMax = 60
 
 /**
  * Routes each write to the libuv thread pool or to a batching thread. In the pool, each write wakes
@@ -24,14 +24,14 @@ export const quietLooksMax = 60
 export class SmallWrites {
   readonly #logEvent: LogEvent
   #thread: WriteThread | null = null
-  #look: NodeJS.Timeout | null = null
-  #underWayCount = 0
-  #crowdedCount = 0
+  #checkTimer: NodeJS.Timeout | null = null
+  #inFlightCount = 0
+  #overlapCount = 0
   /**
    * Consecutive checks with too few overlapping writes. The thread is bypassed while this is
    * nonzero.
    */
-  #quietLooks = 0
+  #idleChecks = 0
 
   constructor(logEvent: LogEvent) {
     this.#logEvent = logEvent
@@ -43,7 +43,7 @@ export class SmallWrites {
 
   write(write: Write): void {
     if (write.sizeBytes > smallWriteBytesMax) return writeInPool(write)
-    if (this.#underWayCount++ > 0) this.#noteCrowded()
+    if (this.#inFlightCount++ > 0) this.#countOverlap()
     const { fd, parts, sizeBytes, position } = write
     const counted: Write = {
       fd,
@@ -51,27 +51,29 @@ export class SmallWrites {
       sizeBytes,
       position,
       done: (error, writtenBytes) => {
-        this.#underWayCount--
+        this.#inFlightCount--
         write.done(error, writtenBytes)
       },
     }
-    if (this.#quietLooks === 0 && this.#thread?.isReady === true) this.#thread.write(counted)
+    if (this.#idleChecks === 0 && this.#thread?.isReady === true) this.#thread.write(counted)
     else writeInPool(counted)
   }
 
-  #noteCrowded(): void {
-    this.#crowdedCount++
-    if (this.#crowdedCount === crowdedWritesMin / 10) this.#quietLooks = 0
-    if (this.#crowdedCount === crowdedWritesMin) this.#thread ??= WriteThread.start(this.#logEvent)
-    this.#look ??= setTimeout(() => this.#judge(), lookEveryMs).unref()
+  #countOverlap(): void {
+    this.#overlapCount++
+    if (this.#overlapCount === overlappingWritesMin / 10) this.#idleChecks = 0
+    if (this.#overlapCount === overlappingWritesMin)
+      this.#thread ??= WriteThread.start(this.#logEvent)
+    this.#checkTimer ??= setTimeout(() => this.#check(), checkIntervalMs).unref()
   }
 
-  #judge(): void {
-    if (this.#crowdedCount < crowdedWritesMin / 10) this.#quietLooks++
-    this.#crowdedCount = 0
-    if (this.#thread !== null && this.#quietLooks < quietLooksMax) return void this.#look?.refresh()
+  #check(): void {
+    if (this.#overlapCount < overlappingWritesMin / 10) this.#idleChecks++
+    this.#overlapCount = 0
+    if (this.#thread !== null && this.#idleChecks < idleChecksMax)
+      return void this.#checkTimer?.refresh()
     this.#thread?.end()
     this.#thread = null
-    this.#look = null
+    this.#checkTimer = null
   }
 }

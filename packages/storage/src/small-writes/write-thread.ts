@@ -33,7 +33,7 @@ export class WriteThread {
   readonly #batch = newWriteBatch()
   readonly #worker: Worker
   #waiting: Write[] = []
-  #underWay: readonly Write[] = []
+  #inFlight: readonly Write[] = []
   #isSendingSoon = false
   #state: 'starting' | 'ready' | 'ended' = 'starting'
 
@@ -82,7 +82,7 @@ export class WriteThread {
   }
 
   #sendSoon(): void {
-    if (this.#isSendingSoon || this.#underWay.length > 0 || this.#waiting.length === 0) return
+    if (this.#isSendingSoon || this.#inFlight.length > 0 || this.#waiting.length === 0) return
     this.#isSendingSoon = true
     setImmediate(this.#send)
   }
@@ -103,7 +103,7 @@ export class WriteThread {
       }
     }
     if (count === 0) return
-    this.#underWay = this.#waiting.splice(0, count)
+    this.#inFlight = this.#waiting.splice(0, count)
     control[countAt] = count
     Atomics.store(control, turnAt, turns.thread)
     // Like a write in the pool, a batch keeps the process alive.
@@ -119,8 +119,8 @@ export class WriteThread {
   }
 
   #written(): void {
-    const writes = this.#underWay
-    this.#underWay = []
+    const writes = this.#inFlight
+    this.#inFlight = []
     this.#worker.unref()
     for (const [index, write] of writes.entries()) {
       const result = this.#batch.sizes[index] as number
@@ -133,8 +133,8 @@ export class WriteThread {
   /** Repeating a completed write is harmless: it writes the same bytes at the same position. */
   #exited(): void {
     this.#state = 'ended'
-    const writes = [...this.#underWay, ...this.#waiting]
-    this.#underWay = []
+    const writes = [...this.#inFlight, ...this.#waiting]
+    this.#inFlight = []
     this.#waiting = []
     for (const write of writes) writeInPool(write)
     // Release the pending `waitAsync`, which would otherwise keep the batch in memory.

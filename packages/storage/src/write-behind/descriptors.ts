@@ -2,9 +2,9 @@ import { type AsyncFile, Slots } from '@trimaran/common'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
 /** Four times the size of the thread pool, so that no thread waits for the event loop. */
-const callsAtOnceMax = 64
+const concurrentCallsMax = 64
 /** Removing a directory occupies threads for a long time, and nothing waits for it. */
-const removalsAtOnce = 4
+const concurrentRemovals = 4
 
 /**
  * Limits a disk's open file descriptors. The number of calls in flight is bounded, and idle files
@@ -21,8 +21,8 @@ export class Descriptors {
    * Renames and deletions need no descriptor, and on a full disk they may free the space that other
    * changes are waiting for.
    */
-  readonly names = new Slots(callsAtOnceMax)
-  readonly removals = new Slots(removalsAtOnce)
+  readonly names = new Slots(concurrentCallsMax)
+  readonly removals = new Slots(concurrentRemovals)
   readonly #keptCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */
@@ -30,13 +30,13 @@ export class Descriptors {
   #keptCount = 0
 
   constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean) {
-    const callsAtOnce = Math.max(1, Math.min(Math.floor(countMax / 8), callsAtOnceMax))
-    this.changes = new Slots(callsAtOnce)
-    this.syncs = new Slots(callsAtOnce)
-    this.reads = new Slots(callsAtOnce)
+    const concurrentCalls = Math.max(1, Math.min(Math.floor(countMax / 8), concurrentCallsMax))
+    this.changes = new Slots(concurrentCalls)
+    this.syncs = new Slots(concurrentCalls)
+    this.reads = new Slots(concurrentCalls)
     // Each change may hold an uncounted descriptor, for a directory or for a file that is being
     // opened.
-    this.#keptCountMax = Math.max(1, countMax - callsAtOnce)
+    this.#keptCountMax = Math.max(1, countMax - concurrentCalls)
     this.#canReopen = canReopen
   }
 
@@ -49,7 +49,7 @@ export class Descriptors {
       if (this.#canReopen(oldest)) this.close(oldest)
       else this.#idle.delete(oldest)
     }
-    if (file.callsUnderWay === 0) this.#idle.add(file)
+    if (file.callsInFlight === 0) this.#idle.add(file)
     return real
   }
 
@@ -64,12 +64,12 @@ export class Descriptors {
   }
 
   callBegins(file: WriteBehindFile): void {
-    file.callsUnderWay++
+    file.callsInFlight++
     this.#idle.delete(file)
   }
 
   callEnded(file: WriteBehindFile): void {
-    if (--file.callsUnderWay === 0 && file.real !== null) this.#idle.add(file)
+    if (--file.callsInFlight === 0 && file.real !== null) this.#idle.add(file)
   }
 
   close(file: WriteBehindFile): void {

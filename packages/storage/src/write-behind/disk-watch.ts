@@ -26,9 +26,9 @@ export class DiskWatch {
   readonly #tell: Tell
   readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
-  readonly #underWay = new Set<Work>()
+  readonly #inFlight = new Set<Work>()
   #isArmed = false
-  #toldMs = -Infinity
+  #reportedMs = -Infinity
   #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
   #lastSlow = { atMs: -Infinity, waitMs: 0 }
 
@@ -54,7 +54,7 @@ export class DiskWatch {
 
   /** Returns the age of the oldest operation in flight; 0 if there is none. */
   get waitMs(): number {
-    const [oldest] = this.#underWay
+    const [oldest] = this.#inFlight
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.startedMs
   }
 
@@ -70,19 +70,19 @@ export class DiskWatch {
 
   /** `end` is not called for an operation that fails. */
   begin(doing: string, path: string): Work {
-    const mine: Work = { doing, path, startedMs: this.#clock.monotonicMs() }
-    this.#underWay.add(mine)
+    const work: Work = { doing, path, startedMs: this.#clock.monotonicMs() }
+    this.#inFlight.add(work)
     this.#arm()
-    return mine
+    return work
   }
 
-  end(mine: Work): void {
-    this.#underWay.delete(mine)
+  end(work: Work): void {
+    this.#inFlight.delete(work)
     const nowMs = this.#clock.monotonicMs()
-    this.#time.record(nowMs - mine.startedMs)
-    if (this.#slow !== null && nowMs - mine.startedMs >= slowMs) this.#slow.lastMs = nowMs
-    if (nowMs - mine.startedMs >= slowMs)
-      this.#lastSlow = { atMs: nowMs, waitMs: nowMs - mine.startedMs }
+    this.#time.record(nowMs - work.startedMs)
+    if (this.#slow !== null && nowMs - work.startedMs >= slowMs) this.#slow.lastMs = nowMs
+    if (nowMs - work.startedMs >= slowMs)
+      this.#lastSlow = { atMs: nowMs, waitMs: nowMs - work.startedMs }
   }
 
   /**
@@ -90,33 +90,34 @@ export class DiskWatch {
    * completes.
    */
   #arm(): void {
-    if (this.#isArmed || (this.#underWay.size === 0 && this.#slow === null)) return
+    if (this.#isArmed || (this.#inFlight.size === 0 && this.#slow === null)) return
     this.#isArmed = true
     this.#clock.wakeAt(this.#clock.monotonicMs() + slowMs, () => {
       this.#isArmed = false
-      this.#look()
+      this.#check()
       this.#arm()
     })
   }
 
-  #look(): void {
-    const [oldest] = this.#underWay
+  #check(): void {
+    const [oldest] = this.#inFlight
     const nowMs = this.#clock.monotonicMs()
-    if (oldest === undefined || nowMs - oldest.startedMs < slowMs) return this.#tellIfFast(nowMs)
+    if (oldest === undefined || nowMs - oldest.startedMs < slowMs)
+      return this.#reportIfRecovered(nowMs)
     if (this.#slow !== null) this.#slow.lastMs = nowMs
-    if (nowMs - this.#toldMs < quietMs) return
-    this.#toldMs = nowMs
+    if (nowMs - this.#reportedMs < quietMs) return
+    this.#reportedMs = nowMs
     const eventId = this.#tell({
       kind: 'disk.slow',
       about: this.#about,
       cause: this.#slow?.eventId ?? null,
       facts: { doing: oldest.doing, waitMs: Math.round(nowMs - oldest.startedMs) },
-      details: { path: oldest.path, changesUnderWay: this.#underWay.size },
+      details: { path: oldest.path, changesUnderWay: this.#inFlight.size },
     })
     this.#slow ??= { eventId, sinceMs: oldest.startedMs, lastMs: nowMs }
   }
 
-  #tellIfFast(nowMs: number): void {
+  #reportIfRecovered(nowMs: number): void {
     if (this.#slow === null || nowMs - this.#slow.lastMs < quietMs) return
     const { eventId: cause, sinceMs, lastMs } = this.#slow
     this.#slow = null

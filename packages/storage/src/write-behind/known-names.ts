@@ -9,15 +9,15 @@ const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 export class KnownNames {
   readonly #inDirectory = new PathMap<Set<string>>()
   readonly #root: string
-  readonly #ask: (directory: string) => readonly string[]
+  readonly #readDirectory: (directory: string) => readonly string[]
 
   /**
    * `readDirectory` is called once per directory, before its first change. All paths are below
    * `root`.
    */
-  constructor(root: string, ask: (directory: string) => readonly string[]) {
+  constructor(root: string, readDirectory: (directory: string) => readonly string[]) {
     this.#root = root
-    this.#ask = ask
+    this.#readDirectory = readDirectory
   }
 
   list(directory: string): readonly string[] {
@@ -59,7 +59,7 @@ export class KnownNames {
     if (known !== undefined) return known
     // Do not read the disk, which may still have a directory whose rename or removal is pending.
     if (isBelow(directory, this.#root) && !this.has(directory)) return new Set()
-    const names = new Set(this.#ask(directory))
+    const names = new Set(this.#readDirectory(directory))
     this.#inDirectory.set(directory, names)
     return names
   }

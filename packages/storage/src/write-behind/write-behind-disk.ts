@@ -226,14 +226,14 @@ export class WriteBehindDisk implements ServingDisk {
     const file = this.#files.get(path)
     if (file === undefined) {
       if (!this.exists(path)) throw missing('read', path)
-      return this.#whereItIs(path, real => this.#disk.readFile(real))
+      return this.#atCurrentPath(path, real => this.#disk.readFile(real))
     }
     return this.read(file, 0, file.sizeBytes)
   }
 
   async readFileAsync(path: string): Promise<Uint8Array> {
     if (!this.exists(path)) throw missing('read', path)
-    return this.#look('read', path, async () => {
+    return this.#readInOrder('read', path, async () => {
       const file = await this.#disk.openAsync(path)
       try {
         return await file.readAsync(0, file.sizeBytes)
@@ -244,17 +244,19 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   modifiedAtMsAsync(path: string): Promise<number | null> {
-    return this.#look('look at', path, () => this.#disk.modifiedAtMsAsync(path))
+    return this.#readInOrder('look at', path, () => this.#disk.modifiedAtMsAsync(path))
   }
 
   /**
    * Reads a file in order with the changes to its directory. An error does not count as a disk
    * failure.
    */
-  #look<T>(doing: string, path: string, look: () => Promise<T>): Promise<T> {
+  #readInOrder<T>(doing: string, path: string, access: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       void this.#queue.run([this.#keyOf(path)], () =>
-        this.#timed(doing, path, () => this.#monitored('read', path, look()).then(resolve, reject)),
+        this.#timed(doing, path, () =>
+          this.#monitored('read', path, access()).then(resolve, reject),
+        ),
       )
     })
   }
@@ -293,11 +295,11 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   pageCacheId(path: string): string | null {
-    return this.#whereItIs(path, real => this.#disk.pageCacheId(real))
+    return this.#atCurrentPath(path, real => this.#disk.pageCacheId(real))
   }
 
   modifiedAtMs(path: string): number | null {
-    return this.#whereItIs(path, real => this.#disk.modifiedAtMs(real))
+    return this.#atCurrentPath(path, real => this.#disk.modifiedAtMs(real))
   }
 
   async volume(): Promise<VolumeSize | null> {
@@ -368,7 +370,8 @@ export class WriteBehindDisk implements ServingDisk {
         // Open in queue order, because the name may refer to another file before or after a rename.
         const { path } = file
         if (this.#isGone(file)) throw missing('read', path)
-        const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
+        const real =
+          file.real ?? (await this.#readInOrder('open', path, () => this.#real(file, path)))
         return this.#monitored('read', path, real.readAsync(position, landedEnd - position))
       }
       const landed = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
@@ -489,21 +492,21 @@ export class WriteBehindDisk implements ServingDisk {
     return parent === this.#root ? path : parent
   }
 
-  #whereItIs<T>(path: string, look: (place: string) => T): T {
+  #atCurrentPath<T>(path: string, access: (place: string) => T): T {
     const places = this.#names.placesOf(path)
     for (const place of places.slice(0, -1)) {
       try {
-        return look(place)
+        return access(place)
       } catch {
         // The rename has completed, so try the next path.
       }
     }
-    return look(places.at(-1) ?? path)
+    return access(places.at(-1) ?? path)
   }
 
   #realNow(file: WriteBehindFile): AsyncFile {
     if (file.real !== null) return file.real
-    const opened = this.#whereItIs(file.path, real => this.#disk.open(real))
+    const opened = this.#atCurrentPath(file.path, real => this.#disk.open(real))
     return this.#descriptors.keep(file, opened)
   }
 

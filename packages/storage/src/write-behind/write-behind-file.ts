@@ -24,7 +24,7 @@ export class WriteBehindFile {
   /** The number of open handles and pending changes. */
   useCount = 0
   /** The number of calls currently using `real`. */
-  callsUnderWay = 0
+  callsInFlight = 0
   /** Only `Descriptors` sets this. */
   real: AsyncFile | null = null
   nextWrite: NextWrite | null = null

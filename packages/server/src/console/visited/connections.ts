@@ -8,7 +8,7 @@ import type { Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../../node.ts'
 import { closedFor } from '@trimaran/transport/rpc/client-request'
 import type { ConsoleNode } from '../door.ts'
-import type { Answer, Dialler } from './messages.ts'
+import type { KafkaResponse, Caller } from './messages.ts'
 
 /** A controller-only node has no client address. This placeholder resolves to any live broker. */
 export const anyBroker: HostPort = { host: 'any-broker', port: 0 }
@@ -58,9 +58,9 @@ function targetOf(
   return voter === undefined ? null : { nodeId: voter.nodeId, listenerName: '' }
 }
 
-type Exchange = (frame: Uint8Array) => Promise<Answer>
+type Exchange = (frame: Uint8Array) => Promise<KafkaResponse>
 
-function loginExchange({ own, host }: ConsoleNode, by: Dialler, ended: AbortSignal): Exchange {
+function loginExchange({ own, host }: ConsoleNode, by: Caller, ended: AbortSignal): Exchange {
   const context = host.inner.beginLogin(own.listenerName ?? '', by.address)
   ended.addEventListener('abort', () => context.close())
   return async frame => {
@@ -76,7 +76,7 @@ function loginExchange({ own, host }: ConsoleNode, by: Dialler, ended: AbortSign
   }
 }
 
-function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: AbortSignal): Exchange {
+function exchangeOf(console: ConsoleNode, to: HostPort, by: Caller, ended: AbortSignal): Exchange {
   const { config, host } = console
   const { principal, address: remoteAddress, ceiling, isObserver } = by
   const { node } = host
@@ -105,7 +105,7 @@ function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: Abor
 export function serveConnection(
   console: ConsoleNode,
   to: HostPort,
-  by: Dialler,
+  by: Caller,
   port: MessagePort,
 ): void {
   const ended = new AbortController()

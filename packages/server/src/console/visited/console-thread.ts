@@ -84,7 +84,7 @@ export class ConsoleThread {
   #startsAgainMs = 0
 
   constructor(node: ConsoleNode, openedMs: number) {
-    this.front = new Front((question, signal) => this.#answer(question, signal), node.own)
+    this.front = new Front((question, signal) => this.#forward(question, signal), node.own)
     this.#node = node
     this.#memory = newMemory(openedMs)
   }
@@ -100,7 +100,7 @@ export class ConsoleThread {
       resourceLimits: { maxOldGenerationSizeMb: heapMbMax, maxYoungGenerationSizeMb: 16 },
     })
     const watch = setInterval(() => this.#watch(worker, idleMs), Math.min(watchMs, idleMs)).unref()
-    worker.on('message', (message: FromWorker) => this.#hear(message))
+    worker.on('message', (message: FromWorker) => this.#onMessage(message))
     worker.on('error', err => this.#fail(worker, { err }))
     worker.once('exit', () => {
       clearInterval(watch)
@@ -142,7 +142,7 @@ export class ConsoleThread {
     else worker.postMessage({ kind: 'ping' } satisfies ToWorker)
   }
 
-  #hear(message: FromWorker): void {
+  #onMessage(message: FromWorker): void {
     const { logEvent } = this.#node
     this.#missedPings = 0
     try {
@@ -156,7 +156,7 @@ export class ConsoleThread {
     }
   }
 
-  async #answer(question: Question, signal: AbortSignal): Promise<Reply> {
+  async #forward(question: Question, signal: AbortSignal): Promise<Reply> {
     const failed = failedReply(
       503,
       'The console of this node failed and is restarting. The node itself is not affected.',

@@ -12,11 +12,19 @@ import { logInOver } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
 import { type HostPort, must } from '@trimaran/common'
 import { FrameReader } from '@trimaran/protocol'
-import type { Answer, Chunk, Dialler, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
+import type {
+  KafkaResponse,
+  Chunk,
+  Caller,
+  FromWorker,
+  Head,
+  ToWorker,
+  WorkerData,
+} from './messages.ts'
 
 const { settings, policy, memory, mechanisms, bootstrapServers } = workerData as WorkerData
 const parent = must(parentPort, 'the console runs in a worker')
-const tell = (message: FromWorker, ...ports: MessagePort[]): void =>
+const send = (message: FromWorker, ...ports: MessagePort[]): void =>
   parent.postMessage(message, ports)
 
 /**
@@ -32,7 +40,7 @@ function yieldToClients(): void {
 }
 
 /** Returns a stream that carries Kafka frames to a node, one request at a time. */
-function connect(to: HostPort, by: Dialler, onLogin?: (login: Login) => void): Duplex {
+function connect(to: HostPort, by: Caller, onLogin?: (login: Login) => void): Duplex {
   const { port1: port, port2 } = new MessageChannel()
   const requests = new FrameReader()
   let isWaiting = false
@@ -55,7 +63,7 @@ function connect(to: HostPort, by: Dialler, onLogin?: (login: Login) => void): D
       done(error)
     },
   })
-  port.on('message', ({ frame, closeReason, login }: Answer) => {
+  port.on('message', ({ frame, closeReason, login }: KafkaResponse) => {
     if (closeReason !== '') return void stream.destroy(new Error(closeReason))
     if (login !== undefined) onLogin?.(login)
     isWaiting = false
@@ -63,7 +71,7 @@ function connect(to: HostPort, by: Dialler, onLogin?: (login: Login) => void): D
     sendNext()
   })
   port.once('close', () => stream.destroy())
-  tell({ kind: 'dial', to, by, port: port2 }, port2)
+  send({ kind: 'dial', to, by, port: port2 }, port2)
   return stream
 }
 
@@ -78,7 +86,7 @@ const router = new Router({
   settings,
   policy,
   memory,
-  remember: () => tell({ kind: 'memory', memory }),
+  remember: () => send({ kind: 'memory', memory }),
   assets,
   observer,
   optionsOf(identity) {
@@ -93,10 +101,10 @@ const router = new Router({
     return (await logInOver({ bootstrapServers, dial }, mechanisms, account)) && login
   },
   onMistake: (path, error) =>
-    tell({ kind: 'mistake', path, stack: (error as Error | null)?.stack ?? String(error) }),
+    send({ kind: 'mistake', path, stack: (error as Error | null)?.stack ?? String(error) }),
 })
 
-async function answer(question: Question, port: MessagePort): Promise<void> {
+async function handleRequest(question: Question, port: MessagePort): Promise<void> {
   const ended = new AbortController()
   port.once('close', () => ended.abort())
   let chunks: AsyncIterator<string> | undefined
@@ -114,6 +122,6 @@ async function answer(question: Question, port: MessagePort): Promise<void> {
 
 yieldToClients()
 parent.on('message', (message: ToWorker) => {
-  if (message.kind === 'ping') tell({ kind: 'pong' })
-  else void answer(message.question, message.port)
+  if (message.kind === 'ping') send({ kind: 'pong' })
+  else void handleRequest(message.question, message.port)
 })

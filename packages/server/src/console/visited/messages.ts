@@ -24,7 +24,7 @@ export type ToWorker =
   | { readonly kind: 'ping' }
 
 /** Without a principal, the connection can be used only to authenticate. */
-export interface Dialler extends Pick<Identity, 'address' | 'ceiling'> {
+export interface Caller extends Pick<Identity, 'address' | 'ceiling'> {
   readonly principal: string | null
   readonly isObserver: boolean
 }
@@ -33,7 +33,7 @@ export type FromWorker =
   | {
       readonly kind: 'dial'
       readonly to: HostPort
-      readonly by: Dialler
+      readonly by: Caller
       readonly port: MessagePort
     }
   | { readonly kind: 'memory'; readonly memory: Memory }
@@ -52,7 +52,7 @@ export type Chunk = string | null
  * A response on a connection's channel. The worker sends requests without the size prefix, each
  * after the previous response.
  */
-export interface Answer {
+export interface KafkaResponse {
   readonly frame: Uint8Array
   readonly closeReason: string
   readonly login?: Login

@@ -25,7 +25,7 @@ class JolokiaError extends Error {
 export type JolokiaResponse = Readonly<Record<string, unknown>>
 
 /** Handles one request. As in Jolokia, errors are reported in the response body. */
-export function answerRequest(
+export function executeRequest(
   request: JolokiaRequest,
   beans: BeanTable,
   wallMs: number,

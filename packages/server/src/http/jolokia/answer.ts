@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { partitionBeans, registryBeans } from '@trimaran/broker'
 import type { ClusterNode } from '../../node.ts'
-import { answerRequest, errorResponse } from './agent.ts'
+import { executeRequest, errorResponse } from './agent.ts'
 import { type BeanSource, BeanTable } from './bean-table.ts'
 import { javaBeans } from './java-beans.ts'
 import { requestOfJson, requestOfPath } from './requests.ts'
@@ -11,7 +11,7 @@ const bodyBytesMax = 1024 * 1024
 const bulkCountMax = 1_000
 
 /** Serves a read-only Jolokia API, for monitoring tools that were built for Kafka's JMX. */
-export function answerJolokia(
+export function serveJolokia(
   request: IncomingMessage,
   response: ServerResponse,
   node: ClusterNode,
@@ -25,36 +25,36 @@ export function answerJolokia(
     })
     response.end(JSON.stringify(body))
   }
-  const refuse = (status: number, why: string): void =>
+  const reject = (status: number, why: string): void =>
     send(status, { ...errorResponse('badRequest', why), status })
   const beans = new BeanTable(sourcesOf(node))
-  const answer = (asked: ReturnType<typeof requestOfJson>): unknown =>
-    asked === null
+  const execute = (parsedRequest: ReturnType<typeof requestOfJson>): unknown =>
+    parsedRequest === null
       ? errorResponse('badRequest', 'a request must be an object with a type')
-      : answerRequest(asked, beans, Date.now())
+      : executeRequest(parsedRequest, beans, Date.now())
   if (request.method !== 'POST') {
     try {
-      send(200, answer(requestOfPath(path.slice('/jolokia'.length), query)))
+      send(200, execute(requestOfPath(path.slice('/jolokia'.length), query)))
     } catch (error) {
       if (!(error instanceof URIError)) throw error
-      refuse(400, 'the path contains invalid percent-encoding')
+      reject(400, 'the path contains invalid percent-encoding')
     }
     return
   }
   readBody(request, body => {
     if (body === null) {
-      refuse(413, `the request body exceeds ${bodyBytesMax} bytes`)
+      reject(413, `the request body exceeds ${bodyBytesMax} bytes`)
       return
     }
     const json = parsed(body)
-    if (json === undefined) refuse(400, 'Invalid JSON request')
-    else if (!Array.isArray(json)) send(200, answer(requestOfJson(json, query)))
+    if (json === undefined) reject(400, 'Invalid JSON request')
+    else if (!Array.isArray(json)) send(200, execute(requestOfJson(json, query)))
     else if (json.length > bulkCountMax)
-      refuse(413, `a bulk request may contain at most ${bulkCountMax} requests`)
+      reject(413, `a bulk request may contain at most ${bulkCountMax} requests`)
     else
       send(
         200,
-        json.map(each => answer(requestOfJson(each, query))),
+        json.map(each => execute(requestOfJson(each, query))),
       )
   })
 }
