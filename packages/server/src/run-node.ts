@@ -12,7 +12,7 @@ import type { ConsoleDoor, ConsoleNode } from './console/door.ts'
 import type { FaultSwitches } from './fault-switches.ts'
 import type { StoredMeeting } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/meeting.ts'
-import type { StartupSpace } from './start-space.ts'
+import type { StartupSpace } from './start-room.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
@@ -219,7 +219,7 @@ async function loadParts() {
     import('./node-storage.ts'),
     import('@trimaran/runtime/clock'),
     import('@trimaran/runtime/random'),
-    import('./start-space.ts'),
+    import('./start-room.ts'),
     import('./recovery/recovery-request.ts'),
     import('@grpc/grpc-js'),
     import('@trimaran/storage/quorum-store/load-level').then(({ loadLevel }) => loadLevel()),

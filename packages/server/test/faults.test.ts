@@ -203,7 +203,7 @@ test('fault injection is unavailable without test.faults', async () => {
   expect(loadConfig({}).testPeerAddresses).toEqual([])
 })
 
-test('test settings are accepted together or rejected', () => {
+test('the test.* settings are accepted together or rejected', () => {
   const peers = { 'test.peer.addresses': '2@127.0.0.1:5000' }
   expect(loadConfig({ overrides: { ...peers, 'test.faults': 'true' } })).toMatchObject({
     testFaults: true,

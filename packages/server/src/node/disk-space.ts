@@ -224,7 +224,7 @@ export class DiskSpace implements DiskRoom {
     this.#waitingCount++
     this.#updateState()
     try {
-      // Of several writes that fail together, only one releases ballast. The others may fit into
+      // When several writes fail together, only one releases ballast. The others may fit into
       // the freed space.
       if (this.#waitingCount === 1 && this.releaseBallast() && (await attempt())) return true
       while (!this.#isStopping) {
