@@ -134,7 +134,7 @@ test('an unresponsive peer holds at most 256 console requests or 16 MiB, and doe
   const relay = (to: number, length = 1) => inner.relay(peers, to, { frame: { length } })
   const waiting = [...Array.from({ length: 256 }, () => relay(2)), relay(4, 16 << 20)]
   expect((await relay(2)).closeReason).toBe('node 2 has not responded to the last 256 requests')
-  expect((await relay(4)).closeReason).toMatch(/^node 4 has not answered/)
+  expect((await relay(4)).closeReason).toMatch(/^node 4 has not responded/)
   expect(await relay(3)).toBe(answered)
   silence.reject(new Error('the link broke'))
   await Promise.all(waiting)
