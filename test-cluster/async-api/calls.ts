@@ -45,7 +45,7 @@ export async function openClients(bootstrapServers: string, id: string) {
   }
 }
 
-/** Each gets the result of `openClients`, and the number of the call. */
+/** Each receives the result of `openClients` and the call's index. */
 export const clientCalls = {
   'ClusterClient.administer': ({ client }) => client.administer(apis.metadata, query, () => []),
   'ClusterClient.anyBroker': ({ client }) => client.anyBroker(),
@@ -102,7 +102,7 @@ export const clientCalls = {
     api.withClient({ bootstrapServer: bootstrapServers }, client => client.metadata([])),
 }
 
-/** Each gets a cluster of one node with the topic `orders`, and the number of the call. */
+/** Each receives a one-node cluster with the topic `orders`, and the call's index. */
 export const clusterCalls = {
   '[Symbol.asyncDispose]': cluster => cluster[Symbol.asyncDispose](),
   addNode: cluster => cluster.addNode(),

@@ -176,7 +176,7 @@ describe('clients', { timeout }, () => {
   })
 
   test.for([0, 1, 2, 3, 4, 6, 8, 12])(
-    'leave %i turns into a join leaves no member behind',
+    'leave %i event loop iterations into a join leaves no member behind',
     async turns => {
       const { member, id, close } = await open(`leave-${turns}`)
       const joining = unexpectedErrors([member.join()])
@@ -203,7 +203,7 @@ describe('clusters', { timeout }, () => {
   )
 
   test.for([0, 1, 3, 9])(
-    'stop %i turns into a start or restart leaves no node running',
+    'stop %i event loop iterations into a start or restart leaves no node running',
     async turns => {
       const [running, fresh] = [await startWithOrders(), new main.LocalCluster({ nodes: 1 })]
       const calls = unexpectedErrors([running.restart(1), fresh.start()])

@@ -3,22 +3,28 @@ import { parseArgs } from 'node:util'
 import type { Address } from './client.ts'
 
 export interface BenchOptions {
-  /** The measurements to take; empty means a whole run. */
+  /** The measurements to run, or empty for a full run. */
   readonly only: readonly string[]
-  /** False if the results are those of the saved samples. */
+  /** False to report the saved samples without measuring. */
   readonly isMeasuring: boolean
   /** True if the measurements go into the saved samples of an earlier run. */
   readonly isRepeat: boolean
   /** The file of the samples, or null if they are not saved. */
   readonly samples: string | null
   readonly rounds: Rounds
-  /** The brokers of another cluster to measure in the same run, or null if there is none. */
+  /** The brokers of a comparison cluster to measure in the same run, or null. */
   readonly beside: readonly Address[] | null
-  /** A shell command that starts, stops and kills the nodes of that cluster; null means that it just runs. */
+  /**
+   * A shell command that starts, stops and kills the comparison cluster's nodes, or null if that
+   * cluster is managed externally.
+   */
   readonly besideControl: string | null
-  /** The software of that cluster, for the conditions; null means that it is not said. */
+  /** The comparison cluster's software, for the report, or null if not given. */
   readonly besideName: string | null
-  /** The commit or the checkout of an earlier release to measure in the same run, or null if there is none. */
+  /**
+   * The commit or the checkout of an earlier release to measure in the same run, or null if there
+   * is none.
+   */
   readonly release: string | null
   /** A shell command that runs kafka-producer-perf-test; null means that there is none. */
   readonly perfTest: string | null
@@ -32,7 +38,7 @@ export interface BenchOptions {
 export const loadNames = ['franz-go', 'apache', 'kcat', 'perf'] as const
 export type LoadName = (typeof loadNames)[number]
 
-/** How many rounds to measure instead of each measurement's own number. */
+/** Overrides for each measurement's default number of rounds. */
 export interface Rounds {
   readonly ofAll: number | null
   /** The rounds of single measurements by name. They override `ofAll`. */
@@ -86,7 +92,7 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
   }
 }
 
-/** Parses the lists of an option that names measurements. One that is given must name some. */
+/** Parses an option that lists measurements. If present, it must name at least one. */
 function namesFrom(lists: readonly string[] | undefined, names: readonly string[]): string[] {
   const named = (lists ?? []).flatMap(list => list.split(','))
   for (const name of named) assertMeasured(name, names)

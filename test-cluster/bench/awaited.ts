@@ -9,7 +9,10 @@ const rows: AwaitedRows = {
   p50OfOne: { headline: 'awaitedP50' },
 }
 
-/** Measures what services do: no record waits for others to fill a batch, so the cost is in each request. */
+/**
+ * Measures synchronous producers, as in request-driven services. Records are not batched, so
+ * per-request overhead dominates.
+ */
 export const awaited: Measurement = {
   name: 'awaited',
   title: 'clients of franz-go and kafkajs that each await one record after the other',

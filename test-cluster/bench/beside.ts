@@ -1,4 +1,4 @@
-/** The Kafka cluster that ours is compared with. A command of the user's starts and stops it. */
+/** The comparison cluster, usually Apache Kafka. A user-supplied command starts and stops it. */
 import { spawn } from 'node:child_process'
 import { printableWord } from '@trimaran/common/printable'
 import { brokersOf, type Address } from './client.ts'
@@ -11,7 +11,7 @@ const verbPlace = '{}'
 /** An error quotes at most this much of a failed command's output. */
 const saidCharactersMax = 2_000
 
-/** Returns the command with the verb where `{}` stands, or at its end. */
+/** Substitutes the subcommand for `{}` in the command, or appends it. */
 export const withVerb = (command: string, verb: string): string =>
   command.includes(verbPlace) ? command.replaceAll(verbPlace, verb) : `${command} ${verb}`
 
@@ -33,18 +33,18 @@ export class BesideCluster implements Cluster {
     this.#control = control
   }
 
-  /** True if the bench can start, stop and wipe the cluster. Otherwise it just runs. */
+  /** True if the benchmark can start, stop and wipe the cluster. */
   get isControlled(): boolean {
     return this.#control !== null
   }
 
-  /** Says why memory and processor time of the nodes are unknown. Returns null if they are known. */
+  /** The reason why the nodes' memory and CPU time are unavailable, or null. */
   get whyHidden(): string | null {
     return this.#whyHidden
   }
 
   /**
-   * Returns the facts of the cluster, which it starts first if it can. Refuses a cluster that holds topics and would be
+   * Describes the cluster, starting it first if possible. Throws if it has topics and would be
    * wiped.
    */
   async describe(): Promise<ClusterFacts> {
@@ -88,7 +88,10 @@ export class BesideCluster implements Cluster {
     return addresses
   }
 
-  /** Starts nodes with further settings. These may close them to plain clients, so the caller waits for them. */
+  /**
+   * Starts nodes with additional settings. These may lock out plaintext clients, so the caller must
+   * wait for readiness.
+   */
   async launchWith(
     nodeCount: number,
     settings: Readonly<Record<string, string>>,
@@ -101,7 +104,7 @@ export class BesideCluster implements Cluster {
     return this.addresses.slice(0, nodeCount)
   }
 
-  /** Makes sure that the cluster runs and is warm, because the speed of a cold JVM says nothing. */
+  /** Ensures that the cluster is running and warm, because a cold JVM is not representative. */
   async ensureWarm(): Promise<void> {
     if (this.isControlled && !this.#isWarm) await this.launch()
     // If the cluster turns out broken, the next measurement gets a new one.
@@ -129,11 +132,12 @@ export class BesideCluster implements Cluster {
     return this.#run(`start ${nodeId}`)
   }
 
-  /** Stops and wipes the cluster, but only if that is the bench's to do. */
+  /** Stops and wipes the cluster, but only if the benchmark owns it. */
   async stop(): Promise<void> {
     this.#isWarm = false
     if (!this.#isOwned || !this.#isUp) return
-    // An orderly stop waits for a quorum that is stopping, too. A node that is down already may make `kill` fail.
+    // A graceful shutdown would wait for a quorum that is also stopping. `kill` may fail for a node
+    // that is already down.
     for (const nodeId of this.#nodeIds) await this.kill(nodeId).catch(() => null)
     await this.#run('down --wipe')
     this.#isUp = false
@@ -144,13 +148,16 @@ export class BesideCluster implements Cluster {
     return this.#run(verb)
   }
 
-  /** Runs the user's command in a session of its own, so that Ctrl-C in the terminal reaches the bench alone. */
+  /**
+   * Runs the user's command in a session of its own, so that Ctrl-C in the terminal reaches the
+   * bench alone.
+   */
   #run(verb: string): Promise<void> {
     const control = this.#control
     if (control === null) throw new Error(`${verb} needs --beside-control`)
     const command = withVerb(control, verb)
     return new Promise((settle, fail) => {
-      // Its standard output is no pipe, because the nodes that it starts may keep it open.
+      // Do not pipe stdout, because the nodes that it starts may keep the pipe open.
       const child = spawn(command, {
         shell: true,
         detached: true,

@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline'
 import type { BenchContext } from './measurement.ts'
 
 /**
- * Runs a script of this folder in a process of its own, so that its clusters do not depend on the state of this one.
- * Yields the JSON documents that it prints, one per line.
+ * Runs a script of this folder in a process of its own, so that its clusters do not depend on the
+ * state of this one. Yields the JSON documents that it prints, one per line.
  */
 export async function* linesOfChild<T>(
   context: BenchContext,

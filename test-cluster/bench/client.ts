@@ -1,4 +1,7 @@
-/** The bench sends prepared batches over single connections, so that no queue or linger adds to a time. */
+/**
+ * The benchmark's minimal client. It sends prebuilt batches over single connections, so that no
+ * queueing or linger inflates the timings.
+ */
 import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
@@ -8,11 +11,17 @@ export interface Address {
   readonly port: number
 }
 
-/** The pause between two attempts while a cluster comes up or a leader moves. Kafka's own clients wait 100 ms. */
+/**
+ * The pause between two attempts while a cluster comes up or a leader moves. Kafka's own clients
+ * wait 100 ms.
+ */
 export const retryPauseMs = 5
-/** The pause while nobody listens. Each attempt takes a millisecond of the processor on which the nodes start. */
+/**
+ * The backoff after a refused connection. Each attempt takes a millisecond of CPU time from the
+ * starting nodes.
+ */
 const connectPauseMs = 25
-/** The longest wait. A JVM cluster on a busy machine takes half a minute to format its storage and start. */
+/** The timeout for any wait. A JVM cluster on a busy machine takes 30 s to format and start. */
 const patienceMs = 90_000
 
 /** A topic with the leader of every partition, by index. */
@@ -27,7 +36,7 @@ export async function connect(address: Address): Promise<KafkaConnection> {
   return KafkaConnection.connect({ ...address, clientId: 'trimaran-bench' })
 }
 
-/** Connects to the first of the addresses that answers. */
+/** Connects to the first address that responds. */
 export async function untilConnected(addresses: readonly Address[]): Promise<KafkaConnection> {
   return untilGiven(
     'a broker listens',
@@ -45,7 +54,7 @@ export async function untilConnected(addresses: readonly Address[]): Promise<Kaf
   )
 }
 
-/** Runs `use` on a connection to the first of the addresses that answers, and closes it. */
+/** Runs `use` on a connection to the first address that responds, then closes it. */
 export async function withConnection<T>(
   addresses: readonly Address[],
   use: (connection: KafkaConnection) => Promise<T>,
@@ -54,7 +63,7 @@ export async function withConnection<T>(
   return use(connection).finally(() => connection.close())
 }
 
-/** Returns the address of each broker by its node id, as the first one that answers knows them. */
+/** Returns the broker addresses by node ID, from the first broker that responds. */
 export async function brokersOf(
   addresses: readonly Address[],
 ): Promise<ReadonlyMap<number, Address>> {
@@ -64,7 +73,7 @@ export async function brokersOf(
   })
 }
 
-/** Waits with the patience of the bench, and with pauses so short that they add little to a measured time. */
+/** Polls with the benchmark's timeout, at intervals too short to distort a measurement. */
 export const untilGiven = <T>(
   what: string,
   attempt: () => Promise<T | null>,
@@ -76,13 +85,13 @@ export interface NewTopic {
   readonly name: string
   readonly partitions?: number
   readonly replicationFactor?: number
-  /** The replicas of its only partition, the leader first; the controller places them unless told. */
+  /** The replicas of its only partition, leader first. By default the controller places them. */
   readonly replicas?: readonly number[]
   /** Settings besides min.insync.replicas, which is 2 if there are that many replicas. */
   readonly configs?: Readonly<Record<string, string>>
 }
 
-/** Creates a topic. Repeats the request until the cluster has enough brokers for it. */
+/** Creates a topic, retrying until the cluster has enough brokers. */
 export async function createTopic(connection: KafkaConnection, topic: NewTopic): Promise<void> {
   const { name, partitions = 1, replicationFactor = 3, replicas } = topic
   const configs = {
@@ -115,7 +124,10 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
   })
 }
 
-/** Returns null if this broker knows a partition without a leader or, with `inSync`, a replica out of sync. */
+/**
+ * Returns null if this broker knows a partition without a leader or, with `inSync`, a replica out
+ * of sync.
+ */
 export async function layoutOf(
   connection: KafkaConnection,
   name: string,
@@ -140,7 +152,10 @@ export async function layoutOf(
   return { name, topicId: topic.topicId, leaders, addresses }
 }
 
-/** Sends one batch to one partition with acks=all. Resolves with the error code, and rejects if the connection ends. */
+/**
+ * Sends one batch to one partition with acks=all. Resolves with the error code, and rejects if the
+ * connection ends.
+ */
 export async function produce(
   connection: KafkaConnection,
   topic: { readonly name: string; readonly topicId: string },
@@ -162,7 +177,9 @@ export async function produce(
   return response.responses[0]?.partitionResponses[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
 }
 
-/** Encodes records whose values cannot be compressed. They are all the same, since nobody looks at them. */
+/**
+ * Encodes records with incompressible values. The values are identical, since nothing reads them.
+ */
 export function prepareBatch(recordCount: number, valueBytes: number): Uint8Array {
   const timestampMs = Date.now()
   const noise = new Uint8Array(valueBytes)
@@ -172,7 +189,10 @@ export function prepareBatch(recordCount: number, valueBytes: number): Uint8Arra
   return encodeBatch({ records: Array.from({ length: recordCount }, () => record) })
 }
 
-/** Resolves when the cluster has acknowledged its first record with acks=all, whatever state it is in before. */
+/**
+ * Resolves when the cluster has acknowledged its first record with acks=all, whatever state it is
+ * in before.
+ */
 export async function untilFirstAck(addresses: readonly Address[]): Promise<void> {
   const name = 'first'
   const batch = prepareBatch(1, 100)

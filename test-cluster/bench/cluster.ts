@@ -1,4 +1,7 @@
-/** A measured cluster: ours, an earlier release or the one beside them. The bench observes all through the Kafka protocol. */
+/**
+ * A cluster under test: the working tree, an earlier release or the comparison cluster. All are
+ * observed through the Kafka protocol.
+ */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
@@ -11,11 +14,16 @@ export interface Cluster {
   /** The progress output prints this after the name of a round. */
   readonly label: string
   readonly addresses: readonly Address[]
-  /** True if the cluster runs before and after a round. The round has to remove what it creates there. */
+  /**
+   * True if the cluster runs before and after a round. The round has to remove what it creates
+   * there.
+   */
   readonly isLasting: boolean
-  /** Starts the nodes on empty directories. Resolves once they take connections. */
+  /** Starts the nodes on empty directories. Resolves once they accept connections. */
   launch(): Promise<void>
-  /** Returns how long its oldest process has run. Null means that the time counts from the launch. */
+  /**
+   * Returns how long its oldest process has run. Null means that the time counts from the launch.
+   */
   ageMs(): Promise<number | null>
   processes(): Promise<Processes>
   /** Sends SIGKILL to a node. */
@@ -28,7 +36,7 @@ export interface Cluster {
 export interface ClusterFacts {
   readonly clusterId: string
   readonly brokerCount: number
-  /** The finalized feature level; null means that it finalizes none. */
+  /** The finalized feature level, or null if there is none. */
   readonly metadataVersion: number | null
 }
 
@@ -38,8 +46,8 @@ const quorum = {
 }
 
 /**
- * Waits until every broker sees all of them, the same leader of the quorum, and every replica in sync. Resolves with
- * the id of that leader.
+ * Waits until every broker sees all of them, the same leader of the quorum, and every replica in
+ * sync. Resolves with the id of that leader.
  */
 export async function untilHealthy(addresses: readonly Address[]): Promise<number> {
   return untilGiven(

@@ -13,7 +13,7 @@ import type { BenchContext, Measurement } from './measurement.ts'
 import { besideNote, figureOf, inRunningTurns, withRunning } from './running.ts'
 
 const usualRounds = 1
-/** No earlier load has made a JVM compile the code that unpacks batches. */
+/** Earlier loads have not warmed up the JVM's decompression code. */
 const warmUpMs = 8_000
 const durationMs = 5_000
 const batchBytes = 64 * 1024
@@ -21,7 +21,10 @@ const codecs = ['lz4', 'zstd'] as const
 const payloadLines = 1_000
 const lineItems = 7
 
-/** The broker moves compressed batches as they are, and looks into them only as far as the topic needs it. */
+/**
+ * Brokers store and replicate compressed batches unchanged, and decompress them only if the topic
+ * requires it.
+ */
 export const compression: Measurement = {
   name: 'compression',
   title: 'produce with lz4 and zstd batches of the client, JSON of 1 KB',

@@ -1,4 +1,4 @@
-/** Notes the conditions of a run, without which its figures cannot be compared. */
+/** Records the conditions of a run, which are needed to compare its results. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { arch, availableParallelism, cpus, loadavg, platform, release, totalmem } from 'node:os'
@@ -15,11 +15,11 @@ export interface Conditions {
   readonly memoryGib: number
   readonly system: string
   readonly node: string
-  /** The load average before the first measurement. A high one is noise in every figure. */
+  /** The load average before the first measurement. A high value adds noise to every result. */
   readonly loadBefore: number
-  /** The cluster beside ours; absent means that there is none. No response tells which software it runs. */
+  /** The comparison cluster, if any. The protocol does not reveal which software it runs. */
   readonly beside?: ClusterFacts
-  /** What --beside-name says that it runs. */
+  /** The value of --beside-name. */
   readonly besideName?: string
   /** The commit of the earlier release; absent means that none was measured. */
   readonly release?: string

@@ -16,18 +16,20 @@ const partitionsPerTopic = 3
 const groupCount = 10_000
 const lists = ['overview', 'topics', 'nodes', 'groups', 'why', 'clients', 'transactions', 'moves']
 const listMsMax = 1500
-/** The console keeps a survey of 10,000 groups for 5 s, and each list is to be made anew. */
+/**
+ * The console caches its survey of 10,000 groups for 5 s, and each measured request must miss it.
+ */
 const forgottenMs = 5000
 
 const usualRounds = 4
 const orderCount = 500_000
-/** No order matches, and no search for text can tell that: every value is parsed. */
+/** Matches no order and cannot be prefiltered by text search, so every value is parsed. */
 const filter = 'value.total < 0'
 const produceRate = 1000
 const warmUpMs = 1000
 const durationMs = 5000
 
-/** Measures the console of a node, as a visitor on this machine has it. */
+/** Measures a node's web console as seen by a local user. */
 export const consoleRows: Measurement = {
   name: 'console',
   title: 'searches beside produce, and the lists of a large cluster with a paused node',
@@ -58,7 +60,7 @@ async function ask(cluster: OwnCluster, path: string, signal?: AbortSignal): Pro
   return response
 }
 
-/** Searches again and again until `stop`, and returns the bytes that were searched. */
+/** Searches repeatedly until `stop`, and returns the number of bytes searched. */
 async function searchUntil(cluster: OwnCluster, stop: AbortSignal): Promise<number> {
   const query = new URLSearchParams({ topic: 'orders', filter })
   let [before, bytes] = [0, 0]
@@ -92,7 +94,7 @@ async function searchesBesideProduce(
     const load = { topic: 'beside', recordSizeBytes: 200, throughput: produceRate, lingerMs: 0 }
     return (await runProduce({ bootstrapServers, ...load, warmUpMs, durationMs })).latency.p99Ms
   }
-  // The first visit starts the worker, and the first load warms the nodes.
+  // The first request starts the worker, and the first load warms up the nodes.
   await (await ask(cluster, 'records?topic=orders')).text()
   await p99()
   const taken: { alone: number; beside: number; rate: number }[] = []

@@ -1,4 +1,7 @@
-/** Measures slow effects: a log that has grown, memory after minutes at full load, a reader of old records. */
+/**
+ * Measures slow effects: a log that has grown, memory after minutes at full load, a reader of old
+ * records.
+ */
 import { statfs } from 'node:fs/promises'
 import { runConsume } from 'trimaran/perf'
 import { untilHealthy, type Cluster } from './cluster.ts'
@@ -10,7 +13,7 @@ import { pidsOf, residentMegabytes } from './processes.ts'
 
 const usualRounds = 2
 const minuteMs = 60_000
-/** The load is a row of bursts of this length, whose rates are compared. */
+/** The load is a series of bursts of this length, whose rates are compared. */
 const burstMs = 15_000
 const firstRssMs = 2 * minuteMs
 const lastRssMs = 10 * minuteMs
@@ -62,7 +65,10 @@ export const endurance: Measurement = {
   },
 }
 
-/** Returns the log size that each of three nodes may keep, so that a fifth of the disk's free space stays free. */
+/**
+ * Returns the log size that each of three nodes may keep, so that a fifth of the disk's free space
+ * stays free.
+ */
 async function logBytesThatFit({ directory }: BenchContext): Promise<number> {
   const { bavail, bsize } = await statfs(directory)
   return Math.min(largeLogBytes, (bavail * bsize * 0.8) / 3)
@@ -117,7 +123,10 @@ function figuresOf(bursts: readonly Burst[], keptBytes: number): Figure[] {
   ]
 }
 
-/** Returns the producers' rate while a consumer reads old records, divided by their rate before and after. */
+/**
+ * Returns the producers' rate while a consumer reads old records, divided by their rate before and
+ * after.
+ */
 async function besideOldReads(
   context: BenchContext,
   cluster: Cluster,
@@ -137,7 +146,7 @@ async function besideOldReads(
       fromBeginning: true,
       durationMs: burstMs + 4_000,
     })
-    // The error comes up below, where this is awaited.
+    // The error is rethrown below, where this is awaited.
     reading.catch(() => null)
     const beside = await rate()
     const read = await reading

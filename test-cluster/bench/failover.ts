@@ -19,18 +19,21 @@ import { inRunningTurns } from './running.ts'
 import { samplesOf, type Turns } from './sides.ts'
 import { noteOf } from './turns.ts'
 
-/** Rounds differ by a factor of three, so a median of few says little beside that of another release. */
+/** Rounds vary by a factor of three, so comparing medians between releases needs many. */
 const usualRounds = 25
-/** There are fewer rounds, since each has to wait for the end of a session of nine seconds and the start of a JVM. */
+/** Kafka gets fewer rounds, since each waits for a 9 s session timeout and a JVM start. */
 const besideRounds = 2
-/** A fail-over that takes longer counts as none. */
+/** A failover that takes longer counts as failed. */
 const patienceMs = 60_000
-/** Records flow for at least so long before the kill, so that it meets work under way. */
+/** Produce for at least this long before the kill, so that requests are in flight. */
 const steadyMs = 300
 
 type Brokers = ReadonlyMap<number, Address>
 
-/** Kills the worst node to lose: it leads the quorum, is the active controller and leads the partition. */
+/**
+ * Kills the worst node to lose: it leads the quorum, is the active controller and leads the
+ * partition.
+ */
 export const failover: Measurement = {
   name: 'failover',
   title: 'kill -9 of the partition leader that is also the active controller → next acked record',
@@ -69,7 +72,7 @@ export const failover: Measurement = {
   },
 }
 
-/** The clusters all run meanwhile, so they must be ones that cost little while idle. */
+/** All clusters run at the same time, so they must be cheap while idle. */
 async function measureClusters(
   context: BenchContext,
   clusters: readonly Cluster[],
@@ -133,7 +136,7 @@ async function killUnderLoad(
   }
 }
 
-/** Writes records one by one, and asks any node that answers for the leader. */
+/** Writes records one at a time, and discovers the leader from any responsive node. */
 class Writer {
   readonly #brokers: Brokers
   readonly #topic: string
@@ -160,7 +163,10 @@ class Writer {
     while (performance.now() < untilMs) await this.write()
   }
 
-  /** Returns the node that acknowledged the record, or null. After null the next call looks for the leader. */
+  /**
+   * Returns the node that acknowledged the record, or null. After null the next call looks for the
+   * leader.
+   */
   async write(): Promise<number | null> {
     const leader = this.#leader ?? (await this.#findLeader())
     const connection = leader === null ? undefined : this.#connections.get(leader)

@@ -1,4 +1,4 @@
-/** A figure has the samples of a measurement, their unit, and the bounds that they must keep. */
+/** A figure holds a measurement's samples, unit and targets. */
 import type { OtherSide } from './sides.ts'
 import type { HeadlineKey } from './subjects.ts'
 
@@ -16,12 +16,12 @@ export type Unit =
   | 'share'
   | 'simulated s per s'
 
-/** A promise about one statistic of the samples. */
+/** A target for one statistic of the samples. */
 export type Must =
   | { readonly of: Statistic; readonly below: number }
   | { readonly of: Statistic; readonly atLeast: number }
 
-/** Bounds our median divided by that of another side. */
+/** A target for Trimaran's median divided by another side's. */
 export type RatioMust = { readonly below: number } | { readonly atLeast: number }
 
 /** A rate, or a cost, is at most a tenth worse than that of the earlier release. */
@@ -32,20 +32,20 @@ export type Statistic = 'median' | 'max' | 'min'
 
 export interface Figure {
   readonly name: string
-  /** Figures of one group share a table, whose title this is. */
+  /** The title of the table that the figure belongs to. */
   readonly group?: string
   /** The row of the first table of docs/reference/benchmarks.md that shows this figure. */
   readonly headline?: HeadlineKey
   readonly unit: Unit
   /** There is one sample per round, in order, and at least one. */
   readonly samples: readonly number[]
-  /** The samples of the cluster beside ours; absent means that it was not measured. */
+  /** The comparison cluster's samples, if it was measured. */
   readonly beside?: readonly number[]
-  /** The same of an earlier release. */
+  /** The earlier release's samples. */
   readonly release?: readonly number[]
-  /** The same of the floor: bare processes that only pass the messages and write the files. */
+  /** The samples of the baseline: minimal processes that only forward messages and write files. */
   readonly floor?: readonly number[]
-  /** The list is empty if nothing is promised about the figure. */
+  /** Empty if the figure has no targets. */
   readonly must: readonly Must[]
   /** This bound applies only if a second cluster was measured. */
   readonly ratioMust?: RatioMust
@@ -53,7 +53,7 @@ export interface Figure {
   readonly releaseMust?: RatioMust
 }
 
-/** Returns the name that tells a figure from all others of its measurement. */
+/** Returns a label that is unique within the figure's measurement. */
 export const labelOf = ({ group, name }: Figure): string =>
   group === undefined ? name : `${group}: ${name}`
 
@@ -113,18 +113,21 @@ const isMoreBetter: Readonly<Record<Unit, boolean>> = {
   'simulated s per s': true,
 }
 
-/** Returns how many times better our median is than that of the cluster beside: below 1 if it is worse. */
+/**
+ * Returns how many times better Trimaran's median is than the comparison cluster's. Below 1 is
+ * worse.
+ */
 export function advantage(figure: Figure): number | null {
   const value = ratio(figure)
   if (value === null) return null
   return isMoreBetter[figure.unit] ? value : 1 / value
 }
 
-/** Returns the bound of the ratio to a side. Nothing is promised about the floor. */
+/** Returns the target for the ratio to a side. The baseline has none. */
 export const boundOf = (figure: Figure, side: OtherSide): RatioMust | undefined =>
   ({ beside: figure.ratioMust, release: figure.releaseMust, floor: undefined })[side]
 
-/** Returns whether the ratio to a side keeps its bound, or null if there is no bound or no such side. */
+/** Returns whether the ratio to a side meets its target, or null without a target or samples. */
 export function ratioVerdict(figure: Figure, side: OtherSide = 'beside'): boolean | null {
   const value = ratio(figure, side)
   const must = boundOf(figure, side)
@@ -132,7 +135,7 @@ export function ratioVerdict(figure: Figure, side: OtherSide = 'beside'): boolea
   return 'below' in must ? value < must.below : value >= must.atLeast
 }
 
-/** Returns whether our own samples keep their bounds, or null if there are none. */
+/** Returns whether Trimaran's samples meet their targets, or null if there are no targets. */
 export function verdict(figure: Figure): boolean | null {
   if (figure.must.length === 0) return null
   const summary = summarize(figure.samples)

@@ -10,7 +10,10 @@ const batchBytes = 16 * 1024
 const warmUpMs = 2_000
 const durationMs = 5_000
 
-/** Measures topics whose replicas all sync a record before it is acknowledged. One fsync serves many records. */
+/**
+ * Measures topics whose replicas all sync a record before it is acknowledged. One fsync serves many
+ * records.
+ */
 export const fsync: Measurement = {
   name: 'fsync',
   title: 'throughput with an fsync before every acknowledgement, of that without',

@@ -1,4 +1,7 @@
-/** Measures consumer groups (KIP-848) and share groups (KIP-932) with franz-go, and what a very large group costs. */
+/**
+ * Measures consumer groups (KIP-848) and share groups (KIP-932) with franz-go, and what a very
+ * large group costs.
+ */
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { runOk } from '../support/run.ts'
 import { createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
@@ -36,7 +39,7 @@ const large = { ...hundred, members: 5000 }
 const small = { ...topicOf('narrow', 100), members: 500 }
 type Shape = typeof three
 
-/** These rounds are not counted. They create the internal topics, and a JVM compiles its code in them. */
+/** Unmeasured rounds that create the internal topics and warm up the JVM. */
 const warmUpRounds = { ours: 1, beside: 3 } as const
 
 interface LoadReport {
@@ -49,7 +52,7 @@ interface Taken {
   readonly formed: readonly LoadReport[]
   readonly shared: readonly LoadReport[]
   readonly joined: readonly LoadReport[]
-  /** The processor time is null if the processes cannot be seen. */
+  /** The CPU time is null if the processes are not visible. */
   readonly costs: readonly { readonly smallMs: number | null; readonly largeMs: number | null }[]
 }
 
@@ -69,7 +72,7 @@ export const groups: Measurement = {
         return await new GroupLoads(context, cluster, program).measure()
       } finally {
         const topics = [three, queue, hundred, small].map(({ topic }) => topic)
-        // An error of the clean-up must not hide that of the measurement.
+        // A cleanup error must not mask the measurement's error.
         if (cluster.isLasting) await deleteTopics(cluster.addresses, topics).catch(() => null)
         await cluster.stop()
       }
@@ -145,7 +148,7 @@ class GroupLoads {
     this.#program = program
   }
 
-  /** The topic of 1,000 partitions is made late, since it keeps an idle Kafka busy. */
+  /** The 1,000-partition topic is created late, because it keeps an idle Kafka busy. */
   async measure(): Promise<Taken> {
     await this.#fill(three)
     await this.#fill(queue)
@@ -158,7 +161,7 @@ class GroupLoads {
       smallMs: await this.#costOf(small),
       largeMs: await this.#costOf(large),
     }))
-    // The members are back at their usual interval then, and each round meets them at another point of it.
+    // Wait until members return to their normal heartbeat interval, and vary the phase by round.
     const restMs = (at: number): number => heartbeatIntervalMs * (1 + ((at * 0.37) % 1))
     const joined = await this.#rounds('join', at => this.#run('join', hundred, restMs(at)), 0)
     return { formed, shared, joined, costs }

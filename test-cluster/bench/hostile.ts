@@ -148,7 +148,7 @@ async function percentiles(
 interface Beside {
   readonly beside: Percentiles
   readonly peakMb: number
-  /** What the abuser reports of itself. */
+  /** The abusive client's own report. */
   readonly told: string
 }
 
@@ -193,11 +193,11 @@ async function levelsOf({ state }: OwnCluster, series: Series): Promise<number> 
   return sumOf(await Promise.all(state.nodes.map(metricsOf)), series)
 }
 
-/** Returns the sum of a series over these pages. A counter that has not begun is not on its page. */
+/** Sums a series over these metrics pages. A counter that was never incremented is absent. */
 export const sumOf = (pages: readonly string[], { name, labels }: Series): number =>
   pages.reduce((sum, page) => sum + (valueOf(page, name, labels) ?? 0), 0)
 
-/** Throws if an abuse does not show in the metrics: an operator could not find it. */
+/** Throws if an abuse is not visible in the metrics, since an operator could not diagnose it. */
 export function assertShown({ name, series }: Abuse, before: number, after: number): void {
   if (after - before >= series.grows) return
   throw new Error(

@@ -9,12 +9,12 @@ import { residentBytes } from '../support/proc.ts'
 
 const usualRounds = 1
 const connectionCount = 2_000
-/** Only this many connections are opened at a time, since a broker refuses more than its backlog. */
+/** Limits concurrent connection attempts, to stay within the broker's listen backlog. */
 const connectionsAtOnce = 50
 const topicCount = 1_000
 const partitionCount = 10
 const replicaCount = topicCount * partitionCount * 3
-/** The pause before every reading, in which V8 collects what the work has left and gives pages back by and by. */
+/** The pause before each reading, in which V8 collects garbage and gradually releases memory. */
 const settleMs = 20_000
 
 interface Cost {
@@ -22,7 +22,7 @@ interface Cost {
   readonly replicaKilobytes: number
 }
 
-/** Measures the memory of connections and replicas that do nothing. */
+/** Measures the memory of idle connections and replicas. */
 export const idle: Measurement = {
   name: 'idle',
   title: `memory of an idle connection (${connectionCount}) and of an idle replica (${replicaCount})`,

@@ -1,4 +1,4 @@
-/** Forms a consumer group of thousands of members, who speak the protocol and read nothing. */
+/** Forms a consumer group of thousands of members that heartbeat but do not fetch. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
@@ -23,7 +23,10 @@ export interface GroupShape {
   readonly members: number
 }
 
-/** Runs `measured` around the time from the first heartbeat until the group is stable. Then the members leave. */
+/**
+ * Runs `measured` around the time from the first heartbeat until the group is stable. Then the
+ * members leave.
+ */
 export async function formLargeGroup<T>(
   addresses: readonly Address[],
   shape: GroupShape,
@@ -70,7 +73,10 @@ function isStable({ partitions }: GroupShape, members: readonly Member[]): boole
   return members.flatMap(({ owned }) => owned[0]?.partitions ?? []).length === partitions
 }
 
-/** Keeps the interval that the coordinator names, and acknowledges an assignment at once, as real clients do. */
+/**
+ * Heartbeats at the coordinator's interval and acknowledges assignments immediately, like a real
+ * client.
+ */
 async function beat(shape: GroupShape, member: Member, signal: AbortSignal): Promise<void> {
   for (let isChanged = true; !signal.aborted;) {
     const { memberEpoch, assignment, heartbeatIntervalMs } = await heartbeat(

@@ -11,7 +11,7 @@ const valueBytes = 200
 const warmUpMs = 1_000
 const durationMs = 5_000
 
-/** Measures how long a record takes, at rates that leave the machine room. */
+/** Measures record latency at rates that do not saturate the machine. */
 export const latency: Measurement = {
   name: 'latency',
   title: 'acknowledgement and end-to-end latency at 100, 1,000 and 10,000 records/s',

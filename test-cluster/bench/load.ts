@@ -11,7 +11,9 @@ import {
 import { type Address, createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
 import { deleteTopics } from './many-topics.ts'
 
-/** Like Kafka's, each producer has five requests under way per broker, each with a batch per partition there. */
+/**
+ * As in Kafka, each producer has five requests in flight per broker, with one batch per partition.
+ */
 export const producerCount = 4
 export const partitionCount = 6
 /** The time in which a new topic becomes known to all brokers. */
@@ -50,7 +52,10 @@ export async function makeTopic(
   })
 }
 
-/** Creates a topic, uses it and deletes it, because its log would take the page cache that the next rounds need. */
+/**
+ * Creates a topic, uses it and deletes it, because its log would take the page cache that the next
+ * rounds need.
+ */
 export async function withTopic<T>(
   brokers: readonly Address[],
   name: string,
@@ -91,7 +96,7 @@ export const produceTo = (
     ...load,
   })
 
-/** Reads from the oldest record to the end, with `members` as a group of so many. */
+/** Reads the whole topic, as a group of `members` consumers if that is given. */
 export const consumeAll = (
   brokers: readonly Address[],
   topic: string,
@@ -114,7 +119,7 @@ export interface Passes {
   readonly groupFormedMs: number | null
 }
 
-/** Reads the topic from beginning to end, again and again for this time, because a single pass may be over in 0.2 s. */
+/** Rereads the topic for the given duration, because a single pass may take only 0.2 s. */
 export async function consumeFor(
   brokers: readonly Address[],
   topic: string,

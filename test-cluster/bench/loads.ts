@@ -1,4 +1,7 @@
-/** Common clients and the CLI's generator write for minutes, as fast as their records are acknowledged. */
+/**
+ * Common clients and the CLI's generator write for minutes, as fast as their records are
+ * acknowledged.
+ */
 import { execFile, spawn } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +18,7 @@ const run = promisify(execFile)
 export const recordBytes = 1024
 /** Each rate is the mean over this time. */
 export const stretchMs = 10_000
-/** A load lasts so many stretches in each round. */
+/** The number of intervals in each round. */
 export const stretchCount = 3
 const stretchSeconds = stretchMs / 1000
 
@@ -24,15 +27,15 @@ export interface Load {
   /** The row of the first table that shows its rate. */
   readonly headline?: HeadlineKey
   readonly usualRounds: number
-  /** Our rate divided by that of the cluster beside must be at least this. */
+  /** The minimum ratio of Trimaran's rate to the comparison cluster's. */
   readonly ratioMin: number
-  /** Resolves with MB per second in each stretch. */
+  /** Resolves with the MB/s of each interval. */
   produce(brokers: readonly Address[], topic: string): Promise<readonly number[]>
 }
 
 /**
- * Returns the loads that are asked for and whose tools this machine has. Only the first turn finds a rested disk, so the
- * load that depends least on the disk comes first.
+ * Returns the requested loads whose tools are installed. Only the first one starts on an idle disk,
+ * so the least disk-dependent load runs first.
  */
 export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   const [hasGo, hasKcat] = await Promise.all([isThere('go', 'version'), isThere('kcat', '-V')])
@@ -78,7 +81,7 @@ const franzGo = (program: string): Load => ({
   },
 })
 
-/** Turns counts of records into rates. So many counts make a stretch. */
+/** Converts record counts into rates, with `perStretch` counts per interval. */
 function ratesOf(counts: readonly number[], perStretch: number): number[] {
   const rates: number[] = []
   for (let from = 0; from + perStretch <= counts.length; from += perStretch) {
@@ -88,14 +91,14 @@ function ratesOf(counts: readonly number[], perStretch: number): number[] {
   return rates
 }
 
-/** kafka-producer-perf-test says every five seconds how many records it has sent. */
+/** kafka-producer-perf-test prints the number of records sent every five seconds. */
 const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
   name: "Apache's producer (perf-test)",
   headline: 'apache',
   usualRounds: 1,
   ratioMin: 1.2,
   async produce(brokers, topic) {
-    // It cannot send all these records. The first stretch is left out, because the JVM is cold.
+    // The record count is unreachably high. The first interval is dropped because the JVM is cold.
     const options = `--topic ${topic} --num-records 100000000 --record-size ${recordBytes} --throughput -1`
     const properties = `bootstrap.servers=${bootstrapOf(brokers)} acks=all enable.idempotence=true linger.ms=5 batch.size=65536`
     const child = spawn(`exec ${command} ${options} --producer-props ${properties}`, {
@@ -103,7 +106,7 @@ const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
       detached: true,
       stdio: ['ignore', 'pipe', 'inherit'],
     })
-    // The command may be a script that starts the JVM, and both have to go, whatever ends the measurement.
+    // The command may be a wrapper script, so terminate both it and the JVM however the run ends.
     const end = (): void => {
       if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
         process.kill(-child.pid, 'SIGKILL')
@@ -124,7 +127,7 @@ const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
 
 const lineCount = 250_000
 
-/** Writes lines that do not compress and of which no two are the same. */
+/** Writes unique, incompressible lines. */
 function writeLines({ directory }: BenchContext): string {
   const path = join(directory, 'lines.txt')
   const file = openSync(path, 'w')
@@ -137,7 +140,7 @@ function writeLines({ directory }: BenchContext): string {
   return path
 }
 
-/** Calls kcat again and again, each time with a quarter of a gigabyte. Its start counts, too. */
+/** Runs kcat repeatedly with a quarter of a gigabyte each time. Its startup time is included. */
 const kcat = (path: string): Load => ({
   name: 'kcat',
   usualRounds: 1,

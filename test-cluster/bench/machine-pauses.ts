@@ -1,10 +1,16 @@
-/** A virtual machine can stand still as a whole. A thread that only sleeps tells such pauses from those of a node. */
+/**
+ * A whole virtual machine can pause. An otherwise idle thread distinguishes that from a node's
+ * stall.
+ */
 import { once } from 'node:events'
 import { parentPort, Worker, workerData } from 'node:worker_threads'
 
 const sleepMs = 20
 
-/** Resolves with the result of the work, and with the longest time that a sleeping thread woke late meanwhile. */
+/**
+ * Resolves with the result of the work, and with the longest time that a sleeping thread woke late
+ * meanwhile.
+ */
 export async function withMachinePause<T>(
   work: () => Promise<T>,
 ): Promise<T & { readonly machinePauseMs: number }> {

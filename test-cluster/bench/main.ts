@@ -1,4 +1,4 @@
-/** Takes the figures of docs/reference/benchmarks.md on a cluster of its own, from outside; see --help. */
+/** Runs the benchmarks for docs/reference/benchmarks.md as an external client; see --help. */
 import { join } from 'node:path'
 import { parseOptions, usage, UsageError, type BenchOptions } from './arguments.ts'
 import { BesideCluster } from './beside.ts'
@@ -18,7 +18,7 @@ const say = (text: string): void => {
   process.stderr.write(`${text}\n`)
 }
 
-/** Errors count as wrong usage, so they come before any measurement. */
+/** Errors here are usage errors, so this runs before any measurement. */
 async function describeBeside(cluster: BesideCluster): Promise<ClusterFacts> {
   say('— beside: what it is')
   try {
@@ -29,7 +29,10 @@ async function describeBeside(cluster: BesideCluster): Promise<ClusterFacts> {
   }
 }
 
-/** Returns what the run begins with: the saved samples for --again, else only the conditions of this moment. */
+/**
+ * Returns the initial results: the saved samples with --again, otherwise only the current
+ * conditions.
+ */
 async function firstResults(
   options: BenchOptions,
   beside: BesideCluster | null,
@@ -60,7 +63,7 @@ async function measureAll(options: BenchOptions): Promise<Results> {
       void run.end().finally(() => process.exit(130))
     })
   }
-  // A load that runs beside another one may fail before it is awaited. That must not end the run.
+  // A concurrent load may fail before it is awaited. That must not abort the run.
   process.on('unhandledRejection', error => say(`    in the background: ${String(error)}`))
   const chosen = measurements.filter(({ name, isOnDemand = false }) =>
     only.length === 0 ? !isOnDemand : only.includes(name),

@@ -4,12 +4,21 @@ import type { KafkaConnection } from 'trimaran/client'
 import { zeroUuid } from '@trimaran/common'
 import { connect, withConnection, untilGiven, type Address } from './client.ts'
 
-/** Kafka's controller accepts 10,000 records for one request. A topic is one, and so is each of its partitions. */
+/**
+ * Kafka's controller accepts 10,000 records for one request. A topic is one, and so is each of its
+ * partitions.
+ */
 const topicsPerRequest = 100
 const requestTimeoutMs = 60_000
-/** A response about 10,000 partitions is a megabyte. More frequent requests would slow down what they wait for. */
+/**
+ * A response about 10,000 partitions is a megabyte. More frequent requests would slow down what
+ * they wait for.
+ */
 const pollPauseMs = 50
-/** A Kafka broker opens the logs of 10,000 partitions in seconds, or in minutes if others use the disk. */
+/**
+ * A Kafka broker opens the logs of 10,000 partitions in seconds, or in minutes if others use the
+ * disk.
+ */
 const ledWithinMs = 300_000
 const latest = -1
 
@@ -21,8 +30,8 @@ export const topicsOf = (prefix: string, count: number): readonly string[] =>
   Array.from({ length: count }, (_, at) => `${prefix}-${at}`)
 
 /**
- * Creates topics, one request after another, and resolves when the last one is answered. A topic that exists is no
- * error: a broker whose controller has gone away repeats the request to the next one.
+ * Creates topics with sequential requests. An existing topic is not an error, because a broker
+ * retries the request after a controller failover.
  */
 export async function createTopics(
   addresses: readonly Address[],
@@ -49,7 +58,9 @@ export async function createTopics(
   })
 }
 
-/** With `mayBeGone`, an unknown topic is no error. That is the answer if a broker has repeated the request. */
+/**
+ * With `mayBeGone`, an unknown topic is not an error, since a broker may have retried the request.
+ */
 export async function deleteTopics(
   addresses: readonly Address[],
   names: readonly string[],
@@ -89,7 +100,9 @@ async function inChunks(
   })
 }
 
-/** Waits until every partition has a leader that answers as such. The metadata may name it before. */
+/**
+ * Waits until every partition's leader serves requests, which can be later than the metadata shows.
+ */
 export async function untilAllLed(
   addresses: readonly Address[],
   names: readonly string[],

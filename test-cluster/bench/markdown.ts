@@ -1,6 +1,6 @@
 /**
- * Renders a run for docs/reference/benchmarks.md and README.md. These pages compare with Kafka
- * only. Targets, earlier releases and the floor are for maintainers, in the terminal report.
+ * Renders a run for docs/reference/benchmarks.md and README.md, which compare only with Kafka.
+ * Targets, earlier releases and the baseline appear only in the terminal report.
  */
 import type { Conditions } from './conditions.ts'
 import { advantage, ratio, summarize, type Figure, type Unit } from './figures.ts'
@@ -12,7 +12,7 @@ interface Column {
   readonly isText?: boolean
 }
 
-/** A smaller advantage than this is within the noise of any row, and marks no side as the better one. */
+/** A smaller advantage is within the noise, so neither side is marked as better. */
 const advantageMin = 1.1
 
 /** Returns a table without the columns that are empty in every row. */
@@ -47,7 +47,7 @@ function medianCells(figure: Figure): [ours: string, beside: string] {
   return [cell(figure.samples, winner === 'ours'), cell(figure.beside, winner === 'beside')]
 }
 
-/** Says in the same words by how much we win or lose, whether more is better or less. */
+/** Describes a win or loss in the same form, whether higher or lower is better. */
 function comparison(figure: Figure): string {
   const factor = advantage(figure)
   const winner = winnerOf(figure)
@@ -173,7 +173,7 @@ function outcomeParts({ name, figures, settings }: Outcome): string[] {
   ]
 }
 
-/** Returns the measurements that the pages show, and of which the run has no figures or not all. */
+/** Returns the published measurements whose results are missing or incomplete. */
 export const missingOf = ({ outcomes, failures }: Results): string[] =>
   subjects
     .flatMap(({ measurements }) => measurements)
@@ -183,7 +183,10 @@ export const missingOf = ({ outcomes, failures }: Results): string[] =>
         !outcomes.some(outcome => outcome.name === name),
     )
 
-/** Returns a section for each subject, with the figures that the first table does not have, and every method. */
+/**
+ * Returns a section for each subject, with the figures that the first table does not have, and
+ * every method.
+ */
 export function detailsMarkdown(results: Results): string {
   const missing = missingOf(results)
   const partsOf = (name: string): string[] => {

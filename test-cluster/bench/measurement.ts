@@ -6,13 +6,13 @@ import type { ClusterContext, WarmCluster } from './own-cluster.ts'
 
 export interface BenchContext extends ClusterContext {
   readonly root: string
-  /** Brokers of another cluster to measure in turns with ours; null means that there is none. */
+  /** The brokers of the comparison cluster, or null. */
   readonly beside: readonly Address[] | null
-  /** The same cluster, with the means to control it. */
+  /** The comparison cluster, with its control commands. */
   readonly besideCluster: BesideCluster | null
   /** Our cluster, for measurements that need a running one. */
   readonly ownCluster: WarmCluster
-  /** The same of the earlier release, or null if none is measured. */
+  /** The earlier release's running cluster, or null if none is measured. */
   readonly releaseCluster: WarmCluster | null
   /** The command that runs kafka-producer-perf-test, or null if there is none. */
   readonly perfTest: string | null
@@ -24,13 +24,16 @@ export interface BenchContext extends ClusterContext {
   fail(error: unknown): void
 }
 
-/** A measurement gives one or a few rows of the table, and has a file of its own. */
+/** One benchmark, which produces one or more table rows. */
 export interface Measurement {
   readonly name: string
   readonly title: string
-  /** True if both clusters have to run, warm, all the time. Otherwise the measurement starts one when it needs it. */
+  /**
+   * True if both clusters have to run, warm, all the time. Otherwise the measurement starts one
+   * when it needs it.
+   */
   readonly areRunning?: boolean
-  /** True if it is a run of its own, for which a whole run has no time. */
+  /** True if it takes too long for a full run and must be requested by name. */
   readonly isOnDemand?: boolean
   measure(context: BenchContext): Promise<Omit<Outcome, 'name'>>
 }

@@ -27,8 +27,9 @@ import { transactions } from './transactions.ts'
 import { trickle } from './trickle.ts'
 
 /**
- * The order of a run. Those with a row in the first table come first, so that an interrupted run has them. Those that
- * share the warm clusters follow one another, and those with small requests last, for which a JVM needs longest.
+ * The run order. Measurements in the summary table come first, so that an interrupted run has them.
+ * Those that share the warm clusters are adjacent, with small requests last because a JVM takes
+ * longest to warm up for them.
  */
 export const measurements: readonly Measurement[] = [
   startProcesses,

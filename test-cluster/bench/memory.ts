@@ -12,9 +12,9 @@ import { inTurns } from './turns.ts'
 const usualRounds = 1
 const besideRounds = 2
 const idlePartitions = 100
-/** Nothing happens for so long before idle memory is read. */
+/** The idle time before memory is read. */
 const settleMs = 20_000
-/** Processor time is counted in ticks of 10 ms, of which an idle node uses few. */
+/** CPU time is counted in 10 ms ticks, of which an idle node uses few. */
 const idleMs = 15_000
 /** A JVM takes tens of seconds to touch its heap. A longer load could only raise its peak. */
 const loadMs = 30_000

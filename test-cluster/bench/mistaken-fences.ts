@@ -15,7 +15,9 @@ const topicSettings = {
   'file.delete.delay.ms': '1000',
 }
 
-/** Counts what a load alone makes the nodes believe of each other. No node fails, so each fence is a mistake. */
+/**
+ * Counts false positives of failure detection under load. No node fails, so every fencing is one.
+ */
 export const mistakenFences: Measurement = {
   name: 'mistaken-fences',
   title: 'nodes fenced by mistake in ten minutes of full load',

@@ -11,33 +11,36 @@ const portMin = 25_000
 const portStep = 10
 const portMax = 25_900
 /**
- * Each start takes the next ports, since those of the last one may still be in TIME_WAIT. Two benches that run at the
- * same time begin at different ones.
+ * Each start takes the next ports, since those of the last one may still be in TIME_WAIT. Two
+ * benches that run at the same time begin at different ones.
  */
 let nextPort = portMin + (process.pid % ((portMax - portMin) / portStep)) * portStep
 
 export interface ClusterContext {
   /** This directory is empty at first, and is removed at the end. */
   readonly directory: string
-  /** Node runs this file as the command of the earlier release. It is absent if none is measured. */
+  /** The earlier release's CLI entry point, if one is measured. */
   readonly releaseMain?: string | undefined
-  /** `clean` runs at the end, whether the measurement is done, has failed or was interrupted with Ctrl-C. */
+  /**
+   * `clean` runs at the end, whether the measurement is done, has failed or was interrupted with
+   * Ctrl-C.
+   */
   onEnd(clean: () => Promise<void>): void
 }
 
 /**
- * The files of a deleted topic go after a second, not after a minute. They fill page cache that the next round needs,
- * and a virtual machine is slow to provide memory that was not used for a while.
+ * Delete a topic's files after a second instead of a minute. They occupy page cache that the next
+ * round needs, and a virtual machine is slow to provide memory that has been unused.
  */
 const deletesSoon = { 'log.segment.delete.delay.ms': '1000' }
 
 interface OwnOptions extends Pick<CliClusterOptions, 'env' | 'settings' | 'nodes'> {
   readonly port?: number | undefined
-  /** The command of the earlier release, if the cluster is to be of that. */
+  /** The earlier release's CLI entry point, to run that release instead. */
   readonly releaseMain?: string | undefined
 }
 
-/** Our cluster as a user has it: three processes that the command line starts. */
+/** A Trimaran cluster of three processes, started by the CLI as a user would. */
 export class OwnCluster extends CliCluster implements Cluster {
   readonly side: 'ours' | 'release'
   readonly label: string
@@ -68,7 +71,7 @@ export class OwnCluster extends CliCluster implements Cluster {
     return { pids: this.nodeIds.map(nodeId => this.pid(nodeId)) }
   }
 
-  /** Returns null, because the start of the command line counts, too. */
+  /** Returns null, so that the CLI's startup time is included. */
   async ageMs(): Promise<null> {
     return null
   }
@@ -87,7 +90,10 @@ export class OwnCluster extends CliCluster implements Cluster {
   }
 }
 
-/** Returns a cluster of these sources and, if one is measured, one of the earlier release. Neither runs yet. */
+/**
+ * Returns a cluster of these sources and, if one is measured, one of the earlier release. Neither
+ * runs yet.
+ */
 export function ownClusters(context: ClusterContext, options: OwnOptions = {}): OwnCluster[] {
   const { releaseMain } = context
   const ours = new OwnCluster(context, options)
@@ -95,7 +101,10 @@ export function ownClusters(context: ClusterContext, options: OwnOptions = {}): 
   return [ours, new OwnCluster(context, { ...options, releaseMain })]
 }
 
-/** Starts and stops the clusters, so that no later start compiles sources, which takes time and 30 MB a node. */
+/**
+ * Starts and stops the clusters, so that no later start compiles sources, which takes time and 30
+ * MB a node.
+ */
 export async function fillCompileCache(
   context: ClusterContext,
   clusters: readonly OwnCluster[] = [new OwnCluster(context)],
@@ -106,7 +115,9 @@ export async function fillCompileCache(
   }
 }
 
-/** Starts and warms up our cluster or the release's, like the one beside, on first use, and keeps it for later measurements. */
+/**
+ * A Trimaran cluster that is started and warmed up on first use, and reused by later measurements.
+ */
 export class WarmCluster {
   readonly #directory: string
   readonly #releaseMain: string | undefined

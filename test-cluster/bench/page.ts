@@ -1,18 +1,18 @@
-/** Writes the figures between the markers of the pages that show them. */
+/** Writes the results between the markers in the documentation pages. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { detailsMarkdown, headlineMarkdown, missingOf, readmeMarkdown } from './markdown.ts'
 import type { Results } from './report.ts'
 import { writeWhole } from './samples.ts'
 
-/** A block stands between `<!-- MARKER:start -->` and `<!-- MARKER:end -->`. */
+/** Each block is delimited by `<!-- MARKER:start -->` and `<!-- MARKER:end -->`. */
 export const blocks = [
   { page: 'README.md', marker: 'bench', textOf: readmeMarkdown },
   { page: 'docs/reference/benchmarks.md', marker: 'bench', textOf: headlineMarkdown },
   { page: 'docs/reference/benchmarks.md', marker: 'bench-details', textOf: detailsMarkdown },
 ] as const
 
-/** Replaces what stands between the markers of a text. Null means that the text has no markers. */
+/** Replaces the text between the markers. Returns null if there are no markers. */
 export function replaceBlock(text: string, block: string, marker = 'bench'): string | null {
   const start = `<!-- ${marker}:start -->`
   const from = text.indexOf(start)
@@ -21,7 +21,10 @@ export function replaceBlock(text: string, block: string, marker = 'bench'): str
   return `${text.slice(0, from + start.length)}\n\n${block.trim()}\n\n${text.slice(to)}`
 }
 
-/** Rewrites every block that is there, so that no figure of another run stays. Returns what is left to do. */
+/**
+ * Rewrites every block that is there, so that no figure of another run stays. Returns what is left
+ * to do.
+ */
 export function writePages(root: string, results: Results): string[] {
   const problems: string[] = []
   for (const { page, marker, textOf } of blocks) {

@@ -1,4 +1,4 @@
-/** Finds the processes of a cluster, and measures their memory and processor time. This works on Linux only. */
+/** Finds a cluster's processes and measures their memory and CPU time. Linux only. */
 import { lookup } from 'node:dns/promises'
 import { writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
@@ -16,10 +16,13 @@ const megabyte = 1_000_000
 export const pidsOf = (processes: Processes): readonly number[] | null =>
   'pids' in processes ? processes.pids : null
 
-/** Programs that hold the port for a container. What they use is not what the node uses. */
+/** Port forwarders for containers, whose resource usage is not the node's. */
 const forwarders: ReadonlySet<string> = new Set(['docker-proxy', 'rootlessport', 'slirp4netns'])
 
-/** Returns the processes that listen at these addresses, if they are local and their open files can be read. */
+/**
+ * Returns the processes that listen at these addresses, if they are local and their open files can
+ * be read.
+ */
 export async function processesAt(addresses: readonly Address[]): Promise<Processes> {
   for (const { host } of addresses) {
     if (!(await isThisMachine(host))) return { why: `${host} is not this machine` }
@@ -54,7 +57,7 @@ function statOf(pid: number): readonly string[] {
   return fields
 }
 
-/** Returns the processor time that the process has used in user and kernel mode. */
+/** Returns the process's user and system CPU time. */
 export function processorMs(pid: number): number {
   const stat = statOf(pid)
   return (Number(stat[11]) + Number(stat[12])) * tickMs
@@ -73,16 +76,16 @@ export const residentMegabytes = (pids: readonly number[]): number =>
 /** Written to /proc/PID/clear_refs, this resets the peak of the resident memory. */
 const resetPeak = '5'
 
-/** Resets the peaks that the system keeps of these processes, so that nobody has to look again and again. */
+/** Resets the kernel's peak RSS for these processes, so that no polling is needed. */
 export function watchPeaks(pids: readonly number[]): void {
   for (const pid of pids) writeFileSync(`/proc/${pid}/clear_refs`, resetPeak)
 }
 
-/** Returns the sum of each process's peak since `watchPeaks`. Together they have never used more. */
+/** Returns the sum of the peaks since `watchPeaks`, an upper bound on their combined usage. */
 export const peakMegabytes = (pids: readonly number[]): number =>
   sum(pids.map(pid => memoryBytes(pid, 'VmHWM'))) / megabyte
 
-/** Returns how many processors they keep busy together. */
+/** Returns their combined CPU usage in cores. */
 export async function busyCores(pids: readonly number[], durationMs: number): Promise<number> {
   const startMs = performance.now()
   const before = sum(pids.map(processorMs))

@@ -18,7 +18,7 @@ const batchBytes = 16 * 1024
 /** The time in which a quota becomes known to all brokers. */
 const settleMs = 500
 
-/** Measures what a client that takes all it can gets in the first ten seconds under a quota. */
+/** Measures an unthrottled client's throughput in its first ten seconds under a quota. */
 export const quotas: Measurement = {
   name: 'quotas',
   title: 'what a throttled client gets in its first ten seconds, relative to quota plus burst',

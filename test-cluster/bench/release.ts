@@ -1,4 +1,4 @@
-/** An earlier release that is measured beside these sources. It runs as they do: from its sources, on this Node. */
+/** An earlier release to compare with the working tree. It also runs from source, on this Node. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -29,7 +29,10 @@ export function findRelease(root: string, name: string): Release {
   )
 }
 
-/** Installs what the release lacks, and returns the file of its command. A commit is unpacked in `directory`. */
+/**
+ * Installs the release's dependencies and returns its CLI entry point. A commit is extracted into
+ * `directory`.
+ */
 export async function installRelease(
   root: string,
   { commit, checkout }: Release,

@@ -171,7 +171,7 @@ export function jsonReport(results: Results): unknown {
   }
 }
 
-/** True if every promise that was measured holds and nothing failed. */
+/** True if every measured target is met and nothing failed. */
 export function allHold({ outcomes, failures }: Results): boolean {
   return (
     failures.length === 0 &&

@@ -1,4 +1,4 @@
-/** Takes measurements one after another. One that fails costs only its own figures. */
+/** Runs measurements sequentially. A failure affects only that measurement's results. */
 import { mkdtempSync, realpathSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -33,7 +33,7 @@ export class Run {
     this.#options = options
   }
 
-  /** Installs the earlier release, which the measurements then take in turns with ours. */
+  /** Installs the earlier release, which measurements then alternate with the working tree. */
   async addRelease(release: Release): Promise<void> {
     const { root, say } = this.#options
     say(`— release: installing ${release.commit}`)
@@ -101,7 +101,7 @@ export class Run {
     }
   }
 
-  /** Runs what the measurement has left to do, newest first. A second call finds nothing left. */
+  /** Runs the measurement's cleanup callbacks in reverse order. Idempotent. */
   async #cleanUp(): Promise<void> {
     const tasks = this.#cleanUps.splice(0).toReversed()
     await Promise.allSettled(tasks.map(clean => clean()))

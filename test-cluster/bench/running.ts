@@ -1,4 +1,4 @@
-/** Measures our cluster and those beside it in turns, while all of them run, warm, all the time. */
+/** Measures the clusters in alternating rounds, while all of them stay running and warm. */
 import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
 import type { BenchContext } from './measurement.ts'
@@ -25,8 +25,8 @@ export const running = (side: Side, addresses: readonly Address[]): RunningClust
 })
 
 /**
- * Measures our cluster, which comes first, and the one beside it. With `hasRelease` the earlier release is among them.
- * If a measurement fails, the next one gets new clusters of ours.
+ * Measures Trimaran, then the comparison cluster and, with `hasRelease`, the earlier release. After
+ * a failure, the next measurement gets new Trimaran clusters.
  */
 export async function withRunning<T>(
   context: BenchContext,
@@ -48,8 +48,8 @@ export async function withRunning<T>(
 }
 
 /**
- * Measures the clusters in turns, so that whatever changes on the machine affects all. The disk catches up between the
- * rounds, unless the measurement wants a busy one.
+ * Alternates between the clusters, so that changing machine conditions affect all equally. Waits
+ * for disk writeback between rounds, unless the measurement needs a busy disk.
  */
 export async function inRunningTurns<C extends RunningCluster, T>(
   clusters: readonly C[],
@@ -75,6 +75,9 @@ export const figureOf = <T>(
   pick: (taken: T) => number | null,
 ): Figure => ({ ...row, ...samplesOf(turns, pick), must: [] })
 
-/** Returns a sentence for the settings under the table. docs/reference/benchmarks.md explains it once. */
+/**
+ * Returns a sentence for the settings under the table. docs/reference/benchmarks.md explains it
+ * once.
+ */
 export const besideNote = ({ beside }: BenchContext): string =>
   beside === null ? '' : ' Rounds are interleaved.'

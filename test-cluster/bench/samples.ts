@@ -1,18 +1,18 @@
-/** Keeps the samples of a run in a file, so that nothing that was measured has to be measured again. */
+/** Saves a run's samples to a file, so that completed measurements need not be repeated. */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { UsageError } from './arguments.ts'
 import type { Conditions } from './conditions.ts'
 import { labelOf } from './figures.ts'
 import type { Outcome, Results } from './report.ts'
 
-/** What one attempt at a measurement has given. It may have both figures and errors. */
+/** The result of one attempt at a measurement. It may have both figures and errors. */
 export interface Attempt {
   readonly name: string
   readonly outcome: Outcome | null
   readonly errors: readonly string[]
 }
 
-/** Writes the file whole or not at all. */
+/** Writes the file atomically. */
 export function writeWhole(path: string, text: string): void {
   writeFileSync(`${path}.tmp`, text)
   renameSync(`${path}.tmp`, path)
@@ -22,7 +22,7 @@ export function saveSamples(path: string, results: Results): void {
   writeWhole(path, `${JSON.stringify(results, null, 2)}\n`)
 }
 
-/** Makes room for a new run. The samples of the one before stay as PATH.old. */
+/** Renames the previous run's samples to PATH.old. */
 export function setAside(path: string): void {
   if (existsSync(path)) renameSync(path, `${path}.old`)
 }
@@ -40,7 +40,9 @@ export function readSamples(path: string): Results {
   return { conditions, outcomes, failures }
 }
 
-/** Refuses to add to samples that were taken of other sources, on another machine, or beside something else. */
+/**
+ * Throws if the saved samples are from different sources, another machine or another comparison.
+ */
 export function assertSameRun(saved: Conditions, now: Conditions, hasBeside: boolean): void {
   for (const key of ['commit', 'node', 'cpu', 'cores'] as const) {
     if (saved[key] === now[key]) continue
@@ -58,7 +60,10 @@ export function assertSameRun(saved: Conditions, now: Conditions, hasBeside: boo
     )
 }
 
-/** Returns the results with this attempt. Its figures replace those of the same name, and all others stay. */
+/**
+ * Returns the results with this attempt. Its figures replace those of the same name, and all others
+ * stay.
+ */
 export function withAttempt(results: Results, { name, outcome, errors }: Attempt): Results {
   const failures = [
     ...results.failures.filter(failure => failure.name !== name),

@@ -24,11 +24,11 @@ const times = { warmUpMs: 500, durationMs: 2_500 }
 /** Rounds that do not count. A JVM gets more of them. */
 const warmUpRounds = { ours: 2, beside: 20 } as const
 const large = { recordSizeBytes: 1024, batchBytes: 64 * 1024 }
-/** ACLs cost by the request, so their load has small ones. */
+/** ACLs have a per-request cost, so this load uses small requests. */
 const small = { recordSizeBytes: 100, batchBytes: 1024 }
 const aclCount = 1000
 
-/** The way to a cluster. */
+/** How to connect to a cluster. */
 interface Node {
   readonly bootstrapServers: string
   readonly security?: ClientSecurity
@@ -39,7 +39,10 @@ interface Rates {
   readonly consumed: number
 }
 
-/** Measures what ACLs and TLS cost. TLS has a row for a single node too, since three JVMs take the cores from each other. */
+/**
+ * Measures the overhead of ACLs and TLS. TLS is also measured on one node, because three JVMs
+ * compete for cores.
+ */
 export const security: Measurement = {
   name: 'security',
   title: 'ACLs beside none, and TLS beside the other cluster over TLS',
@@ -82,7 +85,7 @@ async function aclFigure(context: BenchContext, rounds: number): Promise<Figure>
     withTopic({ bootstrapServers }, topic => produce({ bootstrapServers }, topic, small))
   const samples: number[] = []
   for (let at = 1 - warmUpRounds.ours; at <= rounds; at++) {
-    // The second of a pair meets the first one's writes on their way to the disk.
+    // Alternate the order, because the second run competes with the first one's writeback.
     const first = at % 2 === 0 ? await rateOf(guarded) : null
     const without = await rateOf(open)
     const ratio = (first ?? (await rateOf(guarded))) / without
@@ -94,7 +97,10 @@ async function aclFigure(context: BenchContext, rounds: number): Promise<Figure>
   return { name: 'produce with ACLs, beside without', unit: 'times', samples, must }
 }
 
-/** Returns the settings that turn a node's plaintext listener into one with TLS, and those of its clients. */
+/**
+ * Returns the settings that turn a node's plaintext listener into one with TLS, and those of its
+ * clients.
+ */
 async function makeTls({ directory }: BenchContext) {
   const authority = createAuthority()
   const { key, certificate } = issueCertificate(authority, {

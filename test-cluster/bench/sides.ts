@@ -1,4 +1,6 @@
-/** The sides of a comparison: our cluster, the one beside it, an earlier release of ours, and the floor. */
+/**
+ * The sides of a comparison: Trimaran, the comparison cluster, an earlier release and the baseline.
+ */
 import type { Figure } from './figures.ts'
 
 export const otherSides = ['beside', 'release', 'floor'] as const
@@ -10,7 +12,10 @@ export type Turns<T> = { readonly [side in Side]?: readonly T[] }
 
 export const labelOfSide = (side: Side): string => (side === 'ours' ? '' : ` ${side}`)
 
-/** Returns the order of a round. We and the release change places, so that neither always meets what the other has left. */
+/**
+ * Returns a round's order. The working tree and the release alternate, so that neither always runs
+ * after the other.
+ */
 export function inOrderOf<C extends { readonly side: Side }>(
   round: number,
   clusters: readonly C[],
@@ -19,7 +24,9 @@ export function inOrderOf<C extends { readonly side: Side }>(
   return [...clusters.filter(isFirst), ...clusters.filter(cluster => !isFirst(cluster))]
 }
 
-/** Picks one number from each round. Ours must be known, while those of the other sides may be hidden. */
+/**
+ * Picks one number from each round. Trimaran's is required; the other sides' may be unavailable.
+ */
 export function samplesOf<T>(
   turns: Turns<T>,
   pick: (taken: T) => number | null,

@@ -19,7 +19,7 @@ import { inTurns } from './turns.ts'
 
 const turnOptions = { besideRounds: 2, needsControl: true, needsProcesses: true }
 const usualRounds = 5
-/** Records flow for so long before a node is stopped, and for up to a heartbeat of Kafka's more. */
+/** Produce for this long before pausing a node, plus up to one Kafka heartbeat interval. */
 const steadyMs = 2_000
 const kafkaHeartbeatMs = 2_000
 
@@ -29,7 +29,10 @@ const roles = {
 }
 type Role = keyof typeof roles
 
-/** Measures the loss of a node that falls silent. No connection breaks, so the others have to notice the silence. */
+/**
+ * Measures failover when a node becomes unresponsive. No connection breaks, so the others must
+ * detect it by timeout.
+ */
 export const silentPartition: Measurement = {
   name: 'silent-partition',
   title: 'SIGSTOP of a follower, and of the active controller → next acked record',

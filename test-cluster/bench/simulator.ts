@@ -9,7 +9,7 @@ const seedsPerRound = 20
 /** A report is some kilobytes; a failing seed adds 200 lines of trace. */
 const outputBytesMax = 16 * 1024 * 1024
 
-/** Measures how much cluster time a core simulates, which bounds how many histories a night can cover. */
+/** Measures simulated time per CPU second, which limits how many seeds a nightly run covers. */
 export const simulator: Measurement = {
   name: 'simulator',
   title:

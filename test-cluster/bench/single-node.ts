@@ -13,7 +13,7 @@ const usualRounds = 3
 const codecs = ['zstd', 'gzip'] as const
 const warmUpMs = 500
 const roundMs = 3_000
-/** A stretch has both codecs. Each load has a topic of its own, so that no log grows large. */
+/** Each interval covers both codecs. Each load has its own topic, to keep the logs small. */
 const paces = {
   own: { stretchMs: 2_000, limitMs: 20_000 },
   beside: { stretchMs: 6_000, limitMs: 60_000 },
@@ -27,8 +27,8 @@ const awaitedRows: AwaitedRows = {
 }
 
 /**
- * Three JVMs on a small machine take the cores from each other, and three of our nodes spread their work over them. A
- * single node shows what a server with cores to spare would see.
+ * On a small machine, three JVMs compete for cores, while three Trimaran nodes spread their work
+ * over them. A single node approximates a server with spare cores.
  */
 export const singleNode: Measurement = {
   name: 'single-node',

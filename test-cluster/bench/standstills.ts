@@ -1,14 +1,16 @@
-/** Measures how long the event loops of nodes stand still during a load, by what their metrics tell. */
+/** Measures the nodes' event loop stalls during a load, using their metrics. */
 import { httpPortOffset } from '@trimaran/local-cluster/processes/state'
 import type { Address } from './client.ts'
 
-/** The nodes remember their longest delay for a minute, so a longer load needs readings in between. */
+/**
+ * The nodes remember their longest delay for a minute, so a longer load needs readings in between.
+ */
 const readEveryMs = 55_000
 
 const recentMax = /^nodejs_eventloop_lag_recent_max_seconds (\S+)$/m
 const buckets = /^nodejs_eventloop_delay_seconds_bucket\{le="([^"]+)"\} (\d+)$/gm
 
-/** The standstill is null if no node tells of its event loop. */
+/** The stall time is null if no node has event loop metrics. */
 export async function withStandstill<T>(
   addresses: readonly Address[],
   work: () => Promise<T>,
@@ -31,8 +33,9 @@ const metricsOf = ({ host, port }: Address): Promise<string> =>
   )
 
 /**
- * Returns the longest delay between two readings of a node's metrics, or more. The gauge is exact, but its minute may
- * begin before the first reading. Then the highest bucket of the histogram that has grown bounds the delay.
+ * Returns the longest delay between two readings of a node's metrics, or more. The gauge is exact,
+ * but its minute may begin before the first reading. Then the highest bucket of the histogram that
+ * has grown bounds the delay.
  */
 export function longestDelayMs(before: string, after: string): number | null {
   const recent = recentMax.exec(after)?.[1]

@@ -1,4 +1,6 @@
-/** Starts one cluster after another in this process; prints the times of each on a line of its own. */
+/**
+ * Starts one cluster after another in this process; prints the times of each on a line of its own.
+ */
 import { enableCompileCache } from 'node:module'
 import type { ClusterTimes } from './start-in-process.ts'
 

@@ -11,7 +11,7 @@ import { inTurns } from './turns.ts'
 const usualRounds = 7
 const besideRounds = 2
 
-/** Measures the time from the command line to the first acknowledged record. */
+/** Measures the time from running the CLI to the first acknowledged record. */
 export const startProcesses: Measurement = {
   name: 'start',
   title: 'three processes: `cluster up` → first record acknowledged by all',

@@ -1,4 +1,6 @@
-/** Starts plain and secured clusters in turns in this process; prints the times of each pair on a line of its own. */
+/**
+ * Alternately starts plaintext and secured clusters in this process, and prints each pair's times.
+ */
 import { startCluster } from 'trimaran'
 import type { PairOfStarts, StartTimes } from './start-secured.ts'
 

@@ -1,16 +1,18 @@
-/** Warms clusters up until their rate is steady, which takes ours up to a minute and a JVM several. */
+/**
+ * Warms clusters up until their rate is steady, which takes ours up to a minute and a JVM several.
+ */
 import type { BenchContext } from './measurement.ts'
 import type { RunningCluster } from './running.ts'
 import type { Side } from './sides.ts'
 
 export interface Pace {
-  /** The rate is taken over this time, again and again. */
+  /** The length of each measurement interval. */
   readonly stretchMs: number
   /** The warm-up ends after this time, whatever the rate does. */
   readonly limitMs: number
 }
 
-/** So many stretches are compared with as many before them, since a single one may be off by a fifth. */
+/** Compare this many intervals with the preceding ones, since a single one may be off by 20%. */
 const windowStretches = 3
 const growthMax = 1.03
 
@@ -28,7 +30,7 @@ function isSteady(rates: readonly number[]): boolean {
   return sum(last.slice(windowStretches)) < growthMax * sum(last.slice(0, windowStretches))
 }
 
-/** Loads one cluster after the other. Returns the end of a sentence for the method, which says for how long. */
+/** Warms up each cluster in sequence. Returns a phrase with the durations, for the method text. */
 export async function warmUntilSteady(
   context: Pick<BenchContext, 'progress'>,
   clusters: readonly RunningCluster[],
@@ -42,7 +44,7 @@ export async function warmUntilSteady(
     while (!isSteady(rates) && rates.length * stretchMs < limitMs)
       rates.push(await rateOf(cluster, stretchMs))
     context.progress(`warm-up${cluster.label}: ${rates.map(Math.round).join(', ')}`)
-    // The benchmark page does not show the floor, so its method does not mention it.
+    // The benchmark page does not show the baseline, so its method does not mention it.
     if (cluster.side === 'floor') continue
     const limit = isSteady(rates) ? '' : ' (the limit: **its rate was still rising**)'
     durations.push(`${sideNames[cluster.side]} for ${(rates.length * stretchMs) / 1000} s${limit}`)

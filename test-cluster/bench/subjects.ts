@@ -1,4 +1,4 @@
-/** Says where each figure stands on the pages: the rows of the first table, and the sections after it. */
+/** The layout of the results pages: the summary table's rows and the sections after it. */
 
 interface Headline {
   readonly words: string

@@ -1,4 +1,6 @@
-/** Measures loads without a pause. The disk needs minutes to write what the page cache takes in seconds. */
+/**
+ * Measures sustained load. The disk takes minutes to write what the page cache absorbs in seconds.
+ */
 import { runProduce } from 'trimaran/perf'
 import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
@@ -12,7 +14,7 @@ import { samplesOf, type Turns } from './sides.ts'
 import { withStandstill } from './standstills.ts'
 import { warmUpText } from './warm-up.ts'
 
-/** Records per second of another client, which sends little and wants it acknowledged soon. */
+/** The records per second of a second, latency-sensitive client. */
 const modestRate = 500
 /** Retention keeps the disk from filling, and its deletions are a part of such a load. */
 const settings = {
@@ -23,14 +25,14 @@ const settings = {
 
 interface Round {
   readonly rate: number
-  /** The slowest stretch as a part of the mean. */
+  /** The rate of the slowest interval as a fraction of the mean. */
   readonly lowest: number
   readonly modestP99Ms: number
   /** The longest delay of an event loop, or null if the cluster does not report it. */
   readonly standstillMs: number | null
   /** The longest delay of a thread that only sleeps. */
   readonly machinePauseMs: number
-  /** The processor time of all nodes, or null if it cannot be read. */
+  /** The CPU time of all nodes, or null if it is unavailable. */
   readonly cpuMsPerMegabyte: number | null
 }
 

@@ -19,7 +19,9 @@ import {
   type RunningCluster,
 } from './running.ts'
 
-/** Large records have a row in the first table, and only they are compared with the earlier release. */
+/**
+ * Large records have a row in the first table, and only they are compared with the earlier release.
+ */
 const usualRounds = { large: 3, small: 1 } as const
 const warmUpMs = 2_000
 const durationMs = 6_000
@@ -134,7 +136,7 @@ function measureRound(
       warmUpMs,
       durationMs,
     })
-    // Otherwise the faster cluster would be read while more of its records are still on their way to the disk.
+    // Otherwise the faster cluster would be read while more of its writeback is still pending.
     await untilWrittenBack()
     const consumed = await consumeFor(addresses, topic, null, consumeMs)
     const group = await consumeFor(addresses, topic, groupMembers, consumeMs)

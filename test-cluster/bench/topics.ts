@@ -104,7 +104,7 @@ async function measureTopics(cluster: Cluster): Promise<Taken> {
       megabytes: pids === null ? null : residentMegabytes(pids),
     }
   } finally {
-    // An error of the clean-up must not hide that of the measurement.
+    // A cleanup error must not mask the measurement's error.
     if (cluster.isLasting) await deleteTopics(addresses, made).catch(() => null)
     await cluster.stop()
   }

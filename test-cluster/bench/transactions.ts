@@ -1,4 +1,4 @@
-/** Measures transactions as an application has them, with franz-go. */
+/** Measures transactions from an application's point of view, with franz-go. */
 import { runOk } from '../support/run.ts'
 import { createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
 import { median, quantile, type Figure } from './figures.ts'
@@ -24,9 +24,15 @@ const writtenRecords = 100
 const copiedRecords = 500
 const sourceRecords = 1_000_000
 const seconds = { write: 6, paused: 2, copy: 4 } as const
-/** After this pause the markers of the transaction before are written, so the next one does not wait for them. */
+/**
+ * After this pause the markers of the transaction before are written, so the next one does not wait
+ * for them.
+ */
 const pauseMs = 30
-/** A JVM compiles a method after thousands of calls. Many producers make them sooner than one, and it gets more time. */
+/**
+ * A JVM compiles a method after thousands of calls. Many producers make them sooner than one, and
+ * it gets more time.
+ */
 const warmUp = { clientsOfMode: 6, seconds: 10, besideSeconds: 50 } as const
 const loadTimeoutMs = 300_000
 
@@ -102,7 +108,10 @@ function figuresOf(turns: Turns<Taken>): Figure[] {
   ]
 }
 
-/** Each run has a transactional id and a group of its own, so a copy begins at the start of the source. */
+/**
+ * Each run has a transactional id and a group of its own, so a copy begins at the start of the
+ * source.
+ */
 function loadOf(program: string, { addresses }: RunningCluster): Load {
   const servers = bootstrapOf(addresses)
   const common = { servers, topic, source, 'source-records': sourceRecords, bytes: recordBytes }
@@ -135,7 +144,7 @@ async function measureClusters(
       return taken
     })
   } finally {
-    // An error of the clean-up must not hide that of the measurement.
+    // A cleanup error must not mask the measurement's error.
     for (const { addresses } of clusters)
       await deleteTopics(addresses, [topic, source]).catch(() => null)
   }

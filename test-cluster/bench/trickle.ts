@@ -15,7 +15,10 @@ const besideRounds = 2
 const topicCount = 200
 const partitionCount = 10
 const recordBytes = 100
-/** Each partition gets one record in this time, in a request of its own, as if it had its own producer. */
+/**
+ * Each partition gets one record in this time, in a request of its own, as if it had its own
+ * producer.
+ */
 const periodMs = 5_000
 const tickMs = 10
 /** Kafka handles one request of a connection at a time, and each waits for the followers. */
@@ -23,7 +26,7 @@ const connectionsPerBroker = 20
 const firstAtOnce = 50
 const warmUpMs = 20_000
 const durationMs = 15_000
-/** The records of ten seconds. A cluster that is further behind does not carry the trickle. */
+/** Ten seconds of records. A cluster with more in flight cannot sustain the load. */
 const underWayMax = topicCount * partitionCount * 2
 
 interface Lane {
@@ -78,7 +81,7 @@ async function measureTrickle(cluster: Cluster): Promise<number | null> {
     stop.abort()
     await sending.catch(() => null)
     for (const connection of new Set(lanes.map(lane => lane.connection))) connection.close()
-    // An error of the clean-up must not hide that of the measurement.
+    // A cleanup error must not mask the measurement's error.
     if (cluster.isLasting) await deleteTopics(addresses, names).catch(() => null)
     await cluster.stop()
   }
@@ -107,7 +110,10 @@ async function lanesOf(leaders: LeadersOf): Promise<readonly Lane[]> {
   return lanes
 }
 
-/** Sends a first record to each partition, so that the creation of log files does not count as the trickle's cost. */
+/**
+ * Sends a first record to each partition, so that the creation of log files does not count as the
+ * trickle's cost.
+ */
 async function sendFirst(lanes: readonly Lane[]): Promise<void> {
   const batch = prepareBatch(1, recordBytes)
   const waiting = lanes.values()
@@ -121,7 +127,10 @@ async function sendFirst(lanes: readonly Lane[]): Promise<void> {
   await Promise.all(Array.from({ length: firstAtOnce }, sendOn))
 }
 
-/** Sends at a fixed pace however late the responses are, to spare no slow cluster. Rejects with the first error. */
+/**
+ * Sends at a fixed rate regardless of response times, to avoid coordinated omission. Rejects with
+ * the first error.
+ */
 async function sendEvenly(lanes: readonly Lane[], stop: AbortSignal): Promise<void> {
   const batch = prepareBatch(1, recordBytes)
   const startMs = performance.now()

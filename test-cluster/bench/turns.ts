@@ -1,4 +1,4 @@
-/** Measures our cluster and those beside it in turns, so that whatever changes on the machine affects all. */
+/** Measures the clusters in alternating rounds, so that changing machine conditions affect all. */
 import type { BesideCluster } from './beside.ts'
 import type { Cluster } from './cluster.ts'
 import type { BenchContext } from './measurement.ts'
@@ -12,15 +12,15 @@ export interface TurnOptions {
   readonly besideRounds: number
   /** True if a round starts, stops or kills nodes. */
   readonly needsControl: boolean
-  /** True if the figures are memory or processor time. */
+  /** True if the figures are memory or CPU time. */
   readonly needsProcesses: boolean
   /** True if the earlier release is measured, too. */
   readonly hasRelease?: boolean
 }
 
 /**
- * Each round gets a cluster that does not run. The others are down meanwhile, if the bench can stop them. The note says
- * why figures of the cluster beside are missing, and is empty if none are.
+ * Each round receives a stopped cluster, and the others are stopped too if possible. The note
+ * explains why comparison figures are missing, and is otherwise empty.
  */
 export async function inTurns<T>(
   context: BenchContext,

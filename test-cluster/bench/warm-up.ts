@@ -1,11 +1,14 @@
-/** Warms both clusters up with the same loads, because a JVM's speed says nothing until it has compiled its hot code. */
+/**
+ * Warms up both clusters with the same loads, because a JVM is not representative until its hot
+ * code is compiled.
+ */
 import type { Address } from './client.ts'
 import { consumeAll, produceTo, recordSizes, withTopic } from './load.ts'
 import { createTopics, topicsOf, untilAllLed } from './many-topics.ts'
 
 /**
- * The times for large and for small records. After ten seconds our nodes have their speed, and Apache Kafka has only a
- * third of its own.
+ * The durations for large and small records. After ten seconds Trimaran is at full speed, but
+ * Apache Kafka at only a third of its own.
  */
 const produceMs = { ours: [10_000, 5_000], beside: [60_000, 30_000] } as const
 const groupMembers = 3
@@ -14,7 +17,7 @@ const metadataPartitions = 10
 
 const secondsOf = ([large, small]: readonly [number, number]): number => (large + small) / 1000
 
-/** Says how long `warmUp` takes, for the method of a measurement. */
+/** The warm-up durations, for a measurement's method text. */
 export const warmUpText = `Trimaran for ${secondsOf(produceMs.ours)} s and Kafka for ${secondsOf(produceMs.beside)} s`
 
 /** Warms up the code that produces and consumes. */
@@ -37,8 +40,8 @@ export async function warmUp(
 }
 
 /**
- * Warms up the code that creates topics, and returns their names. They stay, because a Kafka broker is busy a minute
- * after a topic was removed, when it deletes the files.
+ * Warms up the code that creates topics, and returns their names. They stay, because a Kafka broker
+ * is busy a minute after a topic was removed, when it deletes the files.
  */
 export async function warmUpMetadata(addresses: readonly Address[]): Promise<readonly string[]> {
   const names = topicsOf(`warm-up-${process.pid}`, metadataTopics)

@@ -16,7 +16,10 @@ const partitionCount = 12
 const recordSizeBytes = 100_000
 const numRecords = 3_000
 
-/** Opens connections that ask for the whole topic and never read, and others that send half a request. */
+/**
+ * Opens connections that ask for the whole topic and never read, and others that send half a
+ * request.
+ */
 function standStill(port: number): void {
   const partitions = Array.from({ length: partitionCount }, (_, partition) => ({
     partition,
@@ -35,10 +38,10 @@ function standStill(port: number): void {
   }
 }
 
-// The limit is given by the key and nothing enforces it, so the test judges the peak of the resident memory. That
-// includes the pages of Node's executable, which the kernel would drop in a container before it kills the node.
+// The limit is only configured, not enforced, so the test checks peak RSS. That includes pages of
+// the Node executable, which the kernel would evict in a container before killing the node.
 test(
-  'three small nodes hold 48 producers, consumers, clients that stand still and a follower that catches up',
+  'three small nodes sustain 48 producers, consumers, stalled clients and a catching-up follower',
   { timeout: 300_000 },
   async () => {
     // A node that runs from the sources holds 40 MiB more, for stripping their types.

@@ -3,7 +3,10 @@ import type { Verdict } from 'trimaran/history'
 import { expect } from 'vitest'
 import { cliMain, measured, ownEnvironment, Running } from '../support/run.ts'
 
-/** `chaos run` starts a cluster of its own. Its data are in `scratch`, where the test can see and remove them. */
+/**
+ * `chaos run` starts a cluster of its own. Its data are in `scratch`, where the test can see and
+ * remove them.
+ */
 export const chaosRunIn =
   (scratch: string) =>
   (port: number, history: string, ...args: readonly string[]): Running => {
@@ -15,7 +18,9 @@ export const chaosRunIn =
     )
   }
 
-/** Returns the faults of a run with compacted topics and transactions, which must have kept every promise. */
+/**
+ * Returns the faults of a run with compacted topics and transactions, which must pass all checks.
+ */
 export async function faultsOfKeptRun(
   {
     scratch,

@@ -1,4 +1,7 @@
-/** The three steps of the README, with the compose file of the repository's root and without an option that names the cluster. */
+/**
+ * The three steps of the README, with the compose file of the repository's root and without an
+ * option that names the cluster.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -64,7 +67,7 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
     await expectQuickStartConsole(url)
   })
 
-  test('the nodes log text for people', async () => {
+  test('the nodes log human-readable text', async () => {
     expect(await docker('logs', 'trimaran-1')).toMatch(/^[\d:.]+ INFO +node started /m)
   })
 
@@ -77,7 +80,7 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
     expect(await trimaran('consume orders --from-beginning --exit-at-end')).toBe('a\nb\nc\n')
   })
 
-  test('chaos run kills leaders, loses nothing, and leaves the cluster whole', async () => {
+  test('chaos run kills leaders, loses nothing, and leaves the cluster healthy', async () => {
     const output = await trimaran(`chaos run --duration 5 --history ${join(scratch, 'run.jsonl')}`)
     expect(output).toMatch(/^Cluster +3 containers of the compose project "trimaran-test"/)
     expect(output).toMatch(/kill node \d, the leader of/)

@@ -79,7 +79,7 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     )
   }
 
-  /** Two clients outside the containers write while `fault` strikes. Then every acknowledged record is checked. */
+  /** Injects `fault` while two external clients write, then checks every acknowledged record. */
   async function survive(name: string, fault: (leader: string) => Promise<void>): Promise<string> {
     const topics = [`${name}-bundled`, `${name}-kafkajs`] as const
     for (const topic of topics) await createTopic(topic)
@@ -101,7 +101,7 @@ describe.skipIf(!dockerIsThere)('containers', () => {
   })
 
   test(
-    'the leader is killed while clients outside go on, and comes back',
+    'the leader is killed and restarted while external clients continue',
     { timeout },
     async () => {
       const outcome = await survive('docker-kill', async leader => {
@@ -113,16 +113,20 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     },
   )
 
-  test('the leader loses its network without a word, and gets it back', { timeout }, async () => {
-    const outcome = await survive('unplugged', async leader => {
-      const format = '{{range $name, $_ := .NetworkSettings.Networks}}{{$name}}{{end}}'
-      const network = await docker('inspect', '--format', format, leader)
-      await docker('network', 'disconnect', network, leader)
-      await sleep(12_000)
-      await docker('network', 'connect', '--alias', leader, network, leader)
-    })
-    expect(outcome).toBe(kept)
-  })
+  test(
+    'the leader is silently disconnected from the network, and reconnected',
+    { timeout },
+    async () => {
+      const outcome = await survive('unplugged', async leader => {
+        const format = '{{range $name, $_ := .NetworkSettings.Networks}}{{$name}}{{end}}'
+        const network = await docker('inspect', '--format', format, leader)
+        await docker('network', 'disconnect', network, leader)
+        await sleep(12_000)
+        await docker('network', 'connect', '--alias', leader, network, leader)
+      })
+      expect(outcome).toBe(kept)
+    },
+  )
 
   test('chaos run unplugs the containers through its hooks', { timeout }, async () => {
     const hooks = join(import.meta.dirname, '../../deploy/chaos-hooks.sh')
@@ -189,32 +193,28 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     },
   )
 
-  test(
-    'a run that has to end at once leaves no container down, paused or unplugged',
-    { timeout },
-    async () => {
-      const scenario = join(scratch, 'all-at-once.mjs')
-      writeFileSync(
-        scenario,
-        `export default { name: 'all-at-once', words: '', needs: [], async round({ torture }) {
+  test('an aborted run leaves no container down, paused or disconnected', { timeout }, async () => {
+    const scenario = join(scratch, 'all-at-once.mjs')
+    writeFileSync(
+      scenario,
+      `export default { name: 'all-at-once', words: '', needs: [], async round({ torture }) {
         await torture.kill(1); await torture.pause(2); await torture.strike('unplug', 3); process.exit(130)
       } }`,
-      )
-      const history = ['--history', join(scratch, 'at-once.jsonl')]
-      const { code } = await cluster.trimaran([
-        'chaos',
-        'run',
-        '--here',
-        '--scenario',
-        scenario,
-        ...history,
-      ])
-      expect(code).toBe(130)
-      const isWhole = async (): Promise<boolean> =>
-        (await cluster.trimaran(['cluster', 'status', '--check'])).code === 0
-      await until('the cluster is whole', isWhole, 60_000)
-    },
-  )
+    )
+    const history = ['--history', join(scratch, 'at-once.jsonl')]
+    const { code } = await cluster.trimaran([
+      'chaos',
+      'run',
+      '--here',
+      '--scenario',
+      scenario,
+      ...history,
+    ])
+    expect(code).toBe(130)
+    const isWhole = async (): Promise<boolean> =>
+      (await cluster.trimaran(['cluster', 'status', '--check'])).code === 0
+    await until('the cluster is whole', isWhole, 60_000)
+  })
 
   test('cluster pause, resume, stop and restart act on containers', { timeout }, async () => {
     const say = async (line: string): Promise<string> =>

@@ -11,7 +11,7 @@ const inTurn = [
   ['cut-power', 'start'],
 ] as const
 
-/** Strikes a leader with each fault of the network and of the disk once. CI has no time for more. */
+/** Injects each network and disk fault into a leader once, which is all that CI has time for. */
 export const everyFault: Scenario = {
   name: 'every-fault',
   words: 'a leader is cut off in every way there is, and its disk fails in every way there is',

@@ -2,7 +2,9 @@ import { harms } from '@trimaran/chaos/faults'
 import { harmLast, harmOne, operator } from '@trimaran/chaos/scenarios/operator'
 import type { Scenario } from 'trimaran/chaos'
 
-/** `operator` draws its faults, and may miss some in five minutes. One round of this has them all. */
+/**
+ * The `operator` scenario picks faults at random and may miss some. One round of this covers all.
+ */
 export const everyHarm: Scenario = {
   ...operator,
   name: 'every-harm',

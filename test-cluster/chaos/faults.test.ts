@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(async () => cluster?.down())
 
-/** Three clients write and one reads while `fault` strikes. Then everything is read and judged. */
+/** Injects `fault` while three clients write and one reads, then reads and checks all records. */
 async function survive(name: string, fault: (topic: string) => Promise<void>): Promise<string> {
   const topics = ['bundled', 'kafkajs', 'platformatic'].map(client => `${name}-${client}`)
   for (const topic of topics) await cluster.createTopic(topic, partitions)
@@ -88,7 +88,7 @@ test('the controller hangs, is replaced, and wakes up as a follower', { timeout 
   expect(outcome).toBe(kept)
 })
 
-test('a leader is stopped in order, and no client waits long', { timeout }, async () => {
+test('a leader shuts down gracefully, and no client waits long', { timeout }, async () => {
   const outcome = await survive('stopped-leader', async topic => {
     const leader = await cluster.leaderOf(topic, 0)
     await cluster.one('stop', leader)

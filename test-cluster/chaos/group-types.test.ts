@@ -9,7 +9,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'trimaran-group-types-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 test.each(['leader-kill', 'partition'])(
-  'groups of all types keep their promises under %s',
+  'groups of all types keep their guarantees under %s',
   { timeout: 300_000 },
   async scenario => {
     const options = ['--scenario', scenario, '--groups', '--transactions', '--duration', '30']

@@ -21,7 +21,7 @@ interface Group {
   repeated: number
 }
 
-/** Starts a member that commits its offset after each batch, and notes which commits were acknowledged. */
+/** Starts a member that commits after each batch, and records which commits were acknowledged. */
 async function startMember(
   brokers: readonly string[],
   name: string,
@@ -83,7 +83,7 @@ async function startMember(
   return consumer
 }
 
-/** Asks the coordinator what is committed, over and over, until it is stopped. */
+/** Polls the committed offsets until stopped. */
 function watchCommitted(
   client: ClusterClient,
   { groupId, topic, history }: Group,
@@ -108,7 +108,7 @@ function watchCommitted(
   const done = (async () => {
     while (!stopped) {
       await look().catch((error: unknown) => {
-        // A coordinator that hangs does not answer within the client's time-out.
+        // A hung coordinator does not respond within the client's timeout.
         if (!(error instanceof ConnectionError)) throw error
       })
       await sleep(50)
@@ -125,8 +125,8 @@ function watchCommitted(
 }
 
 /**
- * A group of three members reads what a producer writes. `finish` waits until it has handled everything, stops the
- * clients, and returns the verdict.
+ * A group of three members reads what a producer writes. `finish` waits until it has handled
+ * everything, stops the clients, and returns the verdict.
  */
 export async function startGroupWorkload(
   cluster: CliCluster,

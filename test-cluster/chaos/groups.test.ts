@@ -25,13 +25,13 @@ async function coordinatorOf(groupId: string): Promise<number> {
   const { coordinators } = await client.request(
     apis.findCoordinator,
     { key: groupId, keyType: 0, coordinatorKeys: [groupId] },
-    // The time-out is short, because a broker may hang.
+    // Use a short timeout, because a broker may hang.
     1000,
   )
   return coordinators[0]?.nodeId ?? -1
 }
 
-/** A group works while `fault` strikes. Then nothing may be missing. */
+/** Injects `fault` while a group consumes, then checks that nothing is missing. */
 async function survive(name: string, fault: (groupId: string) => Promise<void>): Promise<string> {
   const workload = await startGroupWorkload(cluster, client, name)
   await fault(workload.groupId)
@@ -41,7 +41,7 @@ async function survive(name: string, fault: (groupId: string) => Promise<void>):
 }
 
 test(
-  'the coordinator is killed: no commit is lost, and the group goes on',
+  'the coordinator is killed: no commit is lost, and the group continues',
   { timeout },
   async () => {
     const outcome = await survive('killed-coordinator', async groupId => {

@@ -5,7 +5,9 @@ import { kcatConsume, kcatIsThere, kcatProducer, type Line } from '../support/kc
 import { allocatePorts } from '../support/ports.ts'
 import { measured, type Running, seconds, until } from '../support/run.ts'
 
-/** The million lines of docs/start/quick-start.md take half a minute. The kills strike midway whatever the number is. */
+/**
+ * The million lines of docs/start/quick-start.md take 30 s. The kills happen midway for any count.
+ */
 const lineCount = Number(process.env['TRIMARAN_TEST_LINES'] ?? 100_000)
 const linesPerWrite = Math.ceil(lineCount / 400)
 const pauseMs = 20

@@ -2,7 +2,7 @@ import { checkHistory } from '../checkers/history-checks.ts'
 import type { History, Send } from 'trimaran/history'
 import { Violation } from '../checkers/violation.ts'
 
-/** Gives out values that no two sends of a test share. As text they are the values of the records. */
+/** Allocates record values that are unique within a test. */
 export class Numbers {
   #next = 0
 
@@ -11,7 +11,7 @@ export class Numbers {
   }
 }
 
-/** Notes a send as it begins. `settle` fills in the outcome when the client tells it. */
+/** Records the start of a send. `settle` fills in its outcome. */
 export function noteSend(
   history: History,
   process: string,
@@ -41,7 +41,7 @@ export function settle(send: Send, status: Send['status'], baseOffset = -1): voi
 
 export const kept = 'every promise was kept'
 
-/** Returns `kept`, or a description of the promise that was broken. */
+/** Returns `kept`, or a description of the violated guarantee. */
 export function verdict(history: History): string {
   try {
     checkHistory(history)
@@ -52,7 +52,7 @@ export function verdict(history: History): string {
   }
 }
 
-/** Returns the longest time that a partition went without an acknowledgement: the price of a fault. */
+/** Returns the longest time that any partition went without an acknowledgement. */
 export function longestSilenceOfOneMs(sends: readonly Send[]): number {
   let longestMs = 0
   for (const own of Map.groupBy(sends, send => send.partition).values()) {

@@ -12,12 +12,12 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 const timeout = 1_200_000
 const run = { scratch, port: await allocatePorts(), timeout }
 
-test('five minutes of what operators do lose nothing', { timeout }, async () => {
+test('five minutes of operator faults lose nothing', { timeout }, async () => {
   const faults = await faultsOfKeptRun(run, '--scenario', 'operator', '--duration', '300')
   expect(new Set(faults.filter(isHarm)).size).toBeGreaterThan(3)
 })
 
-test('no fault of the files loses anything', { timeout }, async () => {
+test('no file fault loses anything', { timeout }, async () => {
   const file = join(import.meta.dirname, 'every-harm.ts')
   const faults = await faultsOfKeptRun(run, '--scenario', file, '--duration', '1')
   expect(faults.filter(isHarm)).toEqual([...harms, ...harms])

@@ -25,7 +25,7 @@ test(
   },
 )
 
-test('a cluster that could not bear the loss of a node is refused', { timeout }, async () => {
+test('a cluster that cannot tolerate the loss of a node is rejected', { timeout }, async () => {
   const args = ['--scenario', 'operator', '--nodes', '1']
   const running = chaosRunIn(scratch)(run.port, join(scratch, 'none.jsonl'), ...args)
   const { code, stderr } = await running.outcome()

@@ -51,7 +51,7 @@ async function openReader(
   return reader
 }
 
-/** Reads while the faults strike. What it has read must never change. */
+/** Consumes during the faults. Records that it has read must never change. */
 export async function follow(options: ReaderOptions): Promise<{ stop(): Promise<void> }> {
   const client = new ClusterClient({ bootstrapServers: options.brokers.join(',') })
   const reader = await openReader(client, options)

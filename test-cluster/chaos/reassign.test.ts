@@ -16,7 +16,8 @@ const target = [added, 2, 3]
 
 let cluster: CliCluster
 beforeAll(async () => {
-  // All five are voters. With the new replica and one more node down, three of them still are a majority.
+  // All five are voters. With the new replica and one more node down, three of them still are a
+  // majority.
   cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 5 })
 })
 afterAll(async () => cluster?.down())
@@ -26,7 +27,10 @@ const statesOf = async (): Promise<readonly string[]> => {
   return all.flat().map(({ replicas }) => (replicas.join() === target.join() ? 'moved' : 'moving'))
 }
 
-/** The node comes back before the next one dies, because two replicas in sync are enough and one is not. */
+/**
+ * The node comes back before the next one dies, because two replicas in sync are enough and one is
+ * not.
+ */
 async function killAndRestart(
   nodeId: number,
   untilReplaced: () => Promise<unknown>,

@@ -57,7 +57,7 @@ test(
   },
 )
 
-test('transactions stay whole while leaders are killed', { timeout: 120_000 }, async () => {
+test('transactions stay atomic while leaders are killed', { timeout: 120_000 }, async () => {
   const history = join(scratch, 'transactions.jsonl')
   const options = [
     '--scenario',
@@ -89,7 +89,7 @@ test(
     expect(verdict).toMatchObject({ kept: true, lost: 0, duplicated: 0, reordered: 0, doubts: [] })
     expect(code).toBe(0)
     expect(verdict.progress.faults).toBe(everyFault.needs.length)
-    // The partition must have silenced clients, or the network was not cut at all.
+    // Clients must have stalled, or the network partition had no effect.
     const silences = Object.groupBy(verdict.progress.each, ({ fault }) => fault.what)
     expect(silences['unplug']?.[0]?.silenceMs).toBeGreaterThan(400)
     expect(survivors()).toEqual([])
@@ -124,7 +124,7 @@ test.concurrent(
   },
 )
 
-// These runs must lose records. That shows that the faults strike and that the checker notices a loss.
+// These runs must lose records, which shows that the faults work and that the checker detects loss.
 test.concurrent.each([
   ['blackout', ['--override', 'log.flush.interval.messages=9223372036854775807'], 'cut-power'],
   ['unclean-election', [], 'kill'],
@@ -146,7 +146,7 @@ test.concurrent.each([
   measured(`chaos run ${name}: ${verdict.lost} of ${verdict.records.acknowledged} records lost`)
 })
 
-test('chaos run finds what acks=1 loses, and ends with 1', { timeout }, async () => {
+test('chaos run finds what acks=1 loses, and exits with 1', { timeout }, async () => {
   const history = join(scratch, 'stranded-leader.jsonl')
   const running = chaosRun(
     await allocatePorts(),
@@ -164,7 +164,8 @@ test('chaos run finds what acks=1 loses, and ends with 1', { timeout }, async ()
   const verdict = JSON.parse(stdout) as Verdict
   expect(verdict).toMatchObject({ kept: false, doubts: [] })
   expect(verdict.lost).toBeGreaterThan(0)
-  // The evidence names the lost records: a producer got an acknowledgement for them, and no later poll returned them.
+  // The evidence names the lost records: a producer got an acknowledgement for them, and no later
+  // poll returned them.
   for (const { name, values, operations } of verdict.evidence) {
     expect(['lost-write', 'unseen']).toContain(name)
     expect(operations.some(({ what }) => what.includes('(acks=1): acknowledged'))).toBe(true)

@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(async () => cluster?.down())
 
 test(
-  'a node that is lost for ever is replaced under load, and the quorum is as strong as it was',
+  'a permanently lost node is replaced under load, and the quorum regains its fault tolerance',
   { timeout: 180_000 },
   async () => {
     for (const topic of topics) await cluster.createTopic(topic, partitions)
@@ -54,7 +54,8 @@ test(
     await cluster.one('restart', leader)
     await cluster.whenHealed()
 
-    // An operator can remove the leader, too: another voter takes over, and the node stays as a broker.
+    // An operator can remove the leader, too: another voter takes over, and the node stays as a
+    // broker.
     const leaving = await cluster.controllerId()
     await cluster.trimaran('quorum', 'remove', '--id', String(leaving))
     await cluster.controllerId({ otherThan: leaving })

@@ -8,8 +8,9 @@ import { bundledWriter, kafkaJsWriter, platformaticWriter, type Writer } from '.
 const writers = [bundledWriter, kafkaJsWriter, platformaticWriter]
 
 /**
- * Starts a different client for each of up to three topics: the bundled one, kafkajs, @platformatic/kafka. With
- * `readsAlong` a consumer follows the first topic. `finish` stops them all and reads every topic to its end.
+ * Starts a different client for each of up to three topics: the bundled one, kafkajs,
+ * @platformatic/kafka. With `readsAlong` a consumer follows the first topic. `finish` stops them
+ * all and reads every topic to its end.
  */
 export async function startWorkload(
   brokers: readonly string[],

@@ -14,7 +14,9 @@ export interface WriterOptions {
   readonly numbers: Numbers
 }
 
-/** A client that writes to every partition, one send after the other in each, until it is stopped. */
+/**
+ * A client that writes to every partition, one send after the other in each, until it is stopped.
+ */
 export interface Writer {
   readonly name: string
   stop(): Promise<void>
@@ -62,7 +64,10 @@ function start(
   }
 }
 
-/** Uses one idempotent producer of the bundled client per partition, so that no partition waits for another. */
+/**
+ * Uses one idempotent producer of the bundled client per partition, so that no partition waits for
+ * another.
+ */
 export async function bundledWriter(options: WriterOptions): Promise<Writer> {
   const client = new ClusterClient({ bootstrapServers: options.brokers.join(',') })
   const waiting = new Map<number, PromiseWithResolvers<number>>()
@@ -101,8 +106,8 @@ export async function kafkaJsWriter(options: WriterOptions): Promise<Writer> {
     maxInFlightRequests: options.partitions,
   })
   await producer.connect()
-  // Each send goes to one partition: kafkajs 2.2.4 forgets a partition that moves to a broker which has answered for
-  // others.
+  // Each send goes to one partition, because kafkajs 2.2.4 drops a partition that moves to a broker
+  // that has already responded for others.
   const send: SendOne = async (partition, values) => {
     const messages = values.map(value => ({ value: String(value), partition }))
     const [response] = await producer.send({ topic: options.topic, acks: -1, messages })

@@ -62,7 +62,7 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
     expect((await topics('--list')).split('\n')).not.toContain('made')
   })
 
-  test('kafka-topics places replicas where it is told', async () => {
+  test('kafka-topics honors a manual replica assignment', async () => {
     await topics('--create', '--topic', 'placed', '--replica-assignment', '3:1,2:3')
     const partitions = await cluster.partitionsOf('placed')
     expect(partitions.map(({ leader, replicas }) => [leader, replicas])).toEqual([
@@ -193,7 +193,7 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
     )
   })
 
-  test('kafka-get-offsets tells ends, beginnings and times', async () => {
+  test('kafka-get-offsets returns latest, earliest and timestamp offsets', async () => {
     await cluster.createTopic('offsets', 2)
     await apache('kafka-console-producer', [...server, '--topic', 'offsets'], 'a\nb\nc\n')
     const offsets = async (...args: readonly string[]): Promise<number> => {
@@ -314,7 +314,7 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
     )
   })
 
-  test('kafka-cluster, kafka-features and kafka-delete-records answer', async () => {
+  test('kafka-cluster, kafka-features and kafka-delete-records work', async () => {
     const { clusterId } = await cluster.newestStatus()
     expect((await apache('kafka-cluster', ['cluster-id', ...server])).stdout).toBe(
       `Cluster ID: ${clusterId}\n`,

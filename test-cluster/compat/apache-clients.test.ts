@@ -131,7 +131,8 @@ describe.skipIf(!apacheIsThere)(
           ...args,
         ])
         expect(stdout + stderr).not.toMatch(/mismatch|isvalid: false|corrupt|Exception/i)
-        // For a gap the tool prints "N is followed by M". It does so for the first offset as well, with −1 before it.
+        // For a gap the tool prints "N is followed by M". It does so for the first offset as well,
+        // with −1 before it.
         expect(stdout).not.toMatch(/^ +[0-9]+ is followed by/m)
         return stdout
       }

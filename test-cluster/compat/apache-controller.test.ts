@@ -40,7 +40,7 @@ describe.skipIf(!apacheIsThere)(
       const { stdout } = await apache(tool, [...controller(cluster.node(nodeId)), ...args])
       return stdout
     }
-    /** kafka-cluster wants its subcommand first. */
+    /** kafka-cluster requires its subcommand first. */
     const askCluster = async (nodeId: number, subcommand: string): Promise<string> => {
       const args = [subcommand, ...controller(cluster.node(nodeId))]
       return (await apache('kafka-cluster', args)).stdout
@@ -69,7 +69,7 @@ describe.skipIf(!apacheIsThere)(
       )
     })
 
-    test('kafka-configs describes and alters brokers, controllers and what holds for all', async () => {
+    test('kafka-configs describes and alters brokers, controllers and cluster-wide defaults', async () => {
       const threads = ['--add-config', 'log.cleaner.threads=2']
       for (const nodeId of [1, controllerOnly]) {
         const altered = await configs(2, '--alter', '--entity-name', `${nodeId}`, ...threads)
@@ -98,7 +98,7 @@ describe.skipIf(!apacheIsThere)(
       )
     })
 
-    test('a tool for brokers is told that it has come to a controller', async () => {
+    test('a tool for brokers gets an error from a controller', async () => {
       const server = ['--bootstrap-server', `127.0.0.1:${cluster.node(1).ports.node}`]
       const { code, stdout, stderr } = await apacheOutcome('kafka-topics', [...server, '--list'])
       expect(code).not.toBe(0)

@@ -34,7 +34,10 @@ describe.skipIf(!apacheIsThere)(
       (await cluster.partitionsOf(topic))
         .toSorted((a, b) => a.partition - b.partition)
         .map(({ replicas }) => replicas)
-    /** Returns the partitions of a topic on a node's disk, without those that wait for their deletion. */
+    /**
+     * Returns the partitions of a topic on a node's disk, without those that wait for their
+     * deletion.
+     */
     const partitionsOn = (nodeId: number, topic: string): string[] =>
       readdirSync(cluster.dataDirectory(nodeId))
         .filter(name => name.startsWith(`${topic}-`) && !name.endsWith('-delete'))
@@ -125,7 +128,7 @@ describe.skipIf(!apacheIsThere)(
       await cluster.whenHealed()
     })
 
-    test('holds the replication factor where it is told to', async () => {
+    test('preserves the replication factor on request', async () => {
       await create('held', '1:2')
       const shrink = ['--execute', '--disallow-replication-factor-change', ...plan('held', [[1]])]
       const refused = await apacheOutcome('kafka-reassign-partitions', [...server, ...shrink])

@@ -11,10 +11,10 @@ import { isCiTier } from '../support/tier.ts'
 import { allSteps, withTable, type ClientReport } from './clients/table.ts'
 import { anyToolchain, buildPrograms, type Program } from './clients/toolchains.ts'
 
-/** This is enough time to build all programs anew and then to run them at once on two cores. */
+/** Enough time to rebuild all programs and run them concurrently on two cores. */
 const timeout = 900_000
 const stepsTimeoutMs = 400_000
-/** The clients write before a broker dies, and go on after it is back. */
+/** The clients write before a broker is killed, and continue after it restarts. */
 const beforeKillMs = 1500
 const deadMs = 2500
 const page = join(import.meta.dirname, '../../docs/reference/compatibility.md')
@@ -66,7 +66,7 @@ class RunningClient {
   }
 }
 
-/** Returns the codecs in the segment file, whatever the client believes to have used. */
+/** Returns the codecs actually stored in the segment file. */
 function storedCodecs(cluster: CliCluster, topic: string): ReadonlySet<string> {
   const [nodeId = 0] = cluster.nodeIds
   const file = join(cluster.dataDirectory(nodeId), `${topic}-0`, '00000000000000000000.log')

@@ -77,7 +77,7 @@ test('the admin client creates, lists, describes, grows and deletes topics', asy
   expect(await admin.createTopics({ topics: [{ topic: 'made' }] })).toBe(false)
   expect(await admin.listTopics()).toContain('made')
   await admin.createPartitions({ topicPartitions: [{ topic: 'made', count: 5 }] })
-  // Each request goes to any broker. As in Kafka, the others hear of a change a moment later.
+  // Each request goes to any broker. As in Kafka, metadata changes propagate asynchronously.
   let [topic] = (await admin.fetchTopicMetadata({ topics: ['made'] })).topics
   await until('the topic has five partitions', async () => {
     ;[topic] = (await admin.fetchTopicMetadata({ topics: ['made'] })).topics
@@ -109,7 +109,7 @@ test('the admin client describes the cluster, and reads and changes the settings
     })
     return described.resources[0]?.configEntries[0]?.configValue
   }
-  // A broker that has not heard of the change yet returns the old value.
+  // A broker that has not applied the change yet returns the old value.
   const soon = (name: string): ReturnType<typeof expect.poll> =>
     expect.poll(() => entry(name), { timeout: 5_000 })
   await soon('retention.ms').toBe('60000')
@@ -152,7 +152,7 @@ test('a new ACL is refused as by a Kafka without an authorizer, and the connecti
   expect(await admin.listTopics()).toBeDefined()
 })
 
-test('a question for ACLs is answered as by a Kafka without an authorizer', async () => {
+test('DescribeAcls responds like Kafka without an authorizer', async () => {
   const anything = { resourcePatternType: 1, operation: 1, permissionType: 1 }
   await expect(
     admin.describeAcls({ resourceType: AclResourceTypes.ANY, ...anything }),
@@ -279,7 +279,7 @@ test('committed offsets are described, reset and deleted', async () => {
   expect((await admin.listGroups()).groups.map(group => group.groupId)).not.toContain('offsets')
 })
 
-test('deleted records are out of reach, and reading goes on at the new start', async () => {
+test('deleted records are unreadable, and reading continues at the new log start offset', async () => {
   const topic = 'shortened'
   await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] })
   await send(topic, valuesOf(100))
@@ -304,8 +304,8 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   const restart = cluster.one('restart', await cluster.leaderOf(topic, 0)).then(() => {
     restarted = true
   })
-  // Each send goes to one partition: kafkajs 2.2.4 forgets a partition that moves to a broker which has answered for
-  // others.
+  // Each send goes to one partition, because kafkajs 2.2.4 drops a partition that moves to a broker
+  // that has already responded for others.
   const sendTo = async (partition: number): Promise<void> => {
     for (let round = 0; !restarted || round < 100; round++) {
       const startedMs = performance.now()

@@ -88,7 +88,7 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
     expect(refused.stderr).toMatch(/Message size too large/i)
   })
 
-  test('offsets are found by timestamp, and reading starts and ends where it is told', async () => {
+  test('offsets are found by timestamp, and reading honors start and end offsets', async () => {
     await cluster.createTopic('times', 1)
     const to = [cluster.bootstrapServers, 'times'] as const
     await kcatProduce(...to, 'before\n')
@@ -141,7 +141,7 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
     expect(read.map(line => line.text)).toEqual(['first'])
   })
 
-  test('a group of two reads everything, and the next member goes on where it stopped', async () => {
+  test('a group of two reads everything, and the next member resumes where it stopped', async () => {
     await cluster.createTopic('shared', 4)
     const lines = linesOf(8000)
     await kcatProduce(cluster.bootstrapServers, 'shared', lines.join('\n'))

@@ -4,7 +4,10 @@ import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { cliMain, ownEnvironment, run, runOk } from '../support/run.ts'
 
-/** Each call prints the same as Kafka's script, except for the order of lines, which comes from Java's maps. */
+/**
+ * Each call prints the same as Kafka's script, except for the order of lines, which comes from
+ * Java's maps.
+ */
 const calls = [
   'kafka-broker-api-versions',
   'kafka-cluster cluster-id',

@@ -35,7 +35,7 @@ const consumers: Readonly<Record<string, readonly string[]>> = {
 }
 
 describe.skipIf(!apacheIsThere)(
-  'the console tools beside those of Apache',
+  "the console tools compared with Apache's",
   { timeout: timeoutMs },
   () => {
     let cluster: Cluster

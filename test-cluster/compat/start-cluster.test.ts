@@ -65,7 +65,7 @@ test('failNext: an error that is not retriable reaches the caller by its name', 
   await send(producer, 'two')
 })
 
-test('pause: a send hangs while the leader is silent, and goes on with it', async () => {
+test('pause: a send hangs while the leader is paused, and completes when it resumes', async () => {
   const producer = await producerOf(await begin())
   await send(producer, 'one')
   const leader = cluster.leaderOf('orders', 0) as number
@@ -87,7 +87,7 @@ test('partition, clock, heal: the others elect when the session ends; what was a
   await send(producer, 'before')
   const leader = cluster.leaderOf('orders', 0) as number
   cluster.partition([leader])
-  // The producer may know only the broker that is cut off, which tells it that nothing has changed.
+  // The producer may know only the isolated broker, whose metadata is stale.
   const waiting = send(producer, 'cut off')
   await cluster.clock.advance(15_000)
   await until('another one leads', () => ![null, leader].includes(cluster.leaderOf('orders', 0)))

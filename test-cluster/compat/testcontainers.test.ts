@@ -11,7 +11,7 @@ import { measured, runOk, seconds } from '../support/run.ts'
 import { read, write } from './images/project.ts'
 
 const timeout = 120_000
-/** The module for Node takes the image's tag for a version of Confluent's images, which have no ZooKeeper from 8 on. */
+/** The Node module parses the tag as a Confluent version, and those have no ZooKeeper from 8 on. */
 const image = { withZookeeper: 'trimaran-test:7.9.0', withKraft: 'trimaran-test:8.0.0' }
 const whenServing = Wait.forLogMessage('Kafka Server started')
 
@@ -28,7 +28,8 @@ describe.skipIf(!dockerIsThere)("testcontainers' modules for Kafka with another 
       'KRaft by choice',
       () => new KafkaContainer(image.withZookeeper).withKraft().withWaitStrategy(whenServing),
     ],
-    // Before version 12 the module waits for all listening ports by itself, and that of ZooKeeper is one of them.
+    // Before version 12 the module waits for all listening ports by itself, and that of ZooKeeper
+    // is one of them.
     [
       'ZooKeeper',
       () => new KafkaContainer(image.withZookeeper).withWaitStrategy(Wait.forListeningPorts()),

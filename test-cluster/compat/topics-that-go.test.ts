@@ -37,7 +37,7 @@ const create = (name: string, replicationFactor: number, isCompacted = false) =>
   })
 const values = (...all: string[]) => all.map(value => ({ key: 'k', value }))
 
-test('a node that was down while a topic was made anew brings nothing of the old one back', async () => {
+test('a node that was down while a topic was recreated restores nothing of the old one', async () => {
   await begin()
   await create('orders', 3)
   await topics.put('orders', values('old', 'old', 'old'))
@@ -60,7 +60,8 @@ test.each([false, true])(
     await create('orders', 3, isCompacted)
     await topics.put('orders', values('1', '2'))
     await topics.isOn('orders', [1, 2, 3])
-    // The partition leaves node 3 and returns while the node is down, so the node finds its old directory.
+    // The partition leaves node 3 and returns while the node is down, so the node finds its old
+    // directory.
     await cluster.kill(3)
     await topics.move('orders', [1, 2])
     await topics.isOn('orders', [1, 2])
@@ -94,7 +95,7 @@ test('a compacted partition whose last records are gone is copied to its end', a
   await topics.isOn('orders', [1, 2, 3])
 })
 
-test('a client that goes by records alone gets past what compaction has emptied', async () => {
+test('a client that tracks only record offsets gets past ranges that compaction emptied', async () => {
   await begin({ nodes: 1, config: { 'group.initial.rebalance.delay.ms': '0' } })
   await create('orders', 1, true)
   const large = 'x'.repeat(600_000)
@@ -169,7 +170,7 @@ test('a batch above the present size limit of its topic is still read, copied an
   ])
 })
 
-test('a group begins anew with a topic made anew, though its coordinator was not there to see it', async () => {
+test('a group restarts on a recreated topic, even if its coordinator was down at the time', async () => {
   await begin()
   await create('orders', 3)
   await topics.put('orders', values('old', 'old', 'old'))

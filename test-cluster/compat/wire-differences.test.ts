@@ -6,7 +6,10 @@ import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { measured, ownEnvironment, run } from '../support/run.ts'
 
-/** A folder with `wirediff.ts`, which compares answers field by field with those that Kafka gave (`golden.json`). */
+/**
+ * A directory with `wirediff.ts`, which compares responses field by field with Kafka's
+ * (`golden.json`).
+ */
 const tool = process.env['TRIMARAN_WIREDIFF'] ?? ''
 if (tool === '') {
   process.stdout.write(
@@ -14,7 +17,10 @@ if (tool === '') {
   )
 }
 
-/** Cases of requests that are not served, and one that ends early because it begins with such a request. */
+/**
+ * Cases of requests that are not served, and one that ends early because it begins with such a
+ * request.
+ */
 const notServed = [
   '^share/streams-',
   '^admin/(move-dirs|telemetry)',
@@ -25,7 +31,7 @@ const notServed = [
 const comparisonsMin = 5000
 const timeout = 400_000
 
-describe.skipIf(tool === '')('answers beside those of Apache Kafka 4.3.1', { timeout }, () => {
+describe.skipIf(tool === '')('responses compared with Apache Kafka 4.3.1', { timeout }, () => {
   let cluster: CliCluster
   let directory: string
   beforeAll(async () => {

@@ -1,4 +1,7 @@
-/** The rule by which Trimaran's result is compared with Kafka's: see docs/reference/fault-comparison.md. */
+/**
+ * The rule by which Trimaran's result is compared with Kafka's: see
+ * docs/reference/fault-comparison.md.
+ */
 import { isDeepStrictEqual } from 'node:util'
 
 export const sides = ['kafka', 'trimaran'] as const

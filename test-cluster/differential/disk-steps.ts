@@ -34,7 +34,7 @@ export const deletePartitionFolder = deleteFiles(folder)
 export const deleteIndexes = deleteFiles(`${folder}/*.index`, `${folder}/*.timeindex`)
 export const deleteCheckpoints = deleteFiles('*-checkpoint', `${folder}/leader-epoch-checkpoint`)
 
-/** The operator gives these records up, so they do not count as lost. */
+/** The operator deletes these records deliberately, so they do not count as lost. */
 export const deleteOldestSegment = perNode((node, { workload }) => {
   const segment = segmentOf(node, 'oldest')
   for (const { value } of recordsIn(fs.readFileSync(segment))) workload.expected.delete(value)

@@ -25,7 +25,9 @@ export class Workload {
     this.#cluster = cluster
   }
 
-  /** Repeats `action` with new clients until it succeeds, through `node` or each node in turn. */
+  /**
+   * Retries `action` with new clients until it succeeds, through `node` or each node in sequence.
+   */
   async retry<T>(action: (client: Client) => Promise<T>, node?: Node): Promise<T> {
     const deadlineMs = performance.now() + stepTimeoutMs
     for (;;) {

@@ -18,7 +18,7 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.toReversed()) await cleanUp()
 }, 60_000)
 
-/** Sends until it is stopped, whatever it is told. It notes the keys that were acknowledged, and the last error. */
+/** Sends until stopped, ignoring errors. Records the acknowledged keys and the last error. */
 function flood(producer, topic) {
   const state = { keys: new Set(), errorType: null, isStopped: false, done: null }
   let sentCount = 0
@@ -112,7 +112,7 @@ test(
     expect(cluster.nodes.map(node => node.isAlive)).toEqual([true, true, true])
     measured(`${old.keys.size} and ${endless.keys.size} records of 100 kB were acknowledged`)
 
-    // Another program takes the reserve too, while all nodes are dead.
+    // Another program also consumes the reserve, while all nodes are down.
     await Promise.all(cluster.nodes.map(node => node.kill()))
     for (const disk of disks) disk.fill()
     for (const node of cluster.nodes) node.start()

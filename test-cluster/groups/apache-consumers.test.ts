@@ -52,7 +52,7 @@ describe.skipIf(!apacheIsThere)(
       },
     )
 
-    test('classic members give way to new ones, and return', async () => {
+    test('classic members are replaced by KIP-848 members, and back', async () => {
       expect(await migrate(nodes, consumer, consumer)).toEqual([])
     })
 

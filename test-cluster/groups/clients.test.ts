@@ -47,7 +47,7 @@ function clientOf(name: string, skip: (why: string) => never): Client {
   return (...more) => new Running(command, [...args, ...more])
 }
 
-// The members mostly wait, so the groups run side by side, each on a cluster of its own.
+// The members mostly wait, so the groups run concurrently, each on its own cluster.
 describe.concurrent('while the coordinator is killed', { timeout: 240_000 }, () => {
   test.for(groups)('%s reads everything in a %s group', async ([name, protocol], { skip }) => {
     const client = clientOf(name, skip)

@@ -10,13 +10,13 @@ const at = (timestamp: number, member: string, name: string, more = {}) => ({
   ...more,
 })
 
-test('two owners are a fault, and a hand-over within one millisecond is none', () => {
+test('two owners are a violation, but a transfer within one millisecond is not', () => {
   const both = [at(1, 'a', 'partitions_assigned'), at(2, 'b', 'partitions_assigned')]
   expect(faultsOf([...both, at(2, 'a', 'partitions_revoked')])).toEqual([])
   expect(faultsOf([...both, at(3, 'a', 'partitions_revoked')])).toEqual(['a and b owned 0 at once'])
 })
 
-test('a record may come again only if its commit has failed', () => {
+test('a record may be redelivered only if its commit failed', () => {
   const commit = at(1, 'a', 'offsets_committed', { offsets: [{ partition: 0, offset: 2 }] })
   const again = at(2, 'b', 'records_consumed')
   expect(faultsOf([{ ...commit, success: false }, again])).toEqual([])

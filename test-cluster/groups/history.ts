@@ -1,14 +1,17 @@
-/** Judges a group by what its members have printed. They share one machine, and so one clock. */
+/** Checks a group using its members' output. They share one machine and therefore one clock. */
 
 interface Part {
   readonly partition: number
   readonly offsets?: readonly number[]
-  /** VerifiableConsumer gives a range in the place of the offsets. */
+  /** VerifiableConsumer prints a range instead of individual offsets. */
   readonly minOffset?: number
   readonly maxOffset?: number
 }
 
-/** An event of Apache's VerifiableConsumer or VerifiableShareConsumer. The programs of other clients print the same. */
+/**
+ * An event of Apache's VerifiableConsumer or VerifiableShareConsumer. The programs of other clients
+ * print the same.
+ */
 export interface MemberEvent {
   readonly member: string
   readonly name: string
@@ -44,13 +47,16 @@ export function unread(events: readonly MemberEvent[], ends: readonly number[]):
   )
 }
 
-/** Events of one millisecond have no known order, so only what happened in an earlier one counts against an event. */
+/**
+ * Events of one millisecond have no known order, so only what happened in an earlier one counts
+ * against an event.
+ */
 export function faultsOf(events: readonly MemberEvent[]): string[] {
   const faults: string[] = []
   const owners = new Map<number, Set<string>>()
   const committed = new Map<number, number>()
-  // A client may hand out a record that it has fetched from a dead leader after another member has accepted it. That is no
-  // fault, as long as it cannot be accepted again.
+  // A client may deliver a record fetched from a dead leader after another member has accepted it.
+  // That is allowed as long as it cannot be accepted again.
   const accepted = new Set<string>()
   const inOrder = events.toSorted((a, b) => a.timestamp - b.timestamp)
   for (const moment of Map.groupBy(inOrder, ({ timestamp }) => timestamp).values()) {

@@ -1,4 +1,7 @@
-/** One member of a group with @platformatic/kafka, until it gets SIGTERM. It prints the events of Apache's verifiable consumers. */
+/**
+ * One member of a group with @platformatic/kafka, until it gets SIGTERM. It prints the events of
+ * Apache's verifiable consumers.
+ */
 import { Consumer } from '@platformatic/kafka'
 
 const [servers = '', name = '', groupProtocol] = process.argv.slice(2)
@@ -33,7 +36,8 @@ consumer.on('consumer:heartbeat:start', () =>
 const stop = new AbortController()
 process.once('SIGTERM', () => stop.abort())
 
-// A stream ends with an error when a leader dies (docs/reference/compatibility.md), while its consumer stays in the group.
+// A stream ends with an error when a leader dies (docs/reference/compatibility.md), while its
+// consumer stays in the group.
 while (!stop.signal.aborted) {
   const stream = await consumer.consume({
     topics: [name],

@@ -1,4 +1,7 @@
-/** A group of real clients reads a topic that is written all the time, while members come and go and nodes die. */
+/**
+ * A group of real clients reads a continuously written topic, while members join and leave and
+ * nodes are killed.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes } from '@trimaran/protocol'
 import assert from 'node:assert/strict'
@@ -16,7 +19,10 @@ export interface Nodes {
   restart(nodeId: number): Promise<unknown>
 }
 
-/** Members hear of changes soon. Their sessions stay long, so that a member that was dropped cannot be overlooked. */
+/**
+ * Frequent heartbeats propagate changes quickly. Sessions stay long, so that a dropped member is
+ * noticed.
+ */
 export const quickHeartbeats = Object.fromEntries([
   ...['consumer', 'share'].flatMap(type => [
     [`group.${type}.heartbeat.interval.ms`, '500'],
@@ -135,7 +141,10 @@ export class Trial {
     })
   }
 
-  /** Kills the group's coordinator, and starts it again when `meanwhile` is done and the group has settled. */
+  /**
+   * Kills the group's coordinator, and starts it again when `meanwhile` is done and the group has
+   * settled.
+   */
   async withoutCoordinator(meanwhile: () => unknown): Promise<void> {
     await this.without(await this.probe.coordinatorId(this.name, 'group'), meanwhile)
   }
@@ -153,7 +162,7 @@ export class Trial {
     return groups.find(({ groupId }) => groupId === this.name)?.groupType
   }
 
-  /** Stops the writer, lets the group catch up and leave, and returns the faults in what its members have seen. */
+  /** Stops the writer, lets the group catch up and leave, and returns the violations found. */
   async finish(): Promise<string[]> {
     this.#isWriting = false
     await this.#writer
@@ -205,7 +214,10 @@ export class Trial {
   }
 }
 
-/** Two members read. A third joins as the coordinator dies, the next coordinator dies too, and the first member leaves. */
+/**
+ * Two members read. A third joins as the coordinator dies, the next coordinator dies too, and the
+ * first member leaves.
+ */
 export async function throughKills(
   nodes: Nodes,
   client: Client,
@@ -224,7 +236,10 @@ export async function throughKills(
   return await trial.finish()
 }
 
-/** Classic members are replaced by new ones, one at a time, and then the other way round. Each mixed group loses its coordinator. */
+/**
+ * Classic members are replaced by new ones, one at a time, and then the other way round. Each mixed
+ * group loses its coordinator.
+ */
 export async function migrate(nodes: Nodes, classic: Client, modern: Client): Promise<string[]> {
   await using trial = await Trial.begin(nodes, 'classic')
   let members = [trial.join(classic, 'classic'), trial.join(classic, 'classic')]
@@ -238,7 +253,8 @@ export async function migrate(nodes: Nodes, classic: Client, modern: Client): Pr
     await trial.settle()
     assert.equal(await trial.type(), 'consumer')
     await trial.withoutCoordinator(() => successors.push(trial.join(client, protocol)))
-    // As in Kafka, a classic member loses its partitions if it is an epoch behind when the group becomes classic again.
+    // As in Kafka, a classic member loses its partitions if it is an epoch behind when the group
+    // becomes classic again.
     for (const member of members) {
       await trial.leave(member)
       await trial.settle()

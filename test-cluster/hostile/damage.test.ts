@@ -64,7 +64,10 @@ async function readFilled(): Promise<readonly string[]> {
   return seen
 }
 
-/** Kills the node while it writes, damages its files, starts it again and waits until its replicas are complete. */
+/**
+ * Kills the node during writes, corrupts its files, restarts it and waits until its replicas catch
+ * up.
+ */
 async function crashWith(node: NodeProcess, damage: () => void): Promise<void> {
   await scene.bystander.madeProgress(20)
   await node.kill()
@@ -119,7 +122,7 @@ test('kill -9 of all nodes at once while they write: what was acknowledged is th
   expect(await readFilled()).toEqual(filled)
 })
 
-test('a flipped bit in the active segment after a crash is found, and the replica has it all again (F2)', async () => {
+test('a flipped bit in the active segment is detected after a crash, and the replica is repaired (F2)', async () => {
   const node = scene.cluster.node(2)
   await crashWith(node, () => {
     for (const path of bystanderLogs(node)) flipBit(path, -300)
@@ -176,7 +179,7 @@ test('a wiped log of one partition is fetched again', async () => {
   expect(await readFilled()).toEqual(filled)
 })
 
-test('a damaged meta.properties is refused by name, and its repair is enough', async () => {
+test('a corrupt meta.properties is named in the startup error, and repairing it is enough', async () => {
   const node = scene.cluster.node(2)
   await node.stop()
   const path = join(node.dataDirectory, 'meta.properties')
@@ -190,7 +193,7 @@ test('a damaged meta.properties is refused by name, and its repair is enough', a
   node.start()
 })
 
-test('bits that flip under a running leader reach no consumer and no replica; others have them whole (F3)', async () => {
+test('bit flips on a running leader reach no consumer or follower, and other replicas stay intact (F3)', async () => {
   const leader = await scene.leaderOf('filled')
   // This segment was sealed long ago, so nothing of it is in the leader's memory.
   const [first] = filesOf(join(leader.dataDirectory, 'filled-0'), '.log')
@@ -211,7 +214,7 @@ test('bits that flip under a running leader reach no consumer and no replica; ot
   }
   client.destroy()
   expect(wrong).toEqual([])
-  // The leader reports the damage until another node leads. Then it is a follower that still has to fetch the log anew.
+  // The leader reports the corruption until failover, and then refetches the log as a follower.
   expect(errors).toContain(errorCodes.CORRUPT_MESSAGE)
   const { NONE, CORRUPT_MESSAGE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE } = errorCodes
   const allowed: number[] = [NONE, CORRUPT_MESSAGE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE]

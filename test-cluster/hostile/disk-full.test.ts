@@ -26,7 +26,7 @@ afterAll(async () => {
   rmSync(place, { recursive: true, force: true })
 })
 
-test('a node whose disk is filled to the last byte lives and starts; the others go on; with room it returns (F15)', async context => {
+test('a node with a completely full disk runs and restarts, the others continue, and it rejoins once it has space (F15)', async context => {
   if (disk === null || scene === null) return context.skip(cannotMount)
   const full = scene.cluster.node(3)
   await scene.bystander.madeProgress(100)

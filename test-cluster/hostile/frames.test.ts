@@ -22,7 +22,7 @@ const apiVersionsRequest = requestBytes(apis.apiVersions, 0, {})
 const connectMany = (node: NodeProcess, length: number): Promise<RawClient[]> =>
   Promise.all(Array.from({ length }, () => RawClient.connect(node.ports.client)))
 
-/** Sends the bytes, and returns whether the node closes the connection without a word or answers. */
+/** Sends the bytes, and returns whether the node responds or closes the connection. */
 async function fate(bytes: Uint8Array): Promise<'closed' | 'answered'> {
   const client = await RawClient.connect(target.ports.client)
   client.send(bytes)
@@ -89,7 +89,7 @@ test('ApiVersions of a future version is answered with the versions that are ser
   expect(await fate(requestOf(apis.apiVersions.key, 99))).toBe('answered')
 })
 
-test('array lengths beyond the frame end the connection without being believed (K12, K13)', async () => {
+test('array lengths beyond the frame are not trusted, and close the connection (K12, K13)', async () => {
   const before = target.rssBytes()
   const lengths = [1, 1000, 4 * 1024 * 1024 + 1, 2 ** 31 - 1]
   for (const length of lengths) {
@@ -145,7 +145,7 @@ test('ten thousand pipelined requests are answered in order, however slowly they
   client.destroy()
 })
 
-test('a reader that asks for much and never reads costs no more than one answer (K20)', async () => {
+test('a client that fetches a lot and never reads costs at most one response (K20)', async () => {
   await scene.createTopic('large')
   const leader = await scene.leaderOf('large')
   const producer = await RawClient.connect(leader.ports.client)

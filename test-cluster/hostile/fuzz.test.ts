@@ -9,12 +9,15 @@ import { responseTimeMs, Scene } from './support/scene.ts'
 
 const seed = Number(process.env['TRIMARAN_FUZZ_SEED'] ?? 20_260)
 const durationMs = Number(process.env['TRIMARAN_FUZZ_MS'] ?? 12_000)
-/** Connections that are open at a time. Each sends a few frames and ends when the node has closed it. */
+/**
+ * Connections that are open at a time. Each sends a few frames and ends when the node has closed
+ * it.
+ */
 const connectionCount = 8
 const framesPerConnection = 20
 /**
- * How long requests of other clients may wait. On two processors that the test shares with three nodes, 60–100 ms are
- * usual. A handler that holds the event loop takes seconds.
+ * The maximum latency for other clients. 60–100 ms is typical on two cores shared with three nodes,
+ * while a handler that blocks the event loop takes seconds.
  */
 const patienceMs = 250
 /** Connections that the scene itself may have open at any moment. */
@@ -80,7 +83,8 @@ async function attack(prng: Prng): Promise<number> {
   }
   if (prng.chance(1, 2)) client.socket.resetAndDestroy()
   else {
-    // After the half-close the node still sends responses. Some are long polls, so the client does not wait for all.
+    // After the half-close the node still sends responses. Some are long polls, so the client does
+    // not wait for all.
     client.socket.end()
     setTimeout(() => client.destroy(), prng.between(1, 100))
   }

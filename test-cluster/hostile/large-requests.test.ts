@@ -6,8 +6,9 @@ import { RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
 /**
- * The longest stall: half of a broker's session, so that nobody doubts that the node lives. A Fetch of so many
- * partitions comes closest. It makes a million objects, which a young generation of a megabyte collects slowly.
+ * The longest allowed stall: half a broker session, so that the node is not fenced. A Fetch with
+ * this many partitions comes closest, because it allocates a million objects that a 1 MB young
+ * generation collects slowly.
  */
 const stallMsMax = 4_500
 
@@ -184,7 +185,7 @@ const requests: readonly [what: string, bytes: () => Buffer][] = [
 ]
 
 test.each(requests)(
-  '%s: answered or refused, and nobody else waits for it (K21)',
+  '%s: served or rejected without blocking other clients (K21)',
   async (what, bytes) => {
     const request = bytes()
     const client = await RawClient.connect(target.ports.client)
@@ -213,7 +214,9 @@ test('a request of a million topics ends its connection before anything is made 
   expect(await watch.stop()).toBeLessThan(stallMsMax)
 })
 
-/** Sends requests on another connection all the time. The slowest response shows the longest stall. */
+/**
+ * Sends requests on another connection all the time. The slowest response shows the longest stall.
+ */
 async function watchResponses(node: NodeProcess): Promise<{ stop(): Promise<number> }> {
   const client = await RawClient.connect(node.ports.client)
   let stopped = false

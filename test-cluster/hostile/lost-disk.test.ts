@@ -18,7 +18,7 @@ const inShell = (line: string): Promise<unknown> =>
     env: ownEnvironment({ NO_COLOR: '1' }),
   })
 
-test('after the last whole replica has lost its disk, the printed command recovers the records of the other', async () => {
+test('after the last intact replica loses its disk, the printed command recovers the records of the other', async () => {
   const isr = async (): Promise<string> =>
     (await cluster.partitionsOf('orders'))[0]?.isr.join() ?? ''
   const configs = ['--config', 'min.insync.replicas=1']

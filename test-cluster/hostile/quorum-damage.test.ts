@@ -31,20 +31,20 @@ const databaseFiles = (node: NodeProcess): string[] => {
     .sort((a, b) => statSync(a).size - statSync(b).size)
 }
 
-/** Returns a follower of the quorum, so that the test is about the damage and not about an election. */
+/** Returns a quorum follower, so that the test covers corruption and not an election. */
 async function follower(): Promise<NodeProcess> {
   const controllerId = await scene.cluster.controllerId()
   return scene.cluster.node((controllerId % 3) + 1)
 }
 
-/** Empties the node's disk. The node then begins anew, since with an empty disk it is another voter or none. */
+/** Wipes the node's disk. It then rejoins as a different voter, or as none. */
 async function wipeAndReturn(node: NodeProcess): Promise<void> {
   rmSync(node.dataDirectory, { recursive: true, force: true })
   node.start()
   await scene.expectHealthy()
 }
 
-/** Starts a node that must refuse to start, and returns what it logged. */
+/** Starts a node that must fail to start, and returns its log. */
 async function refusal(node: NodeProcess): Promise<string> {
   const before = node.log().length
   node.start()
@@ -63,7 +63,7 @@ test('a flipped bit in the quorum\u2019s log stops the voter that has it, and na
   await wipeAndReturn(node)
 })
 
-test('a quorum log without its end is not taken for a shorter one', async () => {
+test('a truncated quorum log is not mistaken for a shorter one', async () => {
   const node = await follower()
   await node.stop()
   const path = databaseFiles(node).at(-1) as string

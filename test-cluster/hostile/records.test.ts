@@ -9,7 +9,7 @@ import { Scene } from './support/scene.ts'
 
 let scene: Scene
 beforeAll(async () => {
-  // This is the harder case: damage in a compressed batch comes to light only when somebody needs its records.
+  // The harder case: corruption in a compressed batch is detected only when its records are needed.
   const settings = { 'log.cleaner.backoff.ms': '500', 'compressed.batches.inspect': 'false' }
   scene = await Scene.open({ port: await allocatePorts(), settings })
   await scene.createTopic('target')
@@ -40,7 +40,7 @@ const good = (): Buffer => Buffer.from(encodeBatch({ records }))
 const [LENGTH, MAGIC, CRC, ATTRIBUTES] = [8, 16, 17, 21]
 const [LAST_DELTA, PRODUCER_ID, COUNT] = [23, 43, 57]
 
-/** Returns a good batch with a change, and a checksum that fits. */
+/** Returns a modified batch with a valid checksum. */
 function changed(change: (batch: Buffer) => void): Buffer {
   const batch = raw(change)
   renewCrc(batch, 0, batch.length)
@@ -52,7 +52,10 @@ const withAttributes = (bits: number): Buffer =>
   changed(batch => batch.writeInt16BE(bits, ATTRIBUTES))
 const withBaseOffset = (offset: bigint): Buffer =>
   changed(batch => batch.writeBigInt64BE(offset, 0))
-/** Returns a good batch with a change and its old checksum. Lengths and magic are checked before the checksum. */
+/**
+ * Returns a good batch with a change and its old checksum. Lengths and magic are checked before the
+ * checksum.
+ */
 function raw(change: (batch: Buffer) => void): Buffer {
   const batch = good()
   change(batch)
@@ -147,7 +150,7 @@ test.each(refusals)(
 
 /** One corrupt block in a valid frame, because every topic rejects invalid LZ4 framing. */
 const corruptLz4 = Buffer.from(`04224d1860408228000000${'ff'.repeat(40)}00000000`, 'hex')
-/** Batches that cannot be unpacked. A topic notices only if it has to look at the records. */
+/** Batches that cannot be decompressed. This is detected only if the topic inspects records. */
 const unreadable: readonly [codec: string, records: () => Uint8Array][] = [
   ['gzip', () => compressed(1, Buffer.from('no gzip'))],
   ['snappy', () => compressed(2, Buffer.alloc(40, 0xff))],
@@ -164,7 +167,7 @@ test.each(unreadable)(
   },
 )
 
-test('a stored batch that cannot be unpacked harms neither lookups nor the cleaner', async () => {
+test('a stored batch that cannot be decompressed breaks neither lookups nor the cleaner', async () => {
   const configs = { 'min.cleanable.dirty.ratio': '0', 'segment.ms': '1000' }
   await scene.createTopic('unseen', { configs })
   const leader = await scene.leaderOf('unseen')
@@ -174,7 +177,8 @@ test('a stored batch that cannot be unpacked harms neither lookups nor the clean
   const before = leader.rssBytes()
   for (const bytes of [...unreadable.map(([, make]) => make()), bomb, good()])
     expect(await client.produce(place, bytes)).toMatchObject({ errorCode: errorCodes.NONE })
-  // A lookup by time unpacks the first batch that may have the timestamp: here those around the bomb, and the bomb.
+  // A timestamp lookup decompresses the first batch that may match: here the bomb and its
+  // neighbors.
   const listed = await client.request(apis.listOffsets, 5, {
     replicaId: -1,
     isolationLevel: 0,
@@ -220,14 +224,15 @@ test('a gap in the sequence of a producer is refused, and its retry is answered 
   expect((await client.produce(place, numbered(3))).errorCode).toBe(errorCodes.NONE)
 })
 
-test('records whose lengths lie are refused (K32)', async () => {
+test('records with incorrect lengths are rejected (K32)', async () => {
   const client = await connectToLeader('target')
   const values = [0x00, 0x01, 0x7e, 0x7f, 0x80, 0xfe, 0xff]
   const outcomeOf = async (at: number, value: number): Promise<number> => {
     const batch = changed(b => (b[at] = value))
     return (await client.produce({ topic: 'target', partition: 0 }, batch)).errorCode
   }
-  // The first byte is the length of the first record. With some of the values the bytes behind it are still valid.
+  // The first byte is the length of the first record. With some of the values the bytes behind it
+  // are still valid.
   for (const value of values) {
     expect(await outcomeOf(BATCH_OVERHEAD, value)).toBe(INVALID_RECORD)
     for (let at = BATCH_OVERHEAD + 1; at < BATCH_OVERHEAD + 8; at++) {
@@ -236,7 +241,7 @@ test('records whose lengths lie are refused (K32)', async () => {
   }
 })
 
-test('half a gigabyte that was compressed to half a megabyte is refused without being unpacked (K33)', async () => {
+test('half a gigabyte compressed to half a megabyte is rejected without being decompressed (K33)', async () => {
   const client = await connectToLeader('compacted')
   const bomb = compressed(1, await promisify(gzip)(Buffer.alloc(512 * 1024 * 1024)))
   const startMs = performance.now()
@@ -271,7 +276,7 @@ test('invalid acks, an internal topic and an unknown partition are rejected (K41
   expect(await outcome('__cluster_metadata', 0)).not.toBe(0)
 })
 
-test('acks=0 that fails closes the connection, since there is no answer to put the error in (K22)', async () => {
+test('a failed acks=0 produce closes the connection, since there is no response for the error (K22)', async () => {
   const client = await connectToLeader('target')
   const request = requestBytes(apis.produce, 9, {
     transactionalId: null,

@@ -67,7 +67,7 @@ const unusable: readonly [what: string, properties: Record<string, string>, says
 ]
 
 test.each(unusable)(
-  '%s: the node says which key is wrong and what would do, and does not start',
+  '%s: the node names the invalid key and the valid values, and does not start',
   async (_what, properties, says) => {
     const { code, output } = await startWith(properties)
     for (const text of says) expect(output).toMatch(text)
@@ -90,7 +90,7 @@ test('an unknown key is a warning that names the nearest known one, and the node
   expect(await node.stop()).toEqual({ code: 0, signal: null })
 })
 
-test('a port that is taken is named, and nothing stays locked behind', async () => {
+test('a port in use is named in the error, and no lock is left behind', async () => {
   const squatter = createServer()
   await new Promise<void>(resolve => squatter.listen(port + 31, '127.0.0.1', resolve))
   const node = alone(port + 31)
@@ -104,7 +104,7 @@ test('a port that is taken is named, and nothing stays locked behind', async () 
   expect((await node.stop()).code).toBe(0)
 })
 
-test('a second process on a directory in use is refused, and the first goes on', async () => {
+test('a second process on a directory in use is rejected, and the first keeps running', async () => {
   const [first] = scene.cluster.nodes
   const second = alone(port + 32, {
     'node.id': '1',
@@ -148,7 +148,7 @@ test('a node of another cluster that dials this one is refused by both sides, an
   await stranger.kill()
 })
 
-test('a second node with the id of one that lives is kept out, and the first stays a member', async () => {
+test('a second node with the id of a live one is rejected, and the first stays a member', async () => {
   const [first] = scene.cluster.nodes
   const epochBefore = await brokerEpoch(1)
   const double = intruder(5, { 'node.id': '1', 'cluster.id': await clusterId() })
@@ -162,7 +162,7 @@ test('a second node with the id of one that lives is kept out, and the first sta
   await double.kill()
 })
 
-test('SIGTERM stops in order, a second one at once; both end with a code that tells which', async () => {
+test('SIGTERM shuts down gracefully and a second one immediately, with different exit codes', async () => {
   const node = alone(port + 34)
   await untilStarted(node)
   node.signal('SIGTERM')
@@ -187,7 +187,7 @@ test('a node of three is stopped with two signals in a row and comes back', asyn
   node.start()
 })
 
-test('the copy of a directory, started beside its original, does not become a second member', async () => {
+test('a copied data directory started alongside the original does not become a second member', async () => {
   const node = scene.cluster.node(3)
   await node.stop()
   const copy = join(scratch, 'copy')

@@ -32,7 +32,8 @@ async function commit(producer: RawProducer, topic: string, value: string): Prom
 
 describe('transactions on one node', { timeout: 120_000 }, () => {
   test('a zombie that comes back after its time-out, and again when it is forgotten, writes nothing', async () => {
-    // The settings stand for the hours that pass. They come with restarts, so that nothing expires too early.
+    // These settings simulate hours passing. They are applied by restarts, so nothing expires
+    // early.
     const sweep = 'transaction.abort.timed.out.transaction.cleanup.interval.ms'
     const { probe, restart, topic } = await oneNode({ [sweep]: '3600000' })
     const zombies = ([1, 2] as const).map(
@@ -82,7 +83,7 @@ describe('transactions on one node', { timeout: 120_000 }, () => {
     expect(await probe.values(topic)).toEqual(['committed', 'plain'])
   })
 
-  test('a minimum of in-sync replicas above the replication factor asks for all replicas', async () => {
+  test('a min ISR above the replication factor requires all replicas', async () => {
     const { probe, topic } = await oneNode({ 'transaction.state.log.min.isr': '2' })
     await commit(new RawProducer(probe, 'id'), topic, 'committed')
     expect(await probe.values(topic)).toEqual(['committed'])

@@ -32,7 +32,10 @@ afterAll(async () => {
   await scene.close()
 })
 
-/** Checks that the transactions of the test have ended, and that another producer's commit is read behind them. */
+/**
+ * Checks that the transactions of the test have ended, and that another producer's commit is read
+ * behind them.
+ */
 async function expectNothingHangs(): Promise<void> {
   const other = await started(2)
   for (const partition of [0, 1]) await other.write(topic, partition, 'other')
@@ -75,7 +78,7 @@ test.each(['x', '€'])('an id of 10,000 times %s is an id like any other', asyn
   expect(await probe.values(topic)).toEqual(['long', 'long'])
 })
 
-test('a time-out above the maximum or below 1 is refused, and fences nobody', async () => {
+test('a timeout above the maximum or below 1 is rejected, and fences no producer', async () => {
   const owner = await started(2)
   await owner.write(topic, 0, 'kept')
   const other = new RawProducer(probe, owner.id)
@@ -159,7 +162,9 @@ describe('when nodes die', { timeout: 240_000 }, () => {
   const coordinatorOf = async ({ id }: RawProducer): Promise<NodeProcess> =>
     scene.cluster.node(await probe.coordinatorId(id))
 
-  /** Kills the coordinator, and checks that the next one has the state before the old one is back. */
+  /**
+   * Kills the coordinator, and checks that the next one has the state before the old one is back.
+   */
   async function expectFailOver(producer: RawProducer, state: string): Promise<void> {
     await probe.untilState(producer.id, state)
     await (await coordinatorOf(producer)).kill()
@@ -167,7 +172,10 @@ describe('when nodes die', { timeout: 240_000 }, () => {
     await startAll()
   }
 
-  /** Ends a transaction whose marker cannot be written: its topic needs three replicas, and one is killed. */
+  /**
+   * Ends a transaction whose marker cannot be written: its topic needs three replicas, and one is
+   * killed.
+   */
   async function prepare(producer: RawProducer, outcome: 'commit' | 'abort') {
     const strict = await probe.newTopic('strict', 1, { 'min.insync.replicas': '3' })
     for (const name of [topic, strict])
@@ -195,7 +203,7 @@ describe('when nodes die', { timeout: 240_000 }, () => {
     const { identity } = producer
     expect(await producer.end('commit')).toBe('NONE')
     await expectFailOver(producer, 'CompleteCommit')
-    // The producer behaves as if the answer had been lost.
+    // The producer behaves as if the response had been lost.
     producer.identity = identity
     expect(await producer.end('commit')).toBe('NONE')
     expect(await probe.values(topic)).toEqual(['moved', 'moved'])

@@ -60,7 +60,7 @@ test.each([
     errorCodes.REQUEST_TIMED_OUT,
   ],
   ['a voter with a negative timeout', { timeoutMs: -(2 ** 31) }, errorCodes.REQUEST_TIMED_OUT],
-])('to add %s ends in a clear error', async (_what, changes, errorCode) => {
+])('adding %s fails with a clear error', async (_what, changes, errorCode) => {
   const before = await voters()
   const response = await client.request(apis.addRaftVoter, { ...adding, ...changes })
   expect(response).toMatchObject({
@@ -76,7 +76,7 @@ test.each([
   ['a voter by another disk', { voterId: 2 }, errorCodes.VOTER_NOT_FOUND],
   ['a voter by no disk', { voterId: 2, voterDirectoryId: noDirectory }, errorCodes.VOTER_NOT_FOUND],
   ['a voter of another cluster', { voterId: 2, clusterId: '' }, errorCodes.INCONSISTENT_CLUSTER_ID],
-])('to remove %s ends in a clear error', async (_what, changes, errorCode) => {
+])('removing %s fails with a clear error', async (_what, changes, errorCode) => {
   const before = await voters()
   const request = { clusterId: null, voterDirectoryId: directory, ...changes }
   const response = await client.request(apis.removeRaftVoter, request)
@@ -112,7 +112,8 @@ test('a thousand requests at once to remove all voters leave a quorum, and the o
       const isVoter = errorCode === errorCodes.NONE || errorCode === errorCodes.DUPLICATE_VOTER
       return isVoter ? null : (errorMessage ?? `error ${errorCode}`)
     }
-    // The node is refused until it fetches from the present leader, which can take more than a second.
+    // The node is refused until it fetches from the present leader, which can take more than a
+    // second.
     await expect.poll(refusal, { timeout: 20_000 }).toBeNull()
   }
   expect(await voters()).toEqual(before)

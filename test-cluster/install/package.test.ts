@@ -1,4 +1,7 @@
-/** Installs the package into empty folders and uses it there, as a new user would. A git URL gives the last commit. */
+/**
+ * Installs the package into empty folders and uses it there, as a new user would. A git URL gives
+ * the last commit.
+ */
 import {
   cpSync,
   mkdirSync,
@@ -23,20 +26,30 @@ const timeout = 300_000
 const { config, engines, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const tarball = join(clone, `trimaran-${version}.tgz`)
 
-/** A folder with programs that were written against earlier releases, and with a check of what those stored. */
+/**
+ * A folder with programs that were written against earlier releases, and with a check of what those
+ * stored.
+ */
 const released = process.env['TRIMARAN_RELEASED'] ?? ''
 
-/** The programs of this repository's node_modules would hide one that an installation lacks. */
+/**
+ * Excludes this repository's node_modules, which could mask a program missing from an installation.
+ */
 const path = [
   dirname(process.execPath),
   ...process.env['PATH'].split(delimiter).filter(folder => !folder.includes('node_modules/.bin')),
 ].join(delimiter)
 
-/** The oldest Node that is promised, as in `22.15.0`, and a line of the shell that makes it the `node` of what follows. */
+/**
+ * The oldest supported Node, such as `22.15.0`, and a shell line that puts it first in the PATH.
+ */
 const oldest = `${engines.node.slice('>='.length)}.0`
 const onOldest = `export PATH='${join(scratch, 'oldest/node_modules/node/bin')}':"$PATH" &&`
 
-/** Returns a function that runs a line of the shell in a folder, and resolves with what it has printed. */
+/**
+ * Returns a function that runs a line of the shell in a folder, and resolves with what it has
+ * printed.
+ */
 const shellIn = (cwd: string) => async (line: string) => {
   const own = Object.entries(ownEnvironment()).filter(
     ([name]) => !/^npm_(package|lifecycle|config_local)/.test(name),
@@ -83,7 +96,7 @@ test(
   },
 )
 
-test('the README names the oldest Node that the package takes', () => {
+test('the README names the oldest supported Node', () => {
   expect(readFileSync(join(root, 'README.md'), 'utf8')).toContain(
     `Node ${engines.node.slice('>='.length)} or newer`,
   )
@@ -133,7 +146,7 @@ describe.each([
     expect(await recordsAfterKill(shell, await allocatePorts())).toBe(1000)
   })
 
-  // Every way installs the same files.
+  // Every installation method installs the same files.
   if (isCiTier && source !== url) return
 
   test('a load runs on the oldest Node', async () => {
@@ -141,7 +154,8 @@ describe.each([
     expect(await shell(`${onOldest} node perf.mjs`)).toContain(`${oldest} 20 true`)
   })
 
-  // CI comes here once, with the oldest Node. The campaign runs the other ways with the pinned one.
+  // CI gets here once, with the oldest Node. The extended tests use the pinned one for other
+  // methods.
   const onNode = source === url ? onOldest : ''
 
   // These fixtures are optional. upgrade/releases.test.ts builds the same releases from git.
@@ -159,7 +173,8 @@ describe.each([
   })
 
   test('tests of vitest, Jest and Node kill a leader', async () => {
-    // The build scripts of their dependencies are not needed here, and pnpm would end with an error because of them.
+    // The build scripts of their dependencies are not needed here, and pnpm would end with an error
+    // because of them.
     await shell(
       `${add} vitest jest kafkajs typescript @types/node${add === pnpm ? ' --ignore-scripts' : ''}`,
     )
@@ -175,7 +190,7 @@ describe.each([
   test.each([
     ['ES modules and CommonJS', 'types.mts types.cts released-types.mts --module nodenext'],
     ['bundlers', 'types.mts --module esnext --moduleResolution bundler'],
-  ])('its types hold for %s', async (_, args) => {
+  ])('its types compile for %s', async (_, args) => {
     const target = '--target es2024 --lib es2024,esnext.disposable --types node'
     expect(await shell(`npx tsc --noEmit --strict ${target} ${args}`)).toBe('')
   })

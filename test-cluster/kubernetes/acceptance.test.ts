@@ -1,6 +1,9 @@
 /**
- * The life of a release on three real Kubernetes nodes, under a producer and a group that count.
- * TRIMARAN_KUBERNETES_STEPS=upgrade,drain runs only these steps, on a Kubernetes that runs and has the image, and leaves the release there.
+ * Tests a Helm release's lifecycle on three real Kubernetes nodes, under a producer and consumer
+ * group with numbered records.
+ *
+ * TRIMARAN_KUBERNETES_STEPS=upgrade,drain runs only those steps, on a running cluster that already
+ * has the image, and leaves the release installed.
  */
 import { expect, onTestFinished, test } from 'vitest'
 import { cliMain, measured, run, Running, runOk, seconds } from '../support/run.ts'
@@ -73,7 +76,7 @@ async function deleteWithVolumes(...pods) {
   await kubectl(`delete pod --grace-period=1 ${pods.join(' ')}`)
 }
 
-/** Returns the arguments with which a command from outside of Kubernetes logs in. */
+/** Returns the arguments with which a command outside Kubernetes authenticates. */
 async function fromOutside(user) {
   const settings = {
     'security.protocol': 'SASL_SSL',
@@ -162,7 +165,7 @@ const steps = {
   async 'lose-volume'() {
     await deleteWithVolumes('kafka-1')
     await eventually(() => kubectl('wait --for=condition=Ready pod kafka-1'))
-    // Ready means that another pod may go.
+    // Readiness must mean that it is safe to stop the next pod.
     expect(await json('topics describe --under-replicated-partitions')).toEqual([])
   },
 
@@ -209,7 +212,7 @@ const steps = {
       for (const pod of ['kafka-1', 'kafka-2'])
         await kubectl(`exec ${pod} -- /opt/trimaran/health.sh`)
     })
-    // New voters would found a quorum of their own within 5 s.
+    // New voters would bootstrap their own quorum within 5 s.
     await expect(kubectl('wait --for=condition=Ready --timeout=15s pod kafka-1')).rejects.toThrow(
       /timed out/,
     )
@@ -241,7 +244,7 @@ async function expectEachRecordOnce() {
 }
 
 test.skipIf(tool === '')(
-  'a release outlives what Kubernetes does, and no acknowledged record is lost or doubled',
+  'a release survives Kubernetes operations, and no acknowledged record is lost or duplicated',
   { timeout: 40 * 60_000 },
   async () => {
     if (chosen === undefined) await startKubernetes()

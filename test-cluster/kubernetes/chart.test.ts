@@ -1,4 +1,7 @@
-/** Renders the chart without a Kubernetes, and gives the settings that come out to the node's own reader. */
+/**
+ * Renders the chart without Kubernetes, and passes the resulting settings to the node's config
+ * parser.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@trimaran/config/properties-file'

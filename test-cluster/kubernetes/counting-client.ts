@@ -1,6 +1,6 @@
 /**
- * A producer with acks=all that counts, and a member of a group that reads along. It runs where the cluster's names
- * resolve, and prints a line for each record. The producer stops at the end of standard input.
+ * An acks=all producer of numbered records and a group member that consumes them. It runs where the
+ * cluster's names resolve, and prints a line per record. The producer stops when stdin ends.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, clientSecurityOf, earliest, Producer } from '@trimaran/client'

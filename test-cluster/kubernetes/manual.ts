@@ -1,4 +1,4 @@
-/** The examples of docs/deploy/kubernetes.md, which the tests render and run as they stand there. */
+/** The examples in docs/deploy/kubernetes.md, which the tests render and run verbatim. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 

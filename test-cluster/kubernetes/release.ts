@@ -1,4 +1,4 @@
-/** A release of the chart on a real Kubernetes, and the clients that count on it. */
+/** A Helm release on a real Kubernetes cluster, and its test clients. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -93,7 +93,10 @@ export class Counter {
     return lines.flatMap(line => (line.startsWith(kind) ? [line.split(' ').slice(1)] : []))
   }
 
-  /** Waits for 100 further acknowledgements, and until the group has read all that was acknowledged by then. */
+  /**
+   * Waits for 100 further acknowledgements, and until the group has read all that was acknowledged
+   * by then.
+   */
   async goesOn(): Promise<void> {
     const wanted = this.lines('acknowledged').length + 100
     await this.#until('records are acknowledged', () => this.lines('acknowledged').length >= wanted)

@@ -1,4 +1,7 @@
-/** Apache's own programs, started by Kafka's scripts with the sample settings. MirrorMaker 2 is also in ../recipes. */
+/**
+ * Apache's own programs, started by Kafka's scripts with the sample settings. MirrorMaker 2 is also
+ * in ../recipes.
+ */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +25,7 @@ const text = (name: string): string => readFileSync(inHome(name), 'utf8')
 const options = () => ({ cwd: home, env: javaEnvironment(), timeoutMs: patienceMs })
 const type = (line: string) => runOk('bash', ['-c', line], options())
 
-/** Starts a program that has no end of its own. */
+/** Starts a program that runs until it is stopped. */
 function start(line: string): Running {
   const running = new Running('bash', ['-c', `exec ${line}`], options())
   onTestFinished(() => running.kill())

@@ -1,4 +1,7 @@
-/** The tutorial in which Canal copies the changes of a database to a topic. MariaDB stands in for MySQL. */
+/**
+ * The tutorial in which Canal copies the changes of a database to a topic. MariaDB stands in for
+ * MySQL.
+ */
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
@@ -65,7 +68,8 @@ async function startDatabase(): Promise<void> {
   const user = `--user=${userInfo().username}`
   programs.push(new Running('mariadbd', [...own, user, ...address, ...binlog]))
   await eventually('MariaDB answers', async () => (await run('mariadb', client('DO 1'))).code === 0)
-  // This Canal cannot decode how MariaDB logs a CREATE TABLE, so the table is there before Canal starts.
+  // This Canal cannot decode how MariaDB logs a CREATE TABLE, so the table is there before Canal
+  // starts.
   await sql(`
     GRANT ALL PRIVILEGES ON *.* TO 'canal'@'%' IDENTIFIED BY '123456';
     CREATE DATABASE canaltest CHARSET utf8mb4;

@@ -11,7 +11,7 @@ async function withOrders(): Promise<Operator> {
   return operator
 }
 
-test('a node that is restored from a backup gets what is newer, and votes again', async () => {
+test('a node restored from a backup catches up and votes again', async () => {
   const operator = await withOrders()
   await operator.follow('Back up')
   await operator.run('seq 101 200 | trimaran produce orders')
@@ -25,7 +25,7 @@ test('a node that is restored from a backup gets what is newer, and votes again'
   expect(await operator.values('orders')).toEqual(seq(1, 300))
 }, 240_000)
 
-test('a cluster that is restored from a backup is what it was then, and goes on', async () => {
+test('a cluster restored from a backup has its earlier state and keeps working', async () => {
   const operator = await withOrders()
   await operator.follow('Back up', 1)
   await operator.run('seq 101 200 | trimaran produce orders; trimaran topics create later')

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { allocatePorts } from '../support/ports.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
-test('the only copy of a partition goes on with the records around a damaged place', async () => {
+test('the only replica of a partition keeps serving the records around a corrupt region', async () => {
   const operator = new Operator(await allocatePorts(), 1)
   await operator.run(`
     trimaran cluster up --detach

@@ -1,4 +1,7 @@
-/** A shell in an empty directory, in which a test types commands and follows the manual's procedures. */
+/**
+ * A shell in an empty directory, in which a test types commands and follows the manual's
+ * procedures.
+ */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -24,7 +27,10 @@ export class Operator {
   readonly directory = mkdtempSync(join(tmpdir(), 'trimaran-recipe-'))
   readonly #bin = join(this.directory, 'bin')
 
-  /** The cluster has the ten ports from `port` on: three for clients, three for nodes and three for HTTP. */
+  /**
+   * The cluster has the ten ports from `port` on: three for clients, three for nodes and three for
+   * HTTP.
+   */
   constructor(port: number, nodeCount = 3, more: { readonly isSecured?: true } = {}) {
     const nodes = seq(1, nodeCount).map(id => ({
       id,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { allocatePorts } from '../support/ports.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
-test('a quorum of which two voters have lost their disks is founded anew, with every record', async () => {
+test('a quorum in which two voters lost their disks is recovered with every record', async () => {
   const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach
@@ -20,7 +20,7 @@ test('a quorum of which two voters have lost their disks is founded anew, with e
   expect(await operator.values('orders')).toEqual(seq(1, 200))
 }, 240_000)
 
-test('a topic that only the lost voters knew is set aside, and comes back', async () => {
+test('a topic that only the lost voters knew is quarantined, and can be restored', async () => {
   const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach

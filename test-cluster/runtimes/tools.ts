@@ -1,4 +1,6 @@
-/** Installs runtimes and clients into the user's cache, and the package into a temporary project. */
+/**
+ * Installs runtimes and clients into the user's cache, and the package into a temporary project.
+ */
 import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -24,7 +26,9 @@ export async function installTool(spec: string, env = {}, cacheKey = spec): Prom
   return join(directory, 'node_modules')
 }
 
-/** Builds Confluent's binding for this Node, against the librdkafka that is installed at `prefix`. */
+/**
+ * Builds Confluent's binding for this Node, against the librdkafka that is installed at `prefix`.
+ */
 export async function installConfluent(prefix: string): Promise<string> {
   // The npm package of Node includes the headers, which node-gyp would otherwise download.
   const node = await installTool(`node@${process.versions.node}`)

@@ -14,7 +14,7 @@ export interface Cost {
   /** Partitions that were created, and changes of a leader or an ISR. */
   readonly changes: number
   readonly work: number
-  /** The processor time of the busiest node, and of the least busy one. */
+  /** The CPU time of the busiest and the least busy node. */
   readonly busiestMs: number
   readonly standbyMs: number
   readonly longestTurnMs: number
@@ -91,7 +91,7 @@ export async function runEvents(size: Size, meter: Meter): Promise<void> {
   assertWhole(cluster)
 }
 
-/** Lets a snapshot that is under way end, so that it does not count for the next event. */
+/** Waits for a snapshot in progress, so that it is not charged to the next event. */
 function snapshotsEnd({ voters }: LargeCluster): Promise<void> {
   const endMs = voters.clock.nowMs + 5_000
   return voters.runUntil('time passes', () => voters.clock.nowMs >= endMs)

@@ -21,8 +21,9 @@ interface StandIn {
 }
 
 /**
- * Real controllers, and brokers that are stand-ins: these register, send heartbeats, stop and ask for ISRs as brokers
- * do, but have no logs. A standby controller builds its image and its journal with the code that a broker runs.
+ * Real controllers with stub brokers, which register, heartbeat, shut down and request ISR changes
+ * but have no logs. A standby controller builds its image and journal with the same code as a
+ * broker.
  */
 export class LargeCluster {
   readonly voters = new Voters()

@@ -1,6 +1,7 @@
 /**
- * Prints what the events of a large cluster cost (docs/reference/limits.md). `--count` prints JSON with the work in
- * blocks of the product's code that have run. That number is the same on every machine, but counting spoils the times.
+ * Prints the cost of events in a large cluster (docs/reference/limits.md). `--count` prints JSON
+ * with the number of code blocks executed, which is the same on every machine but distorts the
+ * timings.
  */
 import { Session } from 'node:inspector'
 import { parseArgs } from 'node:util'
@@ -26,7 +27,7 @@ function sizeOf(text: string): Size {
   return { brokers, partitions, restarts }
 }
 
-/** V8 counts only in code that it compiles from now on. The session answers before `post` returns. */
+/** V8 counts only in code compiled from now on. The session responds before `post` returns. */
 function countBlocks(): () => number {
   const session = new Session()
   session.connect()

@@ -5,7 +5,10 @@ import { beforeAll, expect, test } from 'vitest'
 
 const isCampaign = process.env['TRIMARAN_TIER'] === 'extended'
 const [brokers, partitions, restarts] = isCampaign ? [100, 1_000_000, 2] : [12, 6_000, 1]
-/** Ten times the partitions make the maps of an image one level deeper. A walk through all of them would give 10. */
+/**
+ * Ten times the partitions make the maps of an image one level deeper. A walk through all of them
+ * would give 10.
+ */
 const ratioMax = 1.5
 
 let large, tenth

@@ -9,7 +9,7 @@ export const clusterId = 'simulatedClusterAAAAAA'
 export const voterIds = [9001, 9002, 9003]
 
 const linkDelayMs = 1
-/** Whatever a step waits for happens within this virtual time. */
+/** The timeout for each step, in virtual time. */
 const patienceMs = 120_000
 
 const addressOf = (nodeId: NodeId) => ({ nodeId, host: `node-${nodeId}`, port: 9093 })
@@ -19,20 +19,20 @@ function processorMs(): number {
   return (user + system) / 1000
 }
 
-/** The processor time of one node, collections included. */
+/** The CPU time of one node, including garbage collection. */
 export interface Usage {
   totalMs: number
   longestTurnMs: number
 }
 
-/** Three whole nodes with the role of controller, in virtual time. Their links and stores are in memory. */
+/** Three complete controller nodes in virtual time, with in-memory links and stores. */
 export class Voters {
   readonly clock = new SimClock()
   readonly random = new Prng(1)
   readonly nodes = new Map<NodeId, ClusterNode>()
   readonly usage = new Map<NodeId, Usage>()
   readonly #receivers = new Map<NodeId, PeerReceiver>()
-  /** The node whose turn it is. */
+  /** The node that is currently running. */
   #running: NodeId | null = null
 
   get active(): ClusterNode | undefined {
@@ -95,7 +95,7 @@ export class Voters {
       this.turnOf(id, this.clock.nowMs, () => receiver.gone(nodeId, true))
   }
 
-  /** Plans work whose processor time counts for the node. The result cancels it. */
+  /** Schedules work whose CPU time is charged to the node. Returns a function that cancels it. */
   turnOf(nodeId: NodeId, atMs: number, work: () => void): () => void {
     return this.clock.wakeAt(atMs, () => {
       this.#running = nodeId

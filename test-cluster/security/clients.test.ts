@@ -1,4 +1,7 @@
-/** Five clients on each kind of secured listener of one node. Each meets several mechanisms, and each mechanism several clients. */
+/**
+ * Runs five clients against each kind of secured listener, so that each client uses several
+ * mechanisms and each mechanism several clients.
+ */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -200,7 +203,7 @@ beforeAll(async () => {
       .join(';'),
     KAFKA_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL: pathToFileURL(written('keys.json', keySet)).href,
     KAFKA_SASL_OAUTHBEARER_EXPECTED_AUDIENCE: 'kafka',
-    // Only the right principal gets anything done.
+    // Only the correct principal is authorized.
     KAFKA_AUTHORIZER_CLASS_NAME: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     KAFKA_SUPER_USERS: `User:${user}`,
     KAFKA_CREATE_TOPICS: topics.map(topic => `${topic}:1:1`).join(),
@@ -233,7 +236,7 @@ describe.each(clients)('%s', (name, isThere, writeAndRead, ...mechanisms) => {
   )
 })
 
-test('the node has refused no login, and has logged no error', () => {
+test('the node has had no authentication failure and has logged no error', () => {
   expect(
     logEntries(node.stdout).filter(({ level, msg }) => level >= 50 || /login/.test(msg)),
   ).toEqual([])

@@ -1,4 +1,7 @@
-/** `cluster up --secure`, used as its output says, and by commands that are told nothing of it. */
+/**
+ * Tests `cluster up --secure` by following its output, and with commands that get no security
+ * options.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -37,7 +40,7 @@ afterAll(async () => {
   rmSync(cwd, { recursive: true, force: true })
 })
 
-test('alice writes, bob only reads, and a client without a login gets nothing', async () => {
+test('alice writes, bob only reads, and a client without credentials gets nothing', async () => {
   await trimaran(`produce orders ${as('alice')}`, 'one\n')
   const denied = await outcomeOf(`produce orders ${as('bob')}`, 'two\n')
   expect(denied).toMatchObject({ code: 1, stderr: expect.stringMatching(/authoriz/i) })
@@ -69,7 +72,7 @@ test
   expect((await apache('kafka-topics', args)).stdout).toBe('invoices\n')
 })
 
-test('the logins outlast a restart, and an added node takes them', async () => {
+test('credentials survive a restart, and work on an added node', async () => {
   const before = readFileSync(join(directory, 'client.properties'), 'utf8')
   await trimaran('cluster down')
   await trimaran('cluster up -d')
@@ -80,12 +83,12 @@ test('the logins outlast a restart, and an added node takes them', async () => {
   await trimaran('cluster remove 4')
 })
 
-test('quorum recover does not take a voter that denies its question for one without a leader', async () => {
+test('quorum recover does not mistake a voter that denies its request for one without a leader', async () => {
   const { code, stderr } = await outcomeOf('quorum recover --dry-run')
   expect([code, stderr]).toEqual([1, expect.stringContaining('may be in a quorum that works')])
 })
 
-test('a chaos run logs in by itself, and loses nothing', async () => {
+test('a chaos run authenticates automatically, and loses nothing', async () => {
   expect(await trimaran('chaos run --duration 3')).toContain('Nothing was lost.')
 })
 

@@ -1,4 +1,7 @@
-/** The three steps of the README with deploy/secure/docker-compose.yml, without an option that names the cluster or a login. */
+/**
+ * The three steps of the README with deploy/secure/docker-compose.yml, without an option that names
+ * the cluster or a login.
+ */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -39,7 +42,7 @@ describe.skipIf(!dockerIsThere)('the secured compose file', { timeout }, () => {
     return stdout
   }
 
-  test('right after up -d the CLI logs in as admin; alice writes, and bob only reads', async () => {
+  test('right after up -d the CLI authenticates as admin; alice writes, and bob only reads', async () => {
     await trimaran('topics create orders --partitions 6 --replication-factor 3')
     await trimaran(`produce orders ${as('alice')}`, 'one\n')
     const denied = await cluster.trimaran(`produce orders ${as('bob')}`.split(' '), { input: 'a' })
@@ -51,7 +54,7 @@ describe.skipIf(!dockerIsThere)('the secured compose file', { timeout }, () => {
     expect(stranger.stderr).toContain('TLS')
   })
 
-  test("the host has the logins for their owner alone, without the nodes' key, and git ignores them", async () => {
+  test("the host's credentials are owner-only, exclude the nodes' key, and are ignored by git", async () => {
     expect(statSync(copies)).toMatchObject({ uid: statSync(join(copies, '..')).uid, mode: 0o40700 })
     expect(readdirSync(copies)).not.toContain('node.pem')
     await runOk('git', ['check-ignore', join(copies, 'admin.properties')], { cwd: repositoryRoot })
@@ -63,7 +66,7 @@ describe.skipIf(!dockerIsThere)('the secured compose file', { timeout }, () => {
     expect(output).toContain('Every promise was kept. Nothing was lost.')
   })
 
-  test('the next start draws nothing anew, and brings back copies that were removed', async () => {
+  test('the next start generates no new secrets, and restores deleted copies', async () => {
     const before = readFileSync(join(copies, 'admin.properties'), 'utf8')
     await cluster.down()
     rmSync(join(copies, 'admin.properties'))

@@ -14,7 +14,10 @@ const authority = createAuthority()
 writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
 afterEach(killNodes)
 
-/** Each broker has a certificate of its own that is only for servers, as is usual where `ssl.client.auth` is off. */
+/**
+ * Each broker has a certificate of its own that is only for servers, as is usual where
+ * `ssl.client.auth` is off.
+ */
 function stores(subject: string, issuer = authority) {
   const { key, certificate } = issueCertificate(issuer, {
     subject,
@@ -89,12 +92,12 @@ test(
 )
 
 test(
-  'a node joins at the TLS listener of a broker that has no other port, and one of another authority is told why not',
+  'a node joins through a TLS-only broker, and one with a different CA gets an explanation',
   { timeout: 120_000 },
   async () => {
     const port = firstPort + 1
     const ssl = { 'security.inter.broker.protocol': 'SSL' }
-    // A ZooKeeper is expected at the broker's own listener, where none will ever answer.
+    // The ZooKeeper address points at the broker's own listener, where no ZooKeeper will respond.
     const first = start('first', {
       ...ssl,
       ...stores('first'),

@@ -85,7 +85,7 @@ test('a bootstrap server with an expired certificate is skipped, and gets no pas
   expect(expired.heard).toEqual([])
 })
 
-test('a failed first login is not repeated at the other bootstrap servers', async () => {
+test('a failed first authentication is not retried on the other bootstrap servers', async () => {
   const faulty = await startWithoutMechanism()
   const healthy = await startNextTo(faulty)
   await expect(clientOf(faulty, healthy).metadata([])).rejects.toThrow(/PLAIN/)

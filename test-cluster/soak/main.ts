@@ -1,4 +1,7 @@
-/** `npm run soak` runs the nightly tests. See options.ts for its options and plan.ts for what it does. */
+/**
+ * `npm run soak` runs the nightly tests. See options.ts for its options and plan.ts for what it
+ * does.
+ */
 import { resolve } from 'node:path'
 import { parseOptions, type SoakOptions, usage, UsageError } from './options.ts'
 import { plan } from './plan.ts'

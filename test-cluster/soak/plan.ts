@@ -1,14 +1,16 @@
 import { Prng } from '@trimaran/common'
 import { scenarios } from 'trimaran/chaos'
 
-/** A run of a minute or two that must end as `expects` says. */
+/** A run of a minute or two, with its expected result. */
 export interface Turn {
   readonly name: string
   /** Arguments of `node`, run from the root of the repository. */
   readonly args: readonly string[]
-  /** With `lost` the run must find a loss, because a checker that has never seen one proves nothing. */
+  /**
+   * With `lost` the run must find a loss, because a checker that has never seen one proves nothing.
+   */
   readonly expects: 'kept' | 'lost'
-  /** A run that takes longer hangs. */
+  /** A run that takes longer is considered hung. */
   readonly limitMs: number
 }
 
@@ -18,20 +20,23 @@ export interface PlanOptions {
   readonly secondsPerTurn: number
   /** The first port of the temporary clusters. */
   readonly port: number
-  /** A rule of the product that the simulator breaks on purpose, to test that the soak stops. */
+  /** A mutation for the simulator to apply, to test that the soak stops on a failure. */
   readonly bug: string | null
 }
 
 const recordsPerSecond = 500
-/** The limit of one seed. The campaign itself gives a seed up after three minutes. */
+/** The timeout for one seed. The simulator's own timeout is three minutes. */
 const seedMaxMs = 200_000
-/** A scenario also needs time for starts, the last healing (1 min), open requests (1 min) and reading (2 min). */
+/**
+ * A scenario also needs time for starts, the last healing (1 min), open requests (1 min) and
+ * reading (2 min).
+ */
 const aroundScenarioMs = 600_000
 /** A scenario that is certain to lose records does not need a minute. */
 const lossSeconds = 5
 const mustLose: ReadonlySet<string> = new Set(['unclean-election'])
 
-/** Yields simulator seeds and chaos scenarios in turns, without end. The same seed gives the same plan. */
+/** Endlessly alternates simulator seeds and chaos scenarios. The same seed gives the same plan. */
 export function* plan(options: PlanOptions): Generator<Turn, never> {
   const random = new Prng(options.seed)
   let from = random.between(1, 1_000_000_000)

@@ -23,7 +23,7 @@ const planned = (count: number, seed = 7): Turn[] => {
   return Array.from({ length: count }, () => turns.next().value)
 }
 
-test('every scenario has its turn, between seeds that are never the same', () => {
+test('every scenario runs, interleaved with seeds that never repeat', () => {
   const turns = planned(4 * scenarios.length)
   expect(planned(4 * scenarios.length)).toEqual(turns)
   expect(planned(4 * scenarios.length, 8)).not.toEqual(turns)
@@ -70,7 +70,7 @@ async function soaked(turns: readonly Turn[], durationMs = 60_000) {
   return { finding, said, directory }
 }
 
-test('a soak goes on until its time is over, and removes the files of runs that passed', async () => {
+test('a soak runs for its duration, and removes the files of runs that passed', async () => {
   const three = [turn('one', ''), turn('two', ''), turn('three', '')]
   const all = await soaked(three)
   expect(all.finding).toBe(null)
@@ -97,7 +97,7 @@ test('a soak stops at the first violation, says how to run it again, and keeps i
   )
 })
 
-test('a chaos run that ends with 1 has broken a promise only if it says so', async () => {
+test('exit code 1 from a chaos run is a violation only if its output reports one', async () => {
   const doubts = "console.log('Nothing can be said: no node was struck.'); process.exit(1)"
   expect((await soaked([turn('doubts', doubts)])).finding).toContain(
     'Nothing can be said of doubts',
@@ -122,7 +122,7 @@ test('a run that must lose and does not is a finding', async () => {
   expect((await soaked([turn('none', keeps, 'lost')])).finding).toContain('no loss was found')
 })
 
-test('npm run soak stops at a rule that the simulator breaks on purpose', async () => {
+test('npm run soak stops when the simulator detects a mutation', async () => {
   const directory = join(scratch, 'bug')
   const args = ['--for', '1s', '--seed', '1', '--bug', 'voteBeforeDurable', '--dir', directory]
   const { code, stdout } = await run(process.execPath, [

@@ -5,26 +5,29 @@ import { join } from 'node:path'
 import type { Turn } from './plan.ts'
 
 const root = join(import.meta.dirname, '../..')
-/** Exit codes of the simulator that mean a violation. Any other code means that the run did not work. */
+/**
+ * Exit codes of the simulator that mean a violation. Any other code means that the run did not
+ * work.
+ */
 const violations: ReadonlySet<number> = new Set([127, 128, 129])
-/** What `trimaran chaos run` prints for a violation. Its exit code is 1 for anything but a kept promise. */
+/** What `trimaran chaos run` prints for a violation. It also exits with 1 for other failures. */
 const brokenWords = 'A promise was broken.'
-/** The time between the request to end and SIGKILL. */
+/** The grace period before SIGKILL. */
 const graceMs = 10_000
 const lastLines = 40
-/** All turns share this cache, although each has a temporary folder of its own. */
+/** All runs share this cache, although each has its own temporary directory. */
 const compileCache = join(tmpdir(), 'node-compile-cache')
 
 export interface Soak {
   readonly turns: Iterable<Turn>
   readonly durationMs: number
   readonly directory: string
-  /** Ends the soak early. The turn that is under way is ended and counts as no finding. */
+  /** Stops the soak early. The current run is terminated and is not a finding. */
   readonly signal: AbortSignal
   readonly say: (line: string) => void
 }
 
-/** Runs turn after turn. Returns null if nothing was found, else the violation and where its evidence is. */
+/** Executes the plan. Returns the first violation and the location of its evidence, or null. */
 export async function soak({
   turns,
   durationMs,
@@ -77,7 +80,9 @@ const lateWords = ({ name, args, limitMs }: Turn): string =>
 
 const outputOf = (place: string): string => join(place, 'output.txt')
 
-/** Runs a turn in its own folder, temporary files included, so that the evidence of a failure is in one place. */
+/**
+ * Executes one run in its own directory, including temporary files, to keep its evidence together.
+ */
 async function take(turn: Turn, place: string, signal: AbortSignal): Promise<End> {
   rmSync(place, { recursive: true, force: true })
   mkdirSync(place, { recursive: true })
@@ -104,7 +109,8 @@ function exitOf(child: ChildProcess, signal: AbortSignal, limitMs: number): Prom
   return new Promise((settle, fail) => {
     let isLate = false
     let grace: NodeJS.Timeout | undefined
-    // It takes two signals: after the first one, a chaos run still heals its cluster and judges what it has.
+    // Two signals are needed: after the first, a chaos run still heals its cluster and checks its
+    // history.
     const stop = (): void => {
       child.kill('SIGINT')
       child.kill('SIGTERM')

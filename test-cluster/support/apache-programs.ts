@@ -9,7 +9,7 @@ export const smallJvm = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 export const javaEnvironment = (): NodeJS.ProcessEnv =>
   ownEnvironment({ KAFKA_JVM_PERFORMANCE_OPTS: smallJvm, MAVEN_OPTS: smallJvm, CLASSPATH: '' })
 
-/** Does what a user does whose scripts in `home` have no jars yet: types the command that they print. */
+/** Runs the download command that the scripts in `home` print when they have no jars. */
 export async function fetchJars(home: string): Promise<void> {
   const env = javaEnvironment()
   const { code, stderr } = await run(join(home, 'bin/trogdor.sh'), ['agent'], { env })

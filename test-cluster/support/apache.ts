@@ -9,10 +9,10 @@ if (!apacheIsThere) {
   )
 }
 
-/** A tool runs for about a second, so the quick compiler is the right one. */
+/** A tool runs for about a second, so use only the JVM's C1 compiler. */
 const environment = (): NodeJS.ProcessEnv => ownEnvironment({ KAFKA_TOOL_TIER: '1' })
 
-/** Fails unless the tool ends with 0. Some tools do so even after an error: see `stderr`. */
+/** Fails unless the tool exits with 0. Some tools do so even after an error: see `stderr`. */
 export const apache = (
   name: string,
   args: readonly string[],
@@ -24,11 +24,14 @@ export const apache = (
     ...(input === undefined ? {} : { input }),
   })
 
-/** Returns the outcome of a tool that may fail or end by its own time-out. */
+/** Returns the outcome of a tool that may fail or time out. */
 export const apacheOutcome = (name: string, args: readonly string[]): Promise<Outcome> =>
   run(script, ['tool', name, ...args], { env: environment(), timeoutMs: 120_000 })
 
-/** Starts a tool of another release, which the script takes from KAFKA_VERSION. Signals must reach the JVM. */
+/**
+ * Starts a tool of another release, which the script takes from KAFKA_VERSION. Signals must reach
+ * the JVM.
+ */
 export const startApache = (version: string, name: string, args: readonly string[]): Running =>
   new Running(script, ['tool', name, ...args], {
     env: { ...environment(), KAFKA_VERSION: version },

@@ -96,7 +96,7 @@ export class NodeProcess {
     return within(this.#exited, stopTimeoutMs, `node ${this.nodeId} does not stop`)
   }
 
-  /** Resolves with null if the node does not answer. */
+  /** Resolves with null if the node does not respond. */
   status(): Promise<NodeStatus | null> {
     return fetchStatus({ httpPort: this.ports.http }, statusTimeoutMs)
   }
@@ -105,17 +105,20 @@ export class NodeProcess {
     return residentBytes(this.#child?.pid ?? 0)
   }
 
-  /** Returns the most that the process has had resident. */
+  /** Returns the process's peak RSS. */
   peakBytes(): number {
     return memoryBytes(this.#child?.pid ?? 0, 'VmHWM')
   }
 
-  /** Returns the number of sockets that the node has accepted at these ports, the listening ones included. */
+  /**
+   * Returns the number of sockets that the node has accepted at these ports, the listening ones
+   * included.
+   */
   socketCount(kinds: readonly PortKind[]): number {
     return this.#sockets(kinds).length
   }
 
-  /** Waits until there are at most so many sockets. The error lists those that are open. */
+  /** Waits until at most `most` sockets are open. The error lists the open ones. */
   async untilSocketsAreClosed(kinds: readonly PortKind[], most: number): Promise<void> {
     try {
       await until(`${most} sockets or fewer are open`, () => this.socketCount(kinds) <= most)
@@ -155,7 +158,10 @@ export interface ChildClusterOptions {
   readonly settingsOf?: (nodeId: number) => Settings
 }
 
-/** A cluster whose nodes are children of the test, not of `cluster up`, so that the test sees their exit codes. */
+/**
+ * A cluster whose nodes are children of the test, not of `cluster up`, so that the test sees their
+ * exit codes.
+ */
 export class ChildCluster extends CliCluster {
   readonly nodes: readonly NodeProcess[]
 
@@ -193,7 +199,7 @@ export class ChildCluster extends CliCluster {
     return must(this.nodes[nodeId - 1], `node ${nodeId}`)
   }
 
-  /** Waits for these nodes only, and fails at once if one of them has died. */
+  /** Waits for these nodes only, and fails immediately if one has exited. */
   override whenHealed(nodes = this.nodes): Promise<void> {
     const except = this.nodeIds.filter(id => !nodes.includes(this.node(id)))
     return untilHealed(() => {

@@ -11,7 +11,7 @@ import { cliMain, ownEnvironment, runOk } from './run.ts'
 
 /** The slowest command is the one that wipes the logs of a benchmark. */
 const commandTimeoutMs = 300_000
-/** A node on a busy machine may take this long to answer. */
+/** A node on a busy machine may take this long to respond. */
 export const statusTimeoutMs = 2_000
 const errorLevel = 50
 const healTimeoutMs = 60_000
@@ -114,7 +114,7 @@ export class CliCluster extends ProcessCluster {
     return this.commandOf(this.#main, ...args)
   }
 
-  /** Does the same with another `trimaran`. The nodes that it starts are of its version. */
+  /** Like `command`, with another `trimaran` version, which the nodes that it starts also use. */
   commandOf(main: string, ...args: readonly string[]): Promise<string> {
     return this.#run(main, ['cluster', ...args, '--dir', this.directory])
   }
@@ -136,7 +136,9 @@ export class CliCluster extends ProcessCluster {
     return id
   }
 
-  /** Kills the node, deletes its data and forgets it, as if its machine had burnt. */
+  /**
+   * Kills the node, deletes its data and forgets it, as after the permanent loss of its machine.
+   */
   async loseNode(nodeId: number): Promise<void> {
     await this.one('kill', nodeId)
     rmSync(this.dataDirectory(nodeId), { recursive: true, force: true })
@@ -159,7 +161,7 @@ export class CliCluster extends ProcessCluster {
     await this.whenHealed()
   }
 
-  /** Returns the status of the node that has read most of the metadata, among those that answer. */
+  /** Returns the status of the responsive node with the most recent metadata. */
   async newestStatus(): Promise<NodeStatus> {
     const [newest] = await this.statuses()
     if (newest === undefined) throw new Error('no node answers')
@@ -204,7 +206,10 @@ export class CliCluster extends ProcessCluster {
       .map(entry => JSON.stringify(entry))
   }
 
-  /** Stops the nodes, checks that they stop cleanly and have logged no errors, and removes their data. */
+  /**
+   * Stops the nodes, checks that they stop cleanly and have logged no errors, and removes their
+   * data.
+   */
   async down(): Promise<void> {
     try {
       const { killed } = JSON.parse(await this.command('down', '--json')) as { killed: number[] }

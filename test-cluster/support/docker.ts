@@ -2,14 +2,18 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { cliMain, ownEnvironment, run, runOk, until, type Outcome, type RunOptions } from './run.ts'
 
-// Testcontainers would have to pull its helper container. The tests remove what they start themselves.
+// Testcontainers would have to pull its helper container. The tests remove what they start
+// themselves.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true'
 
 export const repositoryRoot = join(import.meta.dirname, '../..')
 /** This name keeps the tests apart from a cluster that somebody runs from the same file. */
 const project = 'trimaran-test'
 const composeTimeoutMs = 10 * 60_000
-/** On a new machine the image is built from scratch. A test waits longer than the command, whose error says more. */
+/**
+ * A new machine builds the image from scratch. Tests wait longer than the command, which has the
+ * better error message.
+ */
 export const buildTimeoutMs = composeTimeoutMs + 60_000
 const healthyTimeoutMs = 60_000
 
@@ -84,7 +88,10 @@ export class ComposeCluster {
     })
   }
 
-  /** Runs the bundled CLI, which has to find this cluster by itself. In the root it might find that of `npm start`. */
+  /**
+   * Runs the bundled CLI, which must discover this cluster. From the repository root it might find
+   * the `npm start` cluster instead.
+   */
   trimaran(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     return run(process.execPath, [cliMain, ...args], { cwd: import.meta.dirname, ...options })
   }

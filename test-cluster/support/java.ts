@@ -22,7 +22,7 @@ export async function copyJars(
   })
 }
 
-/** Returns the arguments of `java` for one source file. It runs for seconds, so the quick compiler suits it. */
+/** Returns the `java` arguments for one source file. It runs for seconds, so it uses only C1. */
 export const javaArguments = (jars: string, source: string): readonly string[] => [
   '-XX:TieredStopAtLevel=1',
   '-cp',

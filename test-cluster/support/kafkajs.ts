@@ -4,7 +4,10 @@ import type { Kafka } from 'kafkajs'
 // kafkajs warns at each start that its default partitioner has changed.
 process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1'
 
-/** Returns a client as users configure it for a cluster whose brokers may die: more retries, short pauses. */
+/**
+ * Returns a client as users configure it for a cluster whose brokers may die: more retries, short
+ * pauses.
+ */
 export const kafkaJs = (brokers: readonly string[]): Kafka =>
   new kafkajs.Kafka({
     clientId: 'trimaran-tests',

@@ -9,7 +9,7 @@ export interface Line {
   readonly text: string
 }
 
-/** Sends `input` line by line with acks=all. kcat ends with 1 if one line was not acknowledged. */
+/** Sends `input` line by line with acks=all. kcat exits with 1 if any line was not acknowledged. */
 export function kcatProduce(
   brokers: string,
   topic: string,

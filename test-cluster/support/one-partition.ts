@@ -12,14 +12,14 @@ export interface NewRecord {
   readonly value: string | null
 }
 
-/** Acts on topics that have one partition and on the offsets that groups commit for them, and tells what is there. */
+/** Test helpers for single-partition topics and their committed offsets. */
 export class OnePartition implements AsyncDisposable {
   readonly client: ClusterClient
   readonly #cluster: Cluster
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
-    // The client may ask a paused node, which does not answer.
+    // The client may contact a paused node, which does not respond.
     this.client = new ClusterClient({
       bootstrapServers: cluster.bootstrapServers,
       requestTimeoutMs: 2000,
@@ -57,7 +57,10 @@ export class OnePartition implements AsyncDisposable {
     })
   }
 
-  /** Returns `offset:key=value` for every record of the log, with the length in place of a long value. */
+  /**
+   * Returns `offset:key=value` for every record of the log, with the length in place of a long
+   * value.
+   */
   async read(topic: string): Promise<string[]> {
     const start = must((await listOffsets(this.client, topic, [0], earliest)).get(0), 'a start')
     const reader = new PartitionReader(this.client, { readCommitted: false })
@@ -110,7 +113,7 @@ export class OnePartition implements AsyncDisposable {
     })
   }
 
-  /** Waits until these nodes and no others have the partition, and all of it. */
+  /** Waits until exactly these nodes have the partition and are fully caught up. */
   async isOn(topic: string, nodeIds: readonly number[]): Promise<void> {
     const expected = nodeIds.toSorted((a, b) => a - b).join()
     await until(`${topic} is on ${expected}`, () => {
@@ -158,7 +161,7 @@ export class OnePartition implements AsyncDisposable {
     })
   }
 
-  /** Repeats the attempt while leaders and coordinators move. Throws an error that time does not cure. */
+  /** Retries while leaders and coordinators move. Throws on a non-retriable error. */
   async #until<T>(
     attempt: () => Promise<{ readonly errorCode: number; readonly value: T }>,
   ): Promise<T> {

@@ -1,4 +1,4 @@
-/** Reads what Linux tells of a process in /proc. Other systems tell nothing. */
+/** Reads process information from /proc. Returns nothing on systems other than Linux. */
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
 import { SocketAddress } from 'node:net'
 
@@ -26,7 +26,10 @@ export interface TcpSocket {
   readonly unreadBytes: number
 }
 
-/** Returns the open sockets that a process has accepted at these ports, without those that it has dialled. */
+/**
+ * Returns the open sockets that a process has accepted at these ports, without those that it has
+ * dialled.
+ */
 export function acceptedSockets(pid: number, ports: readonly number[]): TcpSocket[] {
   const known = tcpSockets(pid)
   return socketInodes(pid)

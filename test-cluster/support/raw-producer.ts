@@ -1,14 +1,14 @@
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { TransactionProbe } from './transaction-probe.ts'
 
-/** The versions of its requests say which `transaction.version` a client speaks (KIP-890). */
+/** The API versions determine which `transaction.version` a client uses (KIP-890). */
 const versions = { 1: { produce: 9, endTxn: 3 }, 2: { produce: 12, endTxn: 5 } } as const
-/** No test takes this long, so a transaction that ends was not ended by its time-out. */
+/** Longer than any test, so that no transaction ends by timing out. */
 const usualTimeoutMs = 600_000
 
 /**
- * A transactional producer that sends each request when it is told to, in any order. Every method returns the name of
- * the error that is answered.
+ * A transactional producer whose requests can be sent individually, in any order. Each method
+ * returns the name of the response's error.
  */
 export class RawProducer {
   readonly id: string
@@ -99,7 +99,7 @@ export class RawProducer {
     return response.error
   }
 
-  /** Sends a marker with this producer's identity to partition 0, past the coordinator. */
+  /** Sends a marker with this producer's identity to partition 0, bypassing the coordinator. */
   async mark(name: string, outcome: 'commit' | 'abort', coordinatorEpoch: number): Promise<string> {
     const marker = {
       ...this.identity,

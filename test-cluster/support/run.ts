@@ -33,7 +33,7 @@ process.on('exit', () => {
   for (const child of children) child.kill('SIGKILL')
 })
 
-/** A tool that runs, which one can write to and wait for. */
+/** A running child process that can be written to and awaited. */
 export class Running {
   readonly child: ChildProcess
   readonly #stdout: Buffer[] = []
@@ -59,7 +59,7 @@ export class Running {
     this.child.stdin?.on('error', () => {})
   }
 
-  /** Resolves when the tool takes more input. Returns false if it has ended. */
+  /** Resolves when the tool accepts more input. Returns false if it has exited. */
   async write(text: string): Promise<boolean> {
     const { stdin, exitCode } = this.child
     if (stdin === null || exitCode !== null || stdin.destroyed) return false
@@ -76,7 +76,7 @@ export class Running {
     await this.#exited
   }
 
-  /** Throws, with the end of the tool's error output, if it has ended. */
+  /** Throws with the tail of stderr if the tool has exited. */
   assertAlive(): void {
     const { exitCode, signalCode, spawnfile } = this.child
     const end = exitCode ?? signalCode
@@ -139,7 +139,7 @@ export function ownEnvironment(extra: Readonly<Record<string, string>> = {}): No
   return { ...Object.fromEntries(mine), ...extra }
 }
 
-/** Returns true if the program is installed. If not, says that its tests are skipped. */
+/** Returns true if the program is installed. Otherwise prints that its tests are skipped. */
 export function installed(command: string, args: readonly string[], hint: string): boolean {
   const { status, error } = spawnSync(command, args, { stdio: 'ignore', timeout: 20_000 })
   const isThere = error === undefined && status === 0

@@ -18,7 +18,10 @@ export async function mountSmallDisk(directory: string, size: string): Promise<S
   }
 }
 
-/** A child mounts it in a namespace of its own, which other processes of the user reach through /proc. */
+/**
+ * A child mounts it in a namespace of its own, which other processes of the user reach through
+ * /proc.
+ */
 async function mountWithoutRoot(directory: string, mount: string[]): Promise<SmallDisk | null> {
   const script = 'mount "$@" && echo mounted && exec cat'
   const child = spawn(

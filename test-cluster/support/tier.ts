@@ -1,2 +1,5 @@
-/** CI has 45 minutes for everything, so tests that repeat themselves for old versions or other ways do that elsewhere. */
+/**
+ * CI is limited to 45 minutes, so variants for old versions and other methods run only in other
+ * tiers.
+ */
 export const isCiTier = process.env['TRIMARAN_TIER'] === 'ci'

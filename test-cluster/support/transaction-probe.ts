@@ -10,10 +10,10 @@ import {
 } from 'trimaran/client'
 import { until } from './run.ts'
 
-/** A fail-over may take this long on a busy machine. */
+/** A failover may take this long on a busy machine. */
 const patienceMs = 60_000
 const keyTypes = { group: 0, transaction: 1 } as const
-/** These errors end by themselves, when a leader or a coordinator is ready. */
+/** Transient errors that stop once a leader or coordinator is ready. */
 const passingError =
   /COORDINATOR_(NOT_AVAILABLE|LOAD)|^NOT_(COORDINATOR|LEADER|ENOUGH)|^CONCURRENT|^REQUEST_TIMED_OUT/
 
@@ -21,7 +21,7 @@ let nameCount = 0
 /** Returns a name that no test has used, not even an earlier try of the same one. */
 export const freshName = (prefix: string): string => `${prefix}-${++nameCount}`
 
-/** Prepares topics for tests of transactions, and tells what coordinators and partitions have of them. */
+/** Creates topics for transaction tests and queries coordinator and partition state. */
 export class TransactionProbe {
   readonly client: ClusterClient
 
@@ -33,7 +33,9 @@ export class TransactionProbe {
     return this.client.close()
   }
 
-  /** Creates a topic with a replica on every node, and returns its name when all of them know it. */
+  /**
+   * Creates a topic with a replica on every node, and returns its name when all of them know it.
+   */
   async newTopic(
     prefix: string,
     numPartitions: number,
@@ -105,7 +107,7 @@ export class TransactionProbe {
     return records.map(({ value }) => Buffer.from(value ?? []).toString()).toSorted()
   }
 
-  /** Returns a reader that stands at the beginning of every partition. */
+  /** Returns a reader positioned at the start of every partition. */
   async reader(topic: string, { readCommitted = true } = {}): Promise<PartitionReader> {
     const reader = new PartitionReader(this.client, { readCommitted, maxWaitMs: 50 })
     const partitions = await this.#partitionsOf(topic)
@@ -115,7 +117,9 @@ export class TransactionProbe {
     return reader
   }
 
-  /** Repeats a request while leaders and coordinators move, and adds the name of its error to the answer. */
+  /**
+   * Retries a request while leaders and coordinators move, and adds the error name to the response.
+   */
   async settled<T extends { readonly errorCode: number }>(
     attempt: () => Promise<T | undefined>,
   ): Promise<T & { readonly error: string }> {
@@ -152,7 +156,7 @@ export class TransactionProbe {
     )
   }
 
-  /** Returns the state of a transactional id, or the name of the error that its coordinator answers. */
+  /** Returns the state of a transactional ID, or the name of its coordinator's error. */
   async stateOf(id: string): Promise<string> {
     const { error, transactionState } = await this.settled(async () => {
       const coordinator = await this.coordinator(id)

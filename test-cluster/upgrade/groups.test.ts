@@ -23,11 +23,11 @@ import { hasRelease, unpackRelease } from './release.ts'
 
 const release = 'b01e947'
 const topic = 'orders'
-/** So many ids give each node groups to coordinate. */
+/** Enough groups for each node to coordinate some. */
 const idleGroups = Array.from({ length: 30 }, (_, at) => `idle-${at}`)
 const fromStart = [['share.auto.offset.reset', 'earliest']] as const
 
-/** Notes what was written and committed, to compare the cluster with it. */
+/** Records what was written and committed, to compare with the cluster. */
 class Ledger {
   readonly #client: ClusterClient
   readonly #committed = new Map<string, number>()
@@ -57,7 +57,9 @@ class Ledger {
     }
   }
 
-  /** A member joins, gets exactly the records that its group has not read, commits them, and leaves. */
+  /**
+   * A member joins, gets exactly the records that its group has not read, commits them, and leaves.
+   */
   async consume(groupId: string, protocol: 'classic' | 'consumer'): Promise<void> {
     const subscription = new Subscription(this.#client, {
       findTopics: async () => [await this.#client.topic(topic)],
@@ -145,7 +147,7 @@ async function expectQueueDelivers(
 }
 
 test.skipIf(!hasRelease(release))(
-  `the groups and offsets of ${release} outlast each step of an upgrade, and the new groups come on at its end`,
+  `the groups and offsets of ${release} survive each upgrade step, and the new group types are enabled at the end`,
   { timeout: 600_000 },
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
@@ -163,7 +165,8 @@ test.skipIf(!hasRelease(release))(
     await cluster.createTopic(topic, 1)
     const ledger = new Ledger(client)
     await ledger.commit(idleGroups)
-    // Half of the groups keep what the release has written. The others are written by every mix of nodes.
+    // Half of the groups keep what the release has written. The others are written by every mix of
+    // nodes.
     const work = async (protocol: 'classic' | 'consumer'): Promise<void> => {
       await ledger.expectKept()
       await ledger.produce()
@@ -196,7 +199,7 @@ test.skipIf(!hasRelease(release))(
     await ledger.expectKept()
     await expectQueueDelivers(cluster, client, ledger.endOffset)
     mixed.expectNoneDied()
-    // This fails if a node does not stop in order, or has ever logged an error.
+    // Fails if a node does not shut down cleanly or has logged an error.
     await cluster.down()
   },
 )

@@ -8,7 +8,9 @@ const electionsMax = 6
 
 export type Version = 'old' | 'new'
 
-/** Three nodes, each of which is started by the command line of the release or of the working tree. */
+/**
+ * Three nodes, each of which is started by the command line of the release or of the working tree.
+ */
 export class MixedCluster {
   readonly cluster: CliCluster
   readonly #mains: Record<Version, string>
@@ -22,7 +24,7 @@ export class MixedCluster {
     for (const node of cluster.nodeIds) this.#pids.set(node, cluster.pid(node))
   }
 
-  /** Asks the kernel, so that a node that was started with the wrong program cannot pass. */
+  /** Checks the running process, so that a node started with the wrong program cannot pass. */
   versionOf(node: number): Version {
     return procText(`${this.cluster.pid(node)}/cmdline`).includes('node-process.ts') ? 'new' : 'old'
   }
@@ -41,7 +43,9 @@ export class MixedCluster {
     return (await Promise.all(statuses)).map(({ formatVersion }) => formatVersion)
   }
 
-  /** An old node must be able to read everything, also one that is down and may come back as it was. */
+  /**
+   * Old nodes must be able to read everything, including one that is down and may return unchanged.
+   */
   async expectOldFormat(down?: number): Promise<void> {
     for (const version of await this.formatVersions(down))
       assert.equal(version, this.#oldFormat, 'the format alongside an old node')
@@ -59,7 +63,7 @@ export class MixedCluster {
     await cluster.whenHealed()
   }
 
-  /** Restarts the quorum's leader as what it is, until a node of that version leads. */
+  /** Restarts the quorum leader, without upgrading it, until a node of that version leads. */
   async letLead(version: Version): Promise<void> {
     for (let elections = 0; elections < electionsMax; elections++) {
       const leader = await this.cluster.controllerId()

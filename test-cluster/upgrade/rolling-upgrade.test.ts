@@ -19,10 +19,13 @@ import { MixedCluster, type Version } from './mixed-cluster.ts'
 import { hasRelease, unpackRelease } from './release.ts'
 
 const release = 'b01e947'
-/** So many records are acknowledged in each state of the cluster before the next step. */
+/** The number of records to acknowledge between upgrade steps. */
 const recordsPerState = 300
 
-/** Starts plain and transactional producers with acks=all and a consumer, on plain and compacted topics. */
+/**
+ * Starts plain and transactional producers with acks=all and a consumer, on plain and compacted
+ * topics.
+ */
 async function startLoad(cluster: CliCluster, path: string) {
   const topics = topicsWithCompaction('load', 3, {})
   for (const { name, partitions, configs } of topics)
@@ -87,7 +90,7 @@ test.for([
     await mixed.restartAs('new', 1)
     await serveUnder('new', 'minority')
     await serveUnder('old', 'majority')
-    // The old leader is upgraded last. Two new nodes might hand the leadership to each other for ever.
+    // Upgrade the old leader last. Two new nodes might pass leadership back and forth forever.
     const last = await cluster.controllerId()
     await mixed.restartAs('new', last === 2 ? 3 : 2)
     await serveUnder('old', 'minority')
@@ -112,7 +115,7 @@ test.for([
     measured(
       `upgrade: ${verdict.records.acknowledged} records, ${verdict.transactions.committed} commits`,
     )
-    // This fails if a node does not stop in order, or has ever logged an error.
+    // Fails if a node does not shut down cleanly or has logged an error.
     await cluster.down()
   },
 )

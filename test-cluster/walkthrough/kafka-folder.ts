@@ -31,7 +31,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   })
 }
 
-/** A command line needs something that Trimaran does not have. The verdict of its row says so. */
+/** Thrown when a command needs a feature that Trimaran lacks, which becomes the row's verdict. */
 export class NotSupported extends Error {}
 
 export interface Typed {
@@ -39,9 +39,12 @@ export interface Typed {
   readonly input?: string
   /** A program that does not end by itself gets Ctrl-C when it has printed this. */
   readonly ctrlCAfter?: string
-  /** This is repeated until the Ctrl-C, for consumers that see only records written after their start. */
+  /**
+   * This is repeated until the Ctrl-C, for consumers that see only records written after their
+   * start.
+   */
   readonly meanwhile?: (kafka: KafkaFolder) => Promise<unknown>
-  /** True if the program goes on while the next commands are typed in another terminal. */
+  /** True if the program keeps running while the next commands run in another terminal. */
   readonly inOwnTerminal?: boolean
   /** The machine to type it on: the position of its broker. */
   readonly on?: number
@@ -49,8 +52,8 @@ export interface Typed {
 }
 
 /**
- * Kafka as somebody has unpacked it on several machines: each broker has a folder with bin and config. The machines
- * share a TMPDIR, which keeps the scripts away from other nodes.
+ * Simulates a Kafka distribution extracted on several machines: each broker has a directory with
+ * bin and config. They share a TMPDIR, which isolates the scripts from other nodes.
  */
 export class KafkaFolder {
   readonly root = mkdtempSync(join(tmpdir(), 'trimaran-walk-'))
@@ -63,7 +66,10 @@ export class KafkaFolder {
     open.add(this)
   }
 
-  /** Unpacks once, copies the folder to the other machines and changes broker.id there, as the tutorials do. */
+  /**
+   * Unpacks once, copies the folder to the other machines and changes broker.id there, as the
+   * tutorials do.
+   */
   static async unpack(port: number, brokerIds: readonly number[]): Promise<KafkaFolder> {
     const folder = new KafkaFolder(port, brokerIds)
     await runOk(process.execPath, [main, 'scripts', join(folder.home(0), 'bin')])
@@ -106,7 +112,9 @@ export class KafkaFolder {
     return folders.filter(path => existsSync(path))
   }
 
-  /** Runs a command line of a tutorial in a shell, on a machine where Kafka's bin is in the PATH. */
+  /**
+   * Runs a command line of a tutorial in a shell, on a machine where Kafka's bin is in the PATH.
+   */
   async type(command: string, typed: Typed = {}): Promise<Outcome> {
     const home = this.home(typed.on ?? 0)
     const bin = join(home, 'bin')
@@ -165,7 +173,7 @@ export class KafkaFolder {
     await Promise.all(machines.map(on => this.ok(start, { on })))
   }
 
-  /** Waits until so many brokers run in the background. */
+  /** Waits until `count` brokers run in the background. */
   async whenStarted(count: number): Promise<void> {
     await until(`${count} brokers run`, () => this.nodePids().length >= count)
   }
@@ -184,7 +192,10 @@ export class KafkaFolder {
     open.delete(this)
   }
 
-  /** Kills everything that was started here, even daemons that are still starting. Their TMPDIR identifies them. */
+  /**
+   * Kills everything that was started here, even daemons that are still starting. Their TMPDIR
+   * identifies them.
+   */
   killNow(): void {
     const own = `\0TMPDIR=${this.root}\0`
     for (const pid of readdirSync('/proc').filter(name => /^\d+$/.test(name))) {

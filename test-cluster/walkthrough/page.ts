@@ -23,14 +23,14 @@ export function summaryOf(verdicts: Verdicts): string {
 export const told = ({ kind, words: why }: Verdict): string =>
   why === '' ? words[kind] : `${words[kind]}: ${why}`
 
-/** Returns a link to the other test, if nothing else proves the row. */
+/** Returns a link to the test that covers the row, if it has no command or check of its own. */
 function source({ command, check, proof }: Row): string {
   if (proof === undefined || command !== undefined || check !== undefined) return ''
   const [file, ...titles] = proof
   return ` ([test](/${file} "${titles.join('; ')}"))`
 }
 
-/** A bar would end the cell. */
+/** Escapes pipes, which would end the Markdown cell. */
 const cell = (text: string): string => text.replaceAll('|', '\\|')
 
 function line(row: Row, verdict: Verdict): string {

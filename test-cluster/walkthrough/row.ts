@@ -4,37 +4,43 @@ import { NotSupported, type KafkaFolder, type Typed } from './kafka-folder.ts'
 
 const repository = join(import.meta.dirname, '../..')
 
-/** Tests elsewhere that prove a row: their file, and their titles or the beginnings of these. */
+/** Other tests that cover a row: their file, and their titles or title prefixes. */
 export type Proof = readonly [file: string, ...titles: string[]]
 
-/** One thing that tutorials promise, and how it is tried. */
+/** One behavior described in Kafka tutorials, and how it is tested. */
 export interface Row {
-  /** The chapter's short name and a number, as `topics-3`; the steps of a tutorial are `1.1`, `1.2`, …. */
+  /**
+   * The chapter's short name and a number, as `topics-3`; the steps of a tutorial are `1.1`, `1.2`,
+   * ….
+   */
   readonly id: string
-  /** The command line as the tutorials have it. It is typed, and must end with 0. */
+  /** The command exactly as in the tutorials. It must exit with 0. */
   readonly command?: string
   readonly typed?: Typed
   /** Prepares what the command needs. */
   readonly given?: (kafka: KafkaFolder) => unknown
   /** The command's output must contain this. */
   readonly says?: string | RegExp
-  /** The behaviour in a few words of Markdown, if no command stands for it. */
+  /** A short Markdown description, if the row has no command. */
   readonly what?: string
   /** Checks the effect of the command, or tries the behaviour. */
   readonly check?: (kafka: KafkaFolder) => Promise<unknown>
   readonly proof?: Proof
-  /** Says how the behaviour differs from Kafka's, although it works. */
+  /** How the behavior differs from Kafka's, although it works. */
   readonly differs?: string
-  /** Says why the behaviour does not work and what to use instead. The check proves these words. */
+  /** Why the behavior is unsupported and what to use instead. The check verifies this text. */
   readonly lacks?: string
-  /** Says why this machine cannot try the row, and what stands in for it. */
+  /** Why the row cannot be tested on this machine, and what substitutes for it. */
   readonly untried?: string
 }
 
 export interface Chapter {
   readonly title: string
   readonly rows: readonly Row[]
-  /** The ids of brokers that the chapter's rows start. Without them the rows share three running brokers. */
+  /**
+   * The ids of brokers that the chapter's rows start. Without them the rows share three running
+   * brokers.
+   */
   readonly brokerIds?: readonly number[]
 }
 

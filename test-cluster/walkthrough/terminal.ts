@@ -11,14 +11,14 @@ export interface Terminal {
 const typedWithinMs = 60_000
 /** After this time a program gets Ctrl-C even if it has not printed what it should. */
 const printedWithinMs = 30_000
-/** The time that a program has after Ctrl-C. A node uses it to hand its leaderships over. */
+/** The grace period after Ctrl-C, in which a node transfers its leaderships. */
 const endedWithinMs = 15_000
 
 /** Runs a line to its end; `input` ends with Ctrl-D. */
 export const runLine = (line: string, terminal: Terminal, input = ''): Promise<Outcome> =>
   run('bash', ['-c', line], { ...terminal, input, timeoutMs: typedWithinMs })
 
-/** Resolves when the shell has the next prompt. What the line has started goes on. */
+/** Resolves when the shell returns to its prompt. Background processes keep running. */
 export async function runInBackground(line: string, { cwd, env }: Terminal): Promise<Outcome> {
   const output = openSync(join(cwd, 'terminal.out'), 'a')
   const startedMs = performance.now()
@@ -27,7 +27,7 @@ export async function runInBackground(line: string, { cwd, env }: Terminal): Pro
   return { code, stdout: '', stderr: '', elapsedMs: performance.now() - startedMs }
 }
 
-/** Ends a program that has no end of its own with Ctrl-C, once it has printed `expected`. */
+/** Runs a long-lived program and sends Ctrl-C once it has printed `expected`. */
 export async function runUntilCtrlC(
   line: string,
   { cwd, env }: Terminal,
@@ -35,7 +35,8 @@ export async function runUntilCtrlC(
   meanwhile: () => Promise<unknown>,
 ): Promise<Outcome> {
   const startedMs = performance.now()
-  // The shell has a process group of its own, so that all its processes get the signal, as from a terminal.
+  // The shell has a process group of its own, so that all its processes get the signal, as from a
+  // terminal.
   const shell = spawn('bash', ['-c', line], { cwd, env, detached: true })
   let [stdout, stderr, hasEnded] = ['', '', false]
   shell.stdout.on('data', chunk => (stdout += String(chunk)))

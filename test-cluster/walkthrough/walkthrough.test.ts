@@ -7,10 +7,12 @@ import { KafkaFolder } from './kafka-folder.ts'
 import { summaryOf, told, withVerdicts } from './page.ts'
 import { judge, type Chapter, type Row, type Verdict } from './row.ts'
 
-/** Several chapters run at the same time, so the first rows wait for what goes on beside them. */
+/** Chapters run concurrently, so the first rows may be slowed by the others. */
 const timeout = 300_000
 const page = join(import.meta.dirname, '../../test-cluster/walkthrough/RESULTS.md')
-/** This many chapters run at once. Scripts mostly start processes, and two cores cannot start more. */
+/**
+ * This many chapters run at once. Scripts mostly start processes, and two cores cannot start more.
+ */
 const lanes = 4
 
 const folders: Promise<KafkaFolder>[] = []
@@ -68,7 +70,7 @@ describe.each(chapters)('$title', { timeout }, chapter => {
   })
 })
 
-test('every verdict stands in test-cluster/walkthrough/RESULTS.md', async ({ skip }) => {
+test('every verdict is recorded in test-cluster/walkthrough/RESULTS.md', async ({ skip }) => {
   skip(verdicts.size < pending.size, 'not every row has a verdict')
   process.stdout.write(`\n  ${summaryOf(verdicts)}\n`)
   // `npm run walkthrough -- -u` updates the page.

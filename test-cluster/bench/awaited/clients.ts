@@ -1,4 +1,4 @@
-/** Clients that each await one small record after the other, as a service does for each request that it serves. */
+/** Synchronous producers that await each small record before sending the next. */
 import { randomBytes } from 'node:crypto'
 import { createInterface } from 'node:readline'
 import { must } from '@trimaran/common'
@@ -15,7 +15,7 @@ export interface AwaitedJob {
   readonly topic: string
   readonly clients: number
   readonly durationMs: number
-  /** Is called when all clients are connected and the count begins, and again when it ends. */
+  /** Called when all clients are connected and measurement starts, and again when it ends. */
   mark(): void
 }
 
@@ -31,7 +31,7 @@ export interface AwaitingClient {
   run(job: AwaitedJob): Promise<AwaitedReport>
 }
 
-/** `program` is the build of `awaited-load`, which prints a line at either end of its count. */
+/** `program` is the `awaited-load` binary, which prints a line when measurement starts and ends. */
 export const franzGo = (program: string): AwaitingClient => ({
   name: 'franz-go',
   async run(job) {

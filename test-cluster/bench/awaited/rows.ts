@@ -1,4 +1,4 @@
-/** Measures awaited records on clusters that run, and on the floor beside them. */
+/** Measures synchronous producers on running clusters and on the baseline (see floor/node.ts). */
 import type { Figure } from '../figures.ts'
 import { launchFloor } from '../floor/launch.ts'
 import { buildGoProgram } from '../go-program.ts'
@@ -27,9 +27,15 @@ import {
 const manyClients = 32
 const usualRounds = { 'franz-go': 3, kafkajs: 2 } as const
 const roundMs = { 'franz-go': 3_000, kafkajs: 2_000 } as const
-/** Each client and each number of them takes other paths through a node than the load of the warm-up. */
+/**
+ * An unmeasured lead-in, because each client and concurrency level exercises different code paths
+ * than the warm-up.
+ */
 const uncountedMs = 1_500
-/** V8 optimizes for 40 s and more under this load, so shorter stretches take a slow rise for none. */
+/**
+ * V8 keeps optimizing for 40 s or more under this load, so shorter intervals would mistake a slow
+ * rise for a steady rate.
+ */
 const ownPace: Pace = { stretchMs: 6_000, limitMs: 60_000 }
 const topic = `awaited-${process.pid}`
 
@@ -37,15 +43,18 @@ type Marks = Pick<FigureRow, 'headline' | 'ratioMust' | 'releaseMust'>
 
 export interface AwaitedRows {
   readonly nodeCount: 1 | 3
-  /** How the cluster beside is warmed up. */
+  /** The warm-up of the comparison cluster. */
   readonly besidePace: Pace
-  /** The targets and headlines of franz-go's rows. kafkajs has none, since its single thread may be the limit. */
+  /**
+   * The targets and headlines of franz-go's rows. kafkajs has none, since its single thread may be
+   * the limit.
+   */
   readonly rateOfMany: Marks
   readonly p50OfOne: Marks
 }
 
 interface Round extends AwaitedReport {
-  /** The processor time of all nodes for a record, or null if their processes cannot be seen. */
+  /** The CPU time of all nodes per record, or null if their processes are not visible. */
   readonly costMicros: number | null
 }
 

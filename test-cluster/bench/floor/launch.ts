@@ -12,7 +12,7 @@ const nextMessage = <T>(child: ChildProcess): Promise<T> =>
     child.once('exit', code => reject(new Error(`a node of the floor ended with ${code}`)))
   })
 
-/** Starts a process for each node of the floor. They run until the end of the measurement. */
+/** Starts one process per baseline node. They run until the measurement ends. */
 export async function launchFloor(
   context: ClusterContext,
   nodeCount: number,

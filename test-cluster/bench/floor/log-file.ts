@@ -1,6 +1,9 @@
 import { closeSync, openSync, writev } from 'node:fs'
 
-/** Appends to a file off the event loop. What comes in one turn, or during a write, goes into one call. */
+/**
+ * Appends to a file asynchronously. Appends in the same event loop iteration, or during a write,
+ * are coalesced.
+ */
 export class LogFile {
   readonly #file: number
   #batches: Uint8Array[] = []
@@ -17,7 +20,7 @@ export class LogFile {
     this.#waiting.push(written)
   }
 
-  /** Begins a write, unless one is under way. */
+  /** Starts a write, unless one is in progress. */
   flush(): void {
     if (this.#isWriting || this.#batches.length === 0) return
     const [batches, waiting] = [this.#batches, this.#waiting]

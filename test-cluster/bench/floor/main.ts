@@ -1,4 +1,7 @@
-/** Runs a node of the floor. It tells its parent its ports, gets those of all nodes, and says when it is linked. */
+/**
+ * Runs a baseline node. It sends its ports to the parent, receives those of all nodes, and reports
+ * when it is connected.
+ */
 import { once } from 'node:events'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import { FloorNode, type FloorPorts } from './node.ts'

@@ -1,6 +1,7 @@
 /**
- * The floor is the least that Node needs for an acknowledged record: the same frames on TCP, the same gRPC links, and a
- * file for each replica. Its nodes check nothing, keep no state, and know of no high watermark and no failure.
+ * The baseline ("floor") is the minimum work that Node needs to acknowledge a record: the same TCP
+ * frames, the same gRPC links, and one file per replica. It has no validation, state, high
+ * watermark or failure handling.
  */
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -67,7 +68,7 @@ export class FloorNode {
     return { clients: (this.#server.address() as AddressInfo).port, links }
   }
 
-  /** Dials the nodes before this one, and resolves when those behind it have dialled, too. */
+  /** Connects to the preceding nodes, and resolves when the following ones have connected too. */
   async link(nodes: readonly FloorPorts[], nodeId: number): Promise<void> {
     this.#nodes = nodes
     for (const { links } of nodes.slice(0, nodeId))
@@ -110,7 +111,7 @@ export class FloorNode {
     })
   }
 
-  /** Responses are not put in order, because these clients have one request under way. */
+  /** Responses need no ordering, because these clients have one request in flight. */
   #answer(socket: Socket, frame: Buffer): void {
     const reader = new Reader(frame)
     const { apiKey, apiVersion, correlationId } = decodeRequestHeader(reader)

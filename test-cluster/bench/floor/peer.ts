@@ -1,13 +1,14 @@
 import type { LinkStream } from '@trimaran/transport/link-stream'
 
-/** Each batch of a message has its partition in one byte and its length in four before it. */
+/** Each batch is prefixed with its partition (one byte) and length (four bytes). */
 const headBytes = 5
 
 export type Append = (partition: number, batch: Uint8Array, written: () => void) => void
 
 /**
- * Copies batches to another node, and writes those that it sends. One message with batches is under way in each
- * direction, as with a follower's fetch. The first byte of a message is 1 if it confirms that the last one is written.
+ * Replicates batches to and from another node. One message with batches is in flight in each
+ * direction, like a follower's fetch. A message's first byte is 1 if it acknowledges the previous
+ * one as written.
  */
 export class Peer {
   readonly #link: LinkStream

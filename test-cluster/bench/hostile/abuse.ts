@@ -21,7 +21,9 @@ export type Start = (target: Target) => Promise<Attack>
 
 const tickMs = 10
 
-/** Calls `send` at an even rate, and catches up at once after a stall. The returned function stops it. */
+/**
+ * Calls `send` at a steady rate, catching up immediately after a stall. Returns a stop function.
+ */
 export function paced(perSecond: number, send: (count: number) => void): () => void {
   const startMs = performance.now()
   let sent = 0

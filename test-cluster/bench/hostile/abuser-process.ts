@@ -4,12 +4,12 @@ import type { Told } from './abuse.ts'
 import type { Order, Word } from './abuser.ts'
 
 export interface Abuser {
-  /** Ends the abuse. Resolves with its report once the process is gone. */
+  /** Stops the abuse. Resolves with its report once the process has exited. */
   stop(): Promise<{ readonly told: Told; readonly cpuMs: number }>
   kill(): void
 }
 
-/** Resolves when the abuse is under way. */
+/** Resolves when the abuse has started. */
 export async function startAbuser(order: Order): Promise<Abuser> {
   const child = fork(join(import.meta.dirname, 'abuser.ts'), [], { execArgv: [] })
   const wordOf = (): Promise<Word> =>

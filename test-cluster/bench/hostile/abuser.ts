@@ -1,4 +1,4 @@
-/** The process that misbehaves. It begins on its order, and reports the result when it is told to stop. */
+/** The abusive client process. It starts on its parent's message and reports when it is stopped. */
 import { enableCompileCache } from 'node:module'
 import type { Start, Target, Told } from './abuse.ts'
 
@@ -9,7 +9,7 @@ export interface Order {
   readonly abuse: AbuseName
   readonly target: Omit<Target, 'layout'>
 }
-/** The abuser sends `begun`, and then its report when it is told to stop. */
+/** The abuser sends `begun`, and later its report when it is stopped. */
 export type Word =
   | { readonly kind: 'begun' }
   | { readonly kind: 'ended'; readonly told: Told; readonly cpuMs: number }

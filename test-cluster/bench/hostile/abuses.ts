@@ -25,7 +25,10 @@ export interface Abuse {
   readonly prepare?: (addresses: readonly Address[], topic: string) => Promise<void>
 }
 
-/** With this many records of 1.1 KB, the third that each broker leads exceeds `fetch.max.bytes` (55 MiB). */
+/**
+ * With this many records of 1.1 KB, the third that each broker leads exceeds `fetch.max.bytes` (55
+ * MiB).
+ */
 const storedRecords = 180_000
 const storedRecordBytes = 1024
 
@@ -41,7 +44,10 @@ async function fill(addresses: readonly Address[], topic: string): Promise<void>
   })
 }
 
-/** Memory for the work that any load brings: a young generation and buffers in each of the three nodes. */
+/**
+ * Memory for the work that any load brings: a young generation and buffers in each of the three
+ * nodes.
+ */
 export const workMb = 100
 const unread = 'kafka_network_socketserver_unreadresponsebytes'
 
@@ -49,7 +55,8 @@ export const abuses: readonly Abuse[] = [
   {
     name: 'never-reads',
     words: 'a producer that never reads responses',
-    // The buffers of the sockets hold most of the responses of a round. At least so many bytes are left in the nodes.
+    // Socket buffers absorb most of a round's responses. At least this many bytes stay in the
+    // nodes.
     series: { name: unread, grows: 250_000 },
     growthMaxMb: workMb + 50,
     growthWhy:

@@ -2,10 +2,12 @@ import { ledOf, open, type Start } from './abuse.ts'
 import { fetchFrame } from './fetch-frame.ts'
 
 const fetchMaxBytes = 1_000_000_000
-/** The abuser fetches from each broker in turn with this pause, like a consumer that processes what it gets. */
+/** The pause between fetches, which cycle through the brokers, simulating processing time. */
 const pauseMs = 50
 
-/** A consumer that wants a gigabyte at once, from the beginning, again and again; it reads what it gets. */
+/**
+ * A consumer that repeatedly fetches a gigabyte from the start of the log and reads the response.
+ */
 export const hugeFetch: Start = async target => {
   const lanes = await Promise.all(
     ledOf(target).map(async ({ address, partitions }) => ({

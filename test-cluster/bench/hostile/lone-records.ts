@@ -9,7 +9,7 @@ const recordBytes = 100
 const version = 9
 /** One write holds at most this many requests. */
 const runLength = 256
-/** Bytes that may wait for the kernel to take them. More would only fill the abuser's own memory. */
+/** The limit on unsent bytes. More would only fill the abuser's own memory. */
 const pendingBytesMax = 1024 * 1024
 
 interface Lane {
@@ -18,7 +18,10 @@ interface Lane {
   readonly requestBytes: number
 }
 
-/** Pipelines requests of one record each. All responses have the same size, so their bytes give their number. */
+/**
+ * Pipelines requests of one record each. All responses have the same size, so their bytes give
+ * their number.
+ */
 export const loneRecords: Start = async target => {
   const batch = prepareBatch(1, recordBytes)
   let received = 0

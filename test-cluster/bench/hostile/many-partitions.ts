@@ -5,14 +5,20 @@ import { deleteTopics } from '../many-topics.ts'
 import type { Start } from './abuse.ts'
 
 export const partitionCount = 10_000
-/** A controller accepts 10,000 records per request, the topic's included. The other partitions are added later. */
+/**
+ * A controller accepts 10,000 records per request, the topic's included. The other partitions are
+ * added later.
+ */
 const partitionsAtFirst = 9_000
 /** Every client of the topic asks for its metadata, and a response is a megabyte. */
 const askEveryMs = 250
 const requestTimeoutMs = 30_000
 const gonePauseMs = 200
 
-/** Creates a topic with 10,000 partitions, asks for its metadata four times a second, and deletes it at the end. */
+/**
+ * Creates a topic with 10,000 partitions, asks for its metadata four times a second, and deletes it
+ * at the end.
+ */
 export const manyPartitions: Start = async ({ addresses, topic }) => {
   const admin = await untilConnected(addresses)
   let answers = 0

@@ -4,11 +4,14 @@ import { prepareBatch } from '../client.ts'
 import { frameOf, ledOf, open, paced, type Start } from './abuse.ts'
 
 const requestsPerSecond = 100
-/** Unknown partitions take five times their size in the response, so this many fill the buffers within a round. */
+/**
+ * Unknown partitions take five times their size in the response, so this many fill the buffers
+ * within a round.
+ */
 const unknownPartitions = 999
 const version = 9
 
-/** A producer that never reads an answer. It goes on until the broker takes no more from it. */
+/** A producer that never reads responses. It sends until the broker applies backpressure. */
 export const neverReads: Start = async target => {
   const batch = prepareBatch(1, 100)
   const lanes: { readonly socket: Socket; readonly request: Buffer }[] = []

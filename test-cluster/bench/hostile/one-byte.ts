@@ -2,12 +2,18 @@ import type { Socket } from 'node:net'
 import { open, paced, type Start } from './abuse.ts'
 
 export const connectionCount = 10_000
-/** Opens all connections within the first round. If this were faster, the abuser's own work would be the abuse. */
+/**
+ * Opens all connections within the first round. If this were faster, the abuser's own work would be
+ * the abuse.
+ */
 const connectionsPerSecond = 2_500
 /** Only this many connections are opened at a time, since a broker's backlog is 1,024. */
 const openingMax = 200
 
-/** Opens ten thousand connections to one broker. Each sends the first byte of a frame's size, and then nothing. */
+/**
+ * Opens ten thousand connections to one broker. Each sends the first byte of a frame's size, and
+ * then nothing.
+ */
 export const oneByte: Start = async ({ addresses: [address] }) => {
   if (address === undefined) throw new Error('the cluster has no brokers')
   const sockets: Socket[] = []
@@ -38,7 +44,8 @@ export const oneByte: Start = async ({ addresses: [address] }) => {
     async stop() {
       isOver = true
       end()
-      // Without a reset, each connection would keep its port for a minute, and the next round would find none.
+      // Without a reset, each connection would keep its port for a minute, and the next round would
+      // find none.
       for (const socket of sockets) socket.resetAndDestroy()
     },
   }

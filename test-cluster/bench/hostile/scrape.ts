@@ -7,7 +7,10 @@ const timeoutMs = 60_000
 export const metricsOf = async (node: { readonly httpPort: number }): Promise<string> =>
   must(await fetchText(node, '/metrics', timeoutMs), `the metrics at port ${node.httpPort}`)
 
-/** Returns the sum of a series over all of its lines that have these labels. Null means that there is no such line. */
+/**
+ * Returns the sum of a series over all of its lines that have these labels. Null means that there
+ * is no such line.
+ */
 export function valueOf(text: string, name: string, labels: readonly string[] = []): number | null {
   let sum: number | null = null
   for (const line of text.split('\n')) {

@@ -4,10 +4,13 @@ import { fetchFrame } from './fetch-frame.ts'
 
 const connectionsPerBroker = 8
 const fetchMaxBytes = 50 * 1024 * 1024
-/** After so many bytes a consumer stops: the response has begun, and most of it is to come. */
+/** A consumer stops reading after this many bytes, with most of the response still unread. */
 const readBytes = 64 * 1024
 
-/** Runs consumers that stop reading in the middle of a response, and reconnect when the broker drops them. */
+/**
+ * Runs consumers that stop reading in the middle of a response, and reconnect when the broker drops
+ * them.
+ */
 export const stopsReading: Start = async target => {
   const sockets = new Set<Socket>()
   let begun = 0

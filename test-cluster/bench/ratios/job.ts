@@ -2,7 +2,7 @@ import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { OwnCluster } from '../own-cluster.ts'
 import type { Cost } from './meter.ts'
 
-/** Jobs that run one after the other on one cluster, each on what the one before has left. */
+/** Jobs that run sequentially on one cluster, each using the state that the previous one left. */
 export interface Series {
   /** The name and the title of each job, in their order. */
   readonly jobs: readonly (readonly [name: string, title: string])[]
@@ -11,8 +11,8 @@ export interface Series {
   /** Properties of the nodes that only these jobs need. */
   readonly settings?: Readonly<Record<string, string>>
   /**
-   * Yields the cost of each job; null for one that is left out, because it is not chosen and no later one needs it.
-   * With a `warmUpSize` of 0 there is no warm-up.
+   * Yields each job's cost, or null if it is skipped because it was not selected and no later job
+   * needs it. A `warmUpSize` of 0 disables the warm-up.
    */
   run(
     cluster: OwnCluster,
@@ -24,7 +24,7 @@ export interface Series {
 
 /** A large job on a shared machine takes minutes. */
 export const patienceMs = 600_000
-/** Each question costs the nodes time, the more the longer a job takes. */
+/** Polling costs the nodes CPU time, in proportion to the job's duration. */
 export const pollPauseMs = 200
 
 export function requireNone(what: string, errorCode: number | undefined): void {

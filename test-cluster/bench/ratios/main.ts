@@ -19,7 +19,7 @@ import { isLinear, ratioMax, ratiosMarkdown, type Row } from './table.ts'
 const allSeries = [partitions, keys, groups, producers, connections]
 const jobNames = allSeries.flatMap(({ jobs }) => jobs.map(([name]) => name))
 
-/** No wait adds idle time, and a node that other programs hold up is not taken for dead, which would add work. */
+/** Avoids idle waits, and avoids fencing a node that other programs delay, which would add work. */
 const settings = {
   'group.initial.rebalance.delay.ms': '0',
   'auto.leader.rebalance.enable': 'false',
@@ -79,8 +79,9 @@ interface Run {
 }
 
 /**
- * The usual size runs twice. Without a warm-up the compiler's time would flatter the ratio of time. After one, a job
- * fits into the memory that the warm-up has freed, and a linear one would have a ratio of 9.7 / 0.7 or more.
+ * The normal size runs twice. Without a warm-up, JIT compilation would understate the CPU time
+ * ratio. With one, the job reuses memory freed by the warm-up, and a linear job would have a memory
+ * ratio of 9.7 / 0.7 or more.
  */
 const runs = {
   usualTime: { factor: 1, warmUpFactor: 0.3 },
@@ -90,7 +91,10 @@ const runs = {
 
 type Say = (text: string) => void
 
-/** Returns the costs of the jobs up to the last chosen one, on a new cluster. There are fewer if a job has failed. */
+/**
+ * Returns the costs of the jobs up to the last chosen one, on a new cluster. There are fewer if a
+ * job has failed.
+ */
 async function costsOf(
   series: Series,
   { factor, warmUpFactor }: Run,
@@ -135,7 +139,7 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
     return 0
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
-  // A request that waits beside a failed one may fail before it is awaited.
+  // A concurrent request may fail before it is awaited.
   process.on('unhandledRejection', error => say(`    in the background: ${String(error)}`))
   const conditions = readConditions(root)
   const rows: Row[] = []

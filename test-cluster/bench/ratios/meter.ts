@@ -4,15 +4,15 @@ import { peakMegabytes, processorMs, residentMegabytes, watchPeaks } from '../pr
 
 export interface Cost {
   readonly processorMs: number
-  /** How far the nodes' peaks were above what they had while they were empty. */
+  /** The nodes' peak memory above their baseline when empty. */
   readonly megabytes: number
 }
 
 const idleMs = 2_000
-/** Nodes have ended their work in the background when they use less than this share of a core beyond idling. */
+/** Background work is complete when the nodes use less than this share of a core above idle. */
 const quietShare = 0.05
 const quietMs = 500
-/** Nodes that are never quiet are charged with this much of their time after the job. */
+/** Nodes that never become idle are charged for this much time after the job. */
 const quietWithinMs = 10_000
 
 interface Nodes {
@@ -34,7 +34,7 @@ export class Meter {
     this.#empty = empty
   }
 
-  /** Notes what each node uses while it has nothing to do. */
+  /** Records each node's idle usage. */
   static async of(nodes: Nodes): Promise<Meter> {
     const halves = async (pid: number): Promise<number> => {
       const before = processorMs(pid)
@@ -43,14 +43,17 @@ export class Meter {
     }
     const empty = nodes.nodeIds.map(async nodeId => {
       const pid = nodes.pid(nodeId)
-      // The lower of two readings has less of what the compiler and the collector still had to do.
+      // The lower of two readings includes less leftover JIT and GC work.
       const idleShare = Math.min(await halves(pid), await halves(pid))
       return [nodeId, { idleShare, megabytes: residentMegabytes([pid]) }] as const
     })
     return new Meter(nodes, new Map(await Promise.all(empty)))
   }
 
-  /** A node that was killed for the job counts from the start of its next process, or not at all if it stays down. */
+  /**
+   * A node that was killed for the job counts from the start of its next process, or not at all if
+   * it stays down.
+   */
   async measure(job: () => Promise<void>, down: readonly number[] = []): Promise<Cost> {
     const counted = [...this.#empty].filter(([nodeId]) => !down.includes(nodeId))
     const pidsNow = (): number[] => counted.map(([nodeId]) => this.#nodes.pid(nodeId))

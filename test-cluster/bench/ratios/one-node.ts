@@ -71,7 +71,10 @@ const updateOneIn = 11
 /** The resource type of a topic, and the operation that sets a value. */
 const setOnTopic = { resourceType: 2, configOperation: 0 }
 
-/** One record in eleven repeats an earlier key. The last one repeats the first, whose removal thus ends the job. */
+/**
+ * One record in eleven repeats an earlier key. The last one repeats the first, whose removal thus
+ * ends the job.
+ */
 const compaction = series(
   ['keys', 'compact keys in one segment'],
   1_000_000,
@@ -93,7 +96,7 @@ const compaction = series(
       await send(numbersBelow(recordsPerBatch).map(next), earlierMs)
     }
     await send([0], earlierMs)
-    // This record is so much younger that it seals the segment.
+    // This record's much later timestamp rolls the segment.
     await send([0], Date.now())
     return async () => {
       const { resourceType, configOperation } = setOnTopic
@@ -115,7 +118,7 @@ const compaction = series(
   },
 )
 
-/** The cleaner begins at once. Beside many partitions, so many rounds over all logs would be a job of their own. */
+/** Start the cleaner immediately. With many partitions, such frequent passes would be costly. */
 export const keys: Series = { ...compaction, settings: { 'log.cleaner.backoff.ms': '200' } }
 
 /** Each group gets a member that stays, and commits an offset. */

@@ -1,4 +1,7 @@
-/** The life of many partitions, on three nodes: a fail-over needs two replicas and a majority that is left. */
+/**
+ * Lifecycle jobs for many partitions. Uses three nodes, since failover needs two replicas and a
+ * surviving majority.
+ */
 import { readdir } from 'node:fs/promises'
 import { spawnNode } from '@trimaran/local-cluster/processes/processes'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -28,7 +31,7 @@ export const partitions: Series = {
   async *run(cluster, size, warmUpSize, chosen) {
     const failsOver = chosen.includes('fail-over')
     const moves = failsOver || chosen.includes('move')
-    // The controller is never killed, so that both sizes have the same parts to play.
+    // The controller is never killed, so that nodes have the same roles at both sizes.
     const controller = await untilHealthy(cluster.addresses)
     const [first = 0, second = 0] = cluster.nodeIds.filter(nodeId => nodeId !== controller)
     const restart = async (): Promise<void> => {
@@ -64,7 +67,7 @@ export const partitions: Series = {
   },
 }
 
-/** Each step resolves when every partition has taken it. */
+/** Each step resolves when it has completed for every partition. */
 class Topics {
   readonly #cluster: OwnCluster
   readonly #controller: number
@@ -133,7 +136,7 @@ class Topics {
     await this.#untilRemoved(holder)
   }
 
-  /** Waits until the node leads every partition, with this end. While it waits, it asks for a single one. */
+  /** Waits until the node leads every partition with this end offset, polling only one of them. */
   untilServed(nodeId: number, endOffset: number): Promise<void> {
     return this.#each(nodeId, async (connection, name) => {
       const lacking = async (indexes: readonly number[]): Promise<number[]> => {

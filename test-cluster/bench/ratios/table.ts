@@ -9,12 +9,12 @@ export interface Row {
 
 /** Ten times the job may cost this many times as much. */
 export const ratioMax = 13
-/** The system counts processor time in steps of 10 ms, and the idle time that is taken off is an estimate. */
+/** CPU time has a resolution of 10 ms, and the subtracted idle time is an estimate. */
 const processorMsMin = 50
 /** V8 grows and shrinks its young generation by this much, whatever the job. */
 const megabytesMin = 16
 
-/** A cost that is too small to be told from noise counts as the least that can. */
+/** Costs below the noise threshold are rounded up to it. */
 const ratiosOf = ({ usual, tenfold }: Row): readonly [time: number, memory: number] => [
   Math.max(tenfold.processorMs, processorMsMin) / Math.max(usual.processorMs, processorMsMin),
   Math.max(tenfold.megabytes, megabytesMin) / Math.max(usual.megabytes, megabytesMin),

@@ -15,7 +15,7 @@ import { inOrderOf } from '../sides.ts'
 import { warmUntilSteady } from '../steady.ts'
 import { scratchDirectory } from './fixtures.ts'
 
-test('every record that the floor acknowledges to kafkajs is in the files of all its nodes', async () => {
+test('every record that the baseline acknowledges to kafkajs is in the files of all its nodes', async () => {
   const transports = await Promise.all([0, 1, 2].map(() => GrpcTransport.load()))
   const directories = transports.map(() => scratchDirectory())
   const nodes = transports.map(
@@ -46,7 +46,7 @@ test('every record that the floor acknowledges to kafkajs is in the files of all
   )
 })
 
-test('a node of the floor confirms a message once it is written, and gets the next only then', async () => {
+test('a baseline node acknowledges a message once it is written, and gets the next only then', async () => {
   const receivers: ((message: Buffer) => void)[] = []
   const linkOf = (end: number) =>
     ({
@@ -84,7 +84,7 @@ test('a node of the floor confirms a message once it is written, and gets the ne
   expect(await finishWrite()).toEqual(['a is confirmed', 'bb is confirmed', '1 gets c'])
 })
 
-test('a warm-up ends when the rate stands still, and says so if its limit came first', async () => {
+test('a warm-up ends when the rate is steady, and reports reaching its time limit', async () => {
   const rates = { ours: [1, 5, 9, 10, 9, 10, 10, 9, 10], beside: [1, 2, 3, 4, 5, 6, 7, 8, 9] }
   const paces = {
     own: { stretchMs: 1_000, limitMs: 60_000 },
@@ -100,7 +100,7 @@ test('a warm-up ends when the rate stands still, and says so if its limit came f
   expect(told).toMatch(/Trimaran for 9 s, Kafka for 70 s \(the limit.*still rising/)
 })
 
-test('we and the release change places from round to round', () => {
+test('the working tree and the release alternate between rounds', () => {
   const clusters = (['ours', 'release', 'beside'] as const).map(side => ({ side }))
   const orders = [1, 2].map(round => inOrderOf(round, clusters).map(({ side }) => side))
   expect(orders).toEqual([

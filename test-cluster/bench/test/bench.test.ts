@@ -24,7 +24,7 @@ test('a quantile is a sample that was taken', () => {
   expect(quantile([7], 0.99)).toBe(7)
 })
 
-test('a figure holds only if every promise about it does', () => {
+test('a figure passes only if it meets all its targets', () => {
   const must = [
     { of: 'median', below: 500 },
     { of: 'max', below: 1000 },
@@ -36,14 +36,14 @@ test('a figure holds only if every promise about it does', () => {
   expect(verdict(figure([29, 29.9], [{ of: 'median', atLeast: 30 }]))).toBe(false)
 })
 
-test('a broken promise and a measurement that failed both fail the bench; a figure without promise never does', () => {
+test('a missed target or a failed measurement fails the benchmark; a figure without targets never does', () => {
   const kept = results(figure([1]))
   expect(allHold(kept)).toBe(true)
   expect(allHold(results(figure([2], [{ of: 'median', below: 1 }])))).toBe(false)
   expect(allHold({ ...kept, failures: [{ name: 'memory', error: 'no /proc' }] })).toBe(false)
 })
 
-test('a second cluster stands beside ours with the ratio of the medians, and nowhere if there is none', () => {
+test('a comparison cluster is shown with the ratio of the medians, and omitted if there is none', () => {
   const both = results({ ...figure([30, 20, 40]), beside: [60, 40, 90] }, figure([5]))
   const text = textReport(both)
   expect(text).toMatch(/figure .*beside +range +ratio +must\n/)
@@ -53,7 +53,7 @@ test('a second cluster stands beside ours with the ratio of the medians, and now
   expect(textReport(results(figure([5])))).not.toContain('beside')
 })
 
-test('a promise about the ratio is judged where there is something beside, and fails the bench', () => {
+test('a ratio target applies only with a comparison cluster, and can fail the benchmark', () => {
   const ours = { ...figure([30]), ratioMust: { below: 0.5 } }
   expect(ratioVerdict(ours)).toBeNull()
   expect(allHold(results(ours))).toBe(true)
@@ -66,7 +66,7 @@ test('a promise about the ratio is judged where there is something beside, and f
   expect(ratioVerdict({ ...figure([11]), ratioMust: { atLeast: 1.2 }, beside: [10] })).toBe(false)
 })
 
-test('a promise about the earlier release is judged where one was measured, and fails the bench', () => {
+test('a release target applies only if a release was measured, and can fail the benchmark', () => {
   const ours = { ...figure([30]), releaseMust: { below: 0.75 }, beside: [10] }
   expect(allHold(results(ours))).toBe(true)
   expect(allHold(results({ ...ours, release: [41] }))).toBe(true)
@@ -103,7 +103,7 @@ test('the terminal and JSON reports show the target of a ratio and whether it is
   })
 })
 
-test('the conditions say what the cluster beside is, as far as it tells', () => {
+test('the conditions describe the comparison cluster', () => {
   const taken = results(figure([1]))
   const beside = { clusterId: '4L6g', brokerCount: 3, metadataVersion: 30 }
   const both = { ...taken, conditions: { ...taken.conditions, beside } }
@@ -120,7 +120,7 @@ test('the conditions say what the cluster beside is, as far as it tells', () => 
   expect(textReport({ ...taken, conditions: without })).toContain('cluster 4L6g, 3 brokers\n')
 })
 
-test('the brokers beside are host:port, and nothing else', () => {
+test('the comparison brokers must be host:port', () => {
   expect(parseOptions(['--beside', 'a:19092,[::1]:19093'], []).beside).toEqual([
     { host: 'a', port: 19_092 },
     { host: '[::1]', port: 19_093 },
@@ -161,7 +161,7 @@ test('every report names conditions, median and spread, and the terminal report 
   })
 })
 
-test('only what stands between the markers of a page is replaced', () => {
+test('only the text between the markers of a page is replaced', () => {
   const text = 'a\n<!-- bench:start -->\nold\n<!-- bench:end -->\nb\n'
   const once = replaceBlock(text, 'new')
   expect(once).toBe('a\n<!-- bench:start -->\n\nnew\n\n<!-- bench:end -->\nb\n')

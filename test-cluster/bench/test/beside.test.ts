@@ -28,7 +28,7 @@ async function listen(host: string): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-/** Returns a command that writes down every verb that it is called with. */
+/** Returns a control command that records the subcommands it is called with. */
 function recorder(command = 'echo {} >>'): { readonly control: string; verbs(): string[] } {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-beside-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
@@ -45,7 +45,7 @@ async function cluster(): Promise<readonly Address[]> {
   return parseBootstrap(started.bootstrapServers)
 }
 
-test('the verb replaces {} in the control command, or is appended to it', () => {
+test('the subcommand replaces {} in the control command, or is appended to it', () => {
   expect(withVerb('./kafka {} --dir /k --heap 1g', 'kill 2')).toBe(
     './kafka kill 2 --dir /k --heap 1g',
   )
@@ -95,28 +95,24 @@ test('a process that is connected from a port does not count as its listener', a
 })
 
 // Retried because two samples of a running process are compared.
-test.runIf(isLinux)(
-  'processor time, age and memory are those of the process',
-  { retry: 1 },
-  async () => {
-    const beforeMs = processorMs(process.pid)
-    const used = process.cpuUsage()
-    expect(Math.abs(beforeMs - (used.user + used.system) / 1000)).toBeLessThan(200)
-    expect(Math.abs(ageMsOf(process.pid) - process.uptime() * 1000)).toBeLessThan(1500)
-    const megabytes = residentMegabytes([process.pid])
-    expect(megabytes / (process.memoryUsage.rss() / 1e6)).toBeCloseTo(1, 0)
-    const spin = setInterval(() => {
-      for (const untilMs = performance.now() + 9; performance.now() < untilMs;);
-    }, 10)
-    const cores = await busyCores([process.pid], 1000)
-    clearInterval(spin)
-    expect(cores).toBeGreaterThan(0.2)
-    expect(() => processorMs(0x7fffffff)).toThrow('has ended')
-    expect(() => residentMegabytes([0x7fffffff])).toThrow('has ended')
-  },
-)
+test.runIf(isLinux)('CPU time, age and memory are those of the process', { retry: 1 }, async () => {
+  const beforeMs = processorMs(process.pid)
+  const used = process.cpuUsage()
+  expect(Math.abs(beforeMs - (used.user + used.system) / 1000)).toBeLessThan(200)
+  expect(Math.abs(ageMsOf(process.pid) - process.uptime() * 1000)).toBeLessThan(1500)
+  const megabytes = residentMegabytes([process.pid])
+  expect(megabytes / (process.memoryUsage.rss() / 1e6)).toBeCloseTo(1, 0)
+  const spin = setInterval(() => {
+    for (const untilMs = performance.now() + 9; performance.now() < untilMs;);
+  }, 10)
+  const cores = await busyCores([process.pid], 1000)
+  clearInterval(spin)
+  expect(cores).toBeGreaterThan(0.2)
+  expect(() => processorMs(0x7fffffff)).toThrow('has ended')
+  expect(() => residentMegabytes([0x7fffffff])).toThrow('has ended')
+})
 
-test('the control command gets every verb, with what belongs to it', async () => {
+test('the control command receives every subcommand with its arguments', async () => {
   const addresses = await cluster()
   const { control, verbs } = recorder()
   const beside = new BesideCluster(addresses, control)
@@ -145,14 +141,14 @@ test('a control command that starts more than the single node that was asked for
   expect(verbs()).toEqual(['up --nodes 1'])
 })
 
-test('a control command that fails is quoted with what it said', async () => {
+test('the error for a failed control command includes its output', async () => {
   const { control } = recorder('echo no java here >&2; exit 3; echo {} >>')
   await expect(new BesideCluster([], control).kill(1)).rejects.toThrow(
     /exit 3; echo kill 1 >> .*ended with 3: no java here/,
   )
 })
 
-test('a cluster that holds topics, or was not named whole, is not taken for one to wipe', async () => {
+test('a cluster that has topics or unlisted brokers is never wiped', async () => {
   const addresses = await cluster()
   const { control, verbs } = recorder()
   await createTopics(addresses, ['orders'], 1)
@@ -180,7 +176,7 @@ test('without a control command the cluster is left as it is', async () => {
   expect(noteOf(null, needs)).toBe('')
 })
 
-test('a figure has only our samples if those of the cluster beside are unknown', () => {
+test('a figure has only Trimaran samples if those of the comparison cluster are unavailable', () => {
   const note = ''
   expect(samplesOf({ ours: [1, 2], beside: [3], note }, each => each)).toEqual({
     samples: [1, 2],

@@ -24,7 +24,7 @@ export const figure = (samples: readonly number[], must: Figure['must'] = []): F
   must,
 })
 
-/** Returns an empty directory that goes at the end of the test. */
+/** Returns an empty directory that is removed after the test. */
 export function scratchDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-bench-test-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))

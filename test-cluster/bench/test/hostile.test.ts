@@ -53,7 +53,7 @@ test('an abuse that does not show in the metrics fails the measurement, and says
   )
 })
 
-test('each round is one ratio of the p99 beside to that alone, judged by the median, and memory by its peak', () => {
+test('each round gives the ratio of p99 with and without abuse; latency uses the median, memory the peak', () => {
   const [acknowledged, endToEnd, memory] = figuresOf(abuse, [round(15), round(19), round(70)])
   expect(acknowledged?.samples).toEqual([1.5, 1.9, 7])
   expect(endToEnd?.samples).toEqual([1.5, 1.9, 7])
@@ -96,7 +96,7 @@ test('metrics are read from where the node serves them', async () => {
   expect(await metricsOf({ httpPort: port })).toBe(page)
 })
 
-test('an abuser works in a process of its own, says what came of it, and is gone', async () => {
+test('an abuser runs in its own process, reports its result and exits', async () => {
   const cluster = await startCluster({ nodes: 3 })
   onTestFinished(() => cluster.stop())
   const addresses = parseBootstrap(cluster.bootstrapServers)

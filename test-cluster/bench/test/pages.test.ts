@@ -44,7 +44,7 @@ test('every measurement of a whole run has one place on the page', () => {
   expect(shown.toSorted()).toEqual(taken.map(({ name }) => name).toSorted())
 })
 
-test('the first table shows a loss as it shows a win, whether more is better or less', () => {
+test('the summary table shows wins and losses alike, whether higher or lower is better', () => {
   const text = headlineMarkdown(run)
   expect(text).toContain('killed](#failover) | **58 ms** | 11.8 s | 203 × better |')
   expect(text).toContain('node](#single-node) | 430 MB/s | **940 MB/s** | 2.2 × worse |')
@@ -129,7 +129,7 @@ test('a page says what was not measured and keeps no older figure for it, and th
   expect(text).not.toMatch(/940 MB|\/home\/me/)
 })
 
-test('a page without markers is named, and the other one is written all the same', () => {
+test('a page without markers is reported, and the other one is still written', () => {
   const root = copyOfPages()
   writeFileSync(join(root, 'README.md'), 'no markers\n')
   expect(writePages(root, run)).toEqual([

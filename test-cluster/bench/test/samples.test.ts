@@ -81,7 +81,7 @@ test('a repetition that fails loses no figure', () => {
   })
 })
 
-test('a repetition is refused for another commit, changed sources, another machine or no cluster beside', () => {
+test('a repeat is rejected for another commit, changed sources, another machine or no comparison cluster', () => {
   expect(() => assertSameRun(conditions, { ...conditions, loadBefore: 2 }, false)).not.toThrow()
   for (const other of [{ commit: 'def5678' }, { commit: 'abc1234+' }, { cores: 4 }])
     expect(() => assertSameRun(conditions, { ...conditions, ...other }, false)).toThrow(UsageError)
@@ -89,7 +89,7 @@ test('a repetition is refused for another commit, changed sources, another machi
   expect(() => assertSameRun({ ...conditions, beside }, conditions, false)).toThrow('with --beside')
 })
 
-test('a repetition is refused beside another release, or without the one of the run', () => {
+test('a repeat is rejected with a different or missing release', () => {
   const withRelease = { ...conditions, release: 'b01e947' }
   expect(() => assertSameRun(withRelease, withRelease, false)).not.toThrow()
   for (const now of [conditions, { ...conditions, release: 'b024fc8' }])

@@ -10,7 +10,7 @@ function metrics(recentSeconds: number, counts: readonly number[]): string {
 
 const before = metrics(0.3, [10, 10, 11, 11])
 
-test('a standstill during the load is told exactly', () => {
+test('a stall during the load is reported exactly', () => {
   expect(longestDelayMs(before, metrics(0.4, [20, 21, 23, 23]))).toBe(400)
 })
 
@@ -22,6 +22,6 @@ test('without a first reading every delay counts', () => {
   expect(longestDelayMs('', metrics(0.3, [20, 21, 22, 22]))).toBe(300)
 })
 
-test('a node without these metrics has no standstill to tell', () => {
+test('a node without these metrics reports no stall', () => {
   expect(longestDelayMs('', '')).toBe(null)
 })

@@ -1,6 +1,6 @@
 /** Builds the table of clients in docs/reference/compatibility.md. */
 
-/** What one client has reported of itself and of each step. Null means that the step went well. */
+/** One client's self-description and step results. Null means that the step passed. */
 export interface ClientReport {
   readonly client: string
   readonly version: string

@@ -21,7 +21,10 @@ interface Toolchain {
 const own = import.meta.dirname
 const buildTimeoutMs = 600_000
 
-/** The programs of each test: folders of Go and files of Python by the id of their client, and releases of Java. */
+/**
+ * The programs of each test: folders of Go and files of Python by the id of their client, and
+ * releases of Java.
+ */
 const suites = {
   steps: {
     // A bare machine compiles each client of Go for half a minute, so CI has one.

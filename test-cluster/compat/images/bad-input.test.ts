@@ -34,7 +34,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
   const whenServing = (id: string): Promise<boolean> =>
     until('the node serves', async () => (await log(id)).includes('Kafka Server started'))
 
-  /** Starts a node that must refuse to start, and returns what it logged. */
+  /** Starts a node that must fail to start, and returns its log. */
   async function refusal(...args: readonly string[]): Promise<string> {
     const id = await start(...args)
     expect(await docker('wait', id)).toBe('1')
@@ -70,7 +70,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
   test.each([
     ["root's", 0, 1001],
     ["somebody's", 1234, 1234],
-  ])('on %s volume runs as who owns it, and never as root', async (_whose, owner, runsAs) => {
+  ])('on %s volume runs as its owner, and never as root', async (_whose, owner, runsAs) => {
     const volume = directory(`of-${owner}`, owner)
     const id = await start('-v', `${volume}:${data}`, '-e', `KAFKA_LOG_DIRS=${data}`)
     await whenServing(id)
@@ -79,20 +79,20 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     expect(statSync(join(volume, 'meta.properties')).uid).toBe(runsAs)
   })
 
-  test('that has `user:` and no right to write says in one line what to do', async () => {
+  test('with `user:` and no write permission explains the fix in one line', async () => {
     const volume = directory('locked', 0)
     const where = ['-v', `${volume}:${data}`, '-e', `KAFKA_LOG_DIRS=${data}`]
     const said = await refusal('--user', '1000', ...where)
     expect(said).toMatch(/^error: user 1000 cannot write to \/data\/kafka.*leave `user:` out.*$/)
   })
 
-  test('that may not become another user says so, and does without any right as that user', async () => {
+  test('reports that it cannot switch users, and needs no capabilities as that user', async () => {
     const bare = ['--cap-drop', 'ALL', '--read-only']
     expect(await refusal(...bare)).toMatch(/^error: .*add `user: "1001"`.*$/)
     await whenServing(await start(...bare, '--user', '1001'))
   })
 
-  test('takes a file of variables as Windows and its editors save it', async () => {
+  test('accepts an env file saved by Windows editors', async () => {
     const file = join(scratch, 'windows.env')
     const lines = ['KAFKA_NODE_ID="7"', 'KAFKA_NUM_PARTITIONS=\t4\t', "KAFKA_LOG_LEVEL='info'", '']
     writeFileSync(file, `\uFEFF${lines.join('\r\n')}`)
@@ -101,7 +101,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     expect(await log(id)).toContain('[KafkaServer id=7] started')
   })
 
-  test('beside another one with its id is told so', async () => {
+  test('reports a duplicate node id', async () => {
     const network = `trimaran-bad-input-${process.pid}`
     await docker('network', 'create', network)
     const voters = 'KAFKA_CONTROLLER_QUORUM_VOTERS=1@one:9093,2@two:9093'
@@ -118,7 +118,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     await docker('network', 'rm', network)
   })
 
-  test('names a port that is taken, and does without the usual one for its health', async () => {
+  test('reports a port in use, and runs without the default health port', async () => {
     const first = await start()
     await whenServing(first)
     const beside = ['--network', `container:${first}`]

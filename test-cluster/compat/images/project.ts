@@ -13,7 +13,9 @@ interface Address {
   readonly port: number
 }
 
-/** Other images keep their data at these paths. With a volume there, the data outlive the container. */
+/**
+ * Other images keep their data at these paths. With a volume there, the data outlive the container.
+ */
 const dataPath = /:\/(?:bitnami|kafka|var\/lib\/kafka)/
 const servesWithinMs = 60_000
 
@@ -64,7 +66,7 @@ export class ComposeProject {
     return dockerCompose(['-p', this.#name, '-f', file, ...args])
   }
 
-  /** Runs a program in the first container, as users do who look into it. */
+  /** Runs a program in the first container, as `docker exec` would. */
   async exec(...args: readonly string[]): Promise<string> {
     const [id = ''] = await this.#containers(`com.docker.compose.service=${this.first}`)
     return docker('exec', id, ...args)
@@ -86,7 +88,10 @@ export class ComposeProject {
     rmSync(this.#directory, { recursive: true, force: true })
   }
 
-  /** Returns a client on this machine. It can use the ports that the file names, and the names of the containers. */
+  /**
+   * Returns a client on this machine. It can use the ports that the file names, and the names of
+   * the containers.
+   */
   async client(): Promise<Kafka> {
     const ids = await this.#containers()
     const format =

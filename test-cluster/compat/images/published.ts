@@ -1,6 +1,7 @@
 /**
- * Published compose files for the usual Kafka images, as settings. Services of other images are left out, ZooKeeper
- * among them, and so are networks that have to exist before. `project.ts` fills in `image:`.
+ * Published compose files for the usual Kafka images, as settings. Services of other images are
+ * left out, ZooKeeper among them, and so are networks that have to exist before. `project.ts` fills
+ * in `image:`.
  */
 
 type Environment = Readonly<Record<string, string | number>>
@@ -28,9 +29,12 @@ export interface Published {
   readonly source: string
   readonly services: Readonly<Record<string, Service>>
   readonly volumes?: readonly string[]
-  /** Files beside the compose file that it mounts. */
+  /** Files that the compose file mounts from its own directory. */
   readonly files?: Readonly<Record<string, string>>
-  /** The topic that the file creates. Without one, the test runs Kafka's script in the first container to create it. */
+  /**
+   * The topic that the file creates. Without one, the test runs Kafka's script in the first
+   * container to create it.
+   */
   readonly topic?: string
 }
 
@@ -259,8 +263,8 @@ export const published: readonly Published[] = [
   {
     image: 'confluentinc/cp-kafka',
     source: 'confluentinc/cp-all-in-one cp-all-in-one-community/docker-compose-kraft.yml',
-    // This script changes those of the image, so that they skip ZooKeeper. It also appends settings of a quorum, which
-    // are not needed here.
+    // This script changes those of the image, so that they skip ZooKeeper. It also appends settings
+    // of a quorum, which are not needed here.
     files: {
       'myprops.properties': 'process.roles=broker,controller\nnode.id=1\n',
       'update_run.sh':

@@ -47,7 +47,7 @@ test.skipIf(!kcatIsThere)(
   },
 )
 
-test('kafkajs has its answer at once, although the wait is longer than its timeout', async () => {
+test('kafkajs gets its response immediately, although the throttle time exceeds its timeout', async () => {
   await cluster.createTopic({ name: 'large', partitions: 1 })
   await setQuotas('trimaran-tests', { producer_byte_rate: 10 })
   const producer = kafkaJs([brokers]).producer()
@@ -57,7 +57,7 @@ test('kafkajs has its answer at once, although the wait is longer than its timeo
   await producer.disconnect()
 })
 
-test('a client is refused the topics that are over its mutation rate', async () => {
+test('topic creations above the mutation rate are rejected', async () => {
   await setQuotas('admin', { controller_mutation_rate: 0.1 })
   const own = await connect()
   const topics = ['a', 'b'].map(name => {

@@ -1,4 +1,7 @@
-/** A node gets a marked password in every place that takes one, is used and misused, and must show none of them. */
+/**
+ * Configures a recognizable password everywhere that accepts one, exercises the node with valid and
+ * invalid requests, and checks that none is leaked.
+ */
 import { createPrivateKey, pbkdf2Sync } from 'node:crypto'
 import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -55,7 +58,7 @@ const settings = {
   'ssl.key.pasword': marked('misspelled'),
 }
 
-/** Returns the secrets that the texts have, as they are or as bytes are commonly printed. */
+/** Returns the secrets found in the texts, verbatim or in common byte encodings. */
 function leaksIn(texts: Record<string, string>, secretBytes: readonly Uint8Array[] = []): string[] {
   const marks = [
     'MARKED',
@@ -97,7 +100,10 @@ async function logIn(port: number, mechanism: string, user: string, password: st
   })
 }
 
-/** Logs in rightly and wrongly, and asks for the settings. Returns the answers, and the HMAC of a token. */
+/**
+ * Authenticates with valid and invalid credentials and describes the configs. Returns the responses
+ * and a token's HMAC.
+ */
 async function use(port: number) {
   const admin = await logIn(port, 'SCRAM-SHA-256', 'admin', marked('scram'))
   const { tokenId, hmac } = await admin.request(apis.createDelegationToken, {
@@ -167,7 +173,7 @@ const filesIn = (path: string): Record<string, string> =>
   )
 
 test(
-  'no log, page, answer, bundle or dump of a node has one of its secrets',
+  'no log, page, response, bundle or dump of a node contains one of its secrets',
   { timeout: 120_000 },
   async () => {
     const cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 1, settings })

@@ -1,4 +1,7 @@
-/** `connect` and `credentials` get real clients into each kind of secured cluster, as the user that was named. */
+/**
+ * `connect` and `credentials` get real clients into each kind of secured cluster, as the user that
+ * was named.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

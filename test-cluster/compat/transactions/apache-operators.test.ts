@@ -13,7 +13,8 @@ describe.skipIf(!apacheIsThere)("Apache's tools for operators", { timeout }, () 
   let cluster: CliCluster
   let probe: TransactionProbe
   beforeAll(async () => {
-    // Without verification a client can open a transaction that its coordinator does not know, which then hangs.
+    // Without verification a client can open a transaction that its coordinator does not know,
+    // which then hangs.
     const settings = { 'transaction.partition.verification.enable': 'false' }
     cluster = await CliCluster.up({ port: await allocatePorts(), settings })
     probe = new TransactionProbe(cluster.bootstrapServers)
@@ -66,7 +67,7 @@ describe.skipIf(!apacheIsThere)("Apache's tools for operators", { timeout }, () 
     expect(await producer.end('commit')).toBe('PRODUCER_FENCED')
   })
 
-  test('find-hanging tells a hanging transaction from an open one, and abort lets readers go on', async () => {
+  test('find-hanging distinguishes a hanging transaction from an open one, and abort unblocks readers', async () => {
     const topic = await probe.newTopic('held', 1)
     const hanging = new RawProducer(probe, freshName('hanging'), 1)
     await hanging.init()
@@ -105,7 +106,8 @@ describe.skipIf(!apacheIsThere)("Apache's tools for operators", { timeout }, () 
     const log = await dump('__transaction_state', partitionFor(id, 50), '--transaction-log-decoder')
     const records = log.split('\n').filter(line => line.includes(`"transactionalId":"${id}"`))
     const states = records.map(line => Number(/"transactionStatus":(\d)/.exec(line)?.[1]))
-    // The states are Empty, Ongoing, PrepareCommit, CompleteCommit, Ongoing, PrepareAbort and CompleteAbort.
+    // The states are Empty, Ongoing, PrepareCommit, CompleteCommit, Ongoing, PrepareAbort and
+    // CompleteAbort.
     expect(states).toEqual([0, 1, 2, 4, 1, 3, 5])
     expect(records[1]).toContain(`{"topic":"${topic}","partitionIds":[0]}`)
     const data = await dump(topic, 0, '--print-data-log')

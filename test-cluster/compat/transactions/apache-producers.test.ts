@@ -10,7 +10,7 @@ import { TransactionProbe } from '../../support/transaction-probe.ts'
 const downloadTimeoutMs = 600_000
 const toolTimeoutMs = 120_000
 const timeout = 300_000
-/** Frequent questions would take the processor from a JVM that starts. */
+/** Frequent polling would take CPU time from a starting JVM. */
 const pollPauseMs = 200
 const copier = 'org.apache.kafka.tools.TransactionalMessageCopier'
 
@@ -26,7 +26,7 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
     await cluster?.down()
   })
 
-  /** Stops the tool for each look at its transaction, so that it does not go on between the look and the kill. */
+  /** Pauses the tool for each check, so that it cannot advance between the check and the kill. */
   async function killInTransaction(tool: Running, id: string): Promise<void> {
     await until(`${id} has a transaction open`, async () => {
       tool.child.kill('SIGSTOP')
@@ -37,7 +37,7 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
     await tool.kill()
   }
 
-  /** Spares the next member of the group the ten seconds in which the session of a dead one ends. */
+  /** Saves the next member from waiting ten seconds for a dead member's session to expire. */
   async function removeMembers(groupId: string): Promise<void> {
     const coordinator = await probe.client.coordinator(groupId)
     const { groups } = await coordinator.request(apis.describeGroups, { groups: [groupId] })
@@ -83,7 +83,8 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
     async function readCommitted(topic: string, count: number): Promise<string[]> {
       const line = `--bootstrap-server ${cluster.bootstrapServers} --topic ${topic} --from-beginning --isolation-level read_committed --max-messages ${count}`
       const lines = (await finish(start('kafka-console-consumer', line))).split('\n')
-      // The consumer of 4.x advertises the new group protocol in a sentence; the values have no spaces.
+      // The consumer of 4.x advertises the new group protocol in a sentence; the values have no
+      // spaces.
       return lines.filter(each => /^\S+$/.test(each)).toSorted()
     }
 
@@ -102,7 +103,7 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
         '--num-records 5000 --record-size 100 --throughput 5000 --transaction-duration-ms 20',
       )
       expect(await finish(later)).toMatch(/^5000 records sent/m)
-      // Some releases only print the error and go on.
+      // Some releases only print the error and continue.
       const fenced = /(ProducerFenced|InvalidProducerEpoch)Exception/
       await until('the earlier run is fenced', () => fenced.test(earlier.stderr), toolTimeoutMs)
       await earlier.kill()

@@ -88,7 +88,7 @@ describe.each(['kafkajs', 'platformatic', 'franz-go', 'confluent'])('%s', { time
     await probe.write(source, ['a', 'b', 'c'])
     for (const isCommit of [true, false, true]) {
       await client.copy({ id: topic, source, topic, isCommit })
-      // The clients for Node do not ask for stable offsets, so they could read an offset before its marker is in.
+      // The Node clients do not request stable offsets, so wait until the marker is written.
       await probe.untilState(topic, isCommit ? 'CompleteCommit' : 'CompleteAbort')
     }
     expect(await probe.values(topic, { readCommitted: false })).toEqual(['a', 'b', 'b'])

@@ -12,8 +12,8 @@ import type { TransactionalClient } from './client.ts'
 type StringMessage = Message<string, string, string, string>
 
 /**
- * Unless it is told otherwise, the client claims to have been producer 0, which is refused for an id that is known.
- * Its `timeout` of five seconds is also that of its transactions.
+ * By default the client claims producer ID 0, which is rejected for a known transactional ID. Its
+ * five-second `timeout` is also its transaction timeout.
  */
 const settings = { producerId: -1n, producerEpoch: -1, timeout: 60_000 } as const
 

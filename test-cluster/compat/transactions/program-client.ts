@@ -3,7 +3,7 @@ import type { TransactionalClient } from './client.ts'
 
 const responseTimeoutMs = 90_000
 
-/** Drives a client of another language: its program answers each line of JSON with one. */
+/** Drives a client in another language, which responds to each JSON line with a JSON line. */
 export function programClient(program: string, args: readonly string[]): TransactionalClient {
   const running = new Running(program, args)
   let askedCount = 0

@@ -11,7 +11,7 @@ import { measured, Running, until } from '../../support/run.ts'
 import { TransactionProbe } from '../../support/transaction-probe.ts'
 
 const timeout = 660_000
-/** The application may have to restore its state and to join its group again before it goes on. */
+/** The application may have to restore its state and rejoin its group before it continues. */
 const progressTimeoutMs = 180_000
 const pollPauseMs = 100
 const lineCount = 100_000
@@ -67,7 +67,7 @@ describe.skipIf(!javaIsThere())('Kafka Streams with exactly_once_v2', { timeout 
 
     const reader = await probe.reader(output)
     const counts = new Map<string, number>()
-    /** Returns how many lines the committed counts stand for, once that is at least `least`. */
+    /** Waits until the committed counts cover at least `least` lines, and returns that number. */
     const untilCounted = (least: number): Promise<number> =>
       until(
         `the words of ${least} lines are counted`,
@@ -86,7 +86,8 @@ describe.skipIf(!javaIsThere())('Kafka Streams with exactly_once_v2', { timeout 
       'a partition of the counts': () => cluster.leaderOf(output, 0),
       'the offsets of the group': () => probe.coordinatorId(output, 'group'),
     })
-    // Each kill has a third of the lines, so that the work is not over while the node before it restarts.
+    // Each kill has a third of the lines, so that the work is not over while the node before it
+    // restarts.
     const share = Math.ceil(lineCount / leaders.length)
     for (const [at, [what, findLeader]] of leaders.entries()) {
       const written = Math.min((at + 1) * share, lineCount)

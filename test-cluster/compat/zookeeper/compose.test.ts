@@ -16,7 +16,7 @@ const zookeeperPort = await allocatePorts()
 const firstPort = await allocatePorts()
 const timeout = 300_000
 const ids = [1, 2, 3]
-/** The address that containers have for this machine. It stands for the machines of the tutorials. */
+/** This machine's address as seen from containers. It replaces the tutorials' hosts. */
 let machine = ''
 let zookeeper: Zookeeper
 let projects: ComposeProject[] = []
@@ -54,7 +54,7 @@ const wurstmeister = (id: number): Service => ({
   volumes: [`./kafka/kafka${id}/data/:/kafka`],
 })
 
-/** The tutorial has its reader make the folders first. */
+/** The tutorial creates the directories first. */
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), 'trimaran-volume-'))
   chmodSync(path, 0o775)
@@ -106,7 +106,7 @@ async function recordAfterRestart(afterDown: () => unknown): Promise<string | un
   return value
 }
 
-describe.skipIf(!dockerIsThere || !javaIsThere())('compose files beside a real ZooKeeper', () => {
+describe.skipIf(!dockerIsThere || !javaIsThere())('compose files with a real ZooKeeper', () => {
   beforeAll(async () => {
     const build = ['build', '-q', '-f', 'deploy/Dockerfile', '-t', image, '.']
     await runOk('docker', build, { cwd: repositoryRoot, timeoutMs: buildTimeoutMs })

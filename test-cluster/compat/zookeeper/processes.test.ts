@@ -16,7 +16,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'trimaran-meeting-'))
 const running = new Map<number, Running>()
 let zookeeper: Zookeeper
 let chroot = ''
-/** Another value moves all brokers. */
+/** Changing this gives all brokers new ports. */
 let firstPort = await allocatePorts()
 
 const addressOf = (at: number): string => `${host}:${firstPort + at}`
@@ -91,7 +91,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       await createReplicated(client(), 'orders')
       await write(client(), 'orders', 'kept')
 
-      // All have other addresses than their metadata say, and ZooKeeper knows nothing.
+      // Every address now differs from the metadata, and ZooKeeper is empty.
       await kill(1, 2, 3)
       await zookeeper.loseData()
       zookeeper.start()
@@ -99,7 +99,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       start([1, 2, 3])
       expect(await formed()).toBe(clusterId)
 
-      // The founder has a new disk, and the others are down.
+      // The bootstrap voter has a new disk, and the others are down.
       await kill(2, 3)
       await wipe(1)
       start([1])
@@ -108,7 +108,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       expect(await formed()).toBe(clusterId)
       await whenInSync(client(), 'orders')
 
-      // There is no ZooKeeper any more, nor its key in the settings, and then the founder has a new disk again.
+      // ZooKeeper and its config key are gone, and then the bootstrap voter gets a new disk again.
       await zookeeper.stop()
       await kill(1, 2, 3)
       start([1, 2, 3], { 'zookeeper.connect': '' })
@@ -122,7 +122,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
   )
 
   test(
-    "get ids from it, begin anew when all are wiped, and leave Kafka's nodes alone",
+    "get ids from it, bootstrap again when all are wiped, and leave Kafka's nodes alone",
     { timeout },
     async () => {
       chroot = ''
@@ -150,7 +150,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       start([1, 2, 3], { 'broker.id': '' })
       expect(await formed(ids)).not.toBe(former)
 
-      // The way out, if not all of them come back.
+      // The recovery procedure if not all of them return.
       await wipe(1, 2, 3)
       start([1], { 'broker.id': '' })
       await logged(1, 'delete /trimaran')
@@ -163,7 +163,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
   test('join a broker that has been a cluster of its own without it', { timeout }, async () => {
     chroot = '/grown'
     zookeeper.start()
-    // Its directory says nothing of a meeting, like those of earlier releases.
+    // Its directory has no ZooKeeper discovery state, like those of earlier releases.
     const ownPort = { 'node.listener': addressOf(5) }
     start([1], { ...ownPort, 'zookeeper.connect': '' })
     await logged(1, 'node started')
@@ -176,28 +176,34 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
     expect(await read(client(3), 'orders')).toBe('kept')
   })
 
-  test('meet there when kafka-server-start runs them on three machines', { timeout }, async () => {
-    chroot = '/scripts'
-    zookeeper.start()
-    await zookeeper.zkCli('ls /')
-    for (const at of [1, 2, 3]) {
-      // Scripts on one machine find each other in its TMPDIR.
-      const machine = mkdtempSync(join(scratch, 'machine-'))
-      const file = join(machine, 'server.properties')
-      writeFileSync(
-        file,
-        Object.entries(settingsOf(at))
-          .map(pair => `${pair.join('=')}\n`)
-          .join(''),
-      )
-      const env = ownEnvironment({ TMPDIR: machine, LOG_DIR: machine })
-      running.set(
-        at,
-        new Running(process.execPath, [cliMain, 'script', 'kafka-server-start.sh', file], { env }),
-      )
-    }
-    await formed()
-    await createReplicated(client(), 'orders')
-    expect(await whenInSync(client(), 'orders')).toEqual([1, 2, 3])
-  })
+  test(
+    'discover each other there when kafka-server-start runs them on three machines',
+    { timeout },
+    async () => {
+      chroot = '/scripts'
+      zookeeper.start()
+      await zookeeper.zkCli('ls /')
+      for (const at of [1, 2, 3]) {
+        // Scripts on one machine find each other in its TMPDIR.
+        const machine = mkdtempSync(join(scratch, 'machine-'))
+        const file = join(machine, 'server.properties')
+        writeFileSync(
+          file,
+          Object.entries(settingsOf(at))
+            .map(pair => `${pair.join('=')}\n`)
+            .join(''),
+        )
+        const env = ownEnvironment({ TMPDIR: machine, LOG_DIR: machine })
+        running.set(
+          at,
+          new Running(process.execPath, [cliMain, 'script', 'kafka-server-start.sh', file], {
+            env,
+          }),
+        )
+      }
+      await formed()
+      await createReplicated(client(), 'orders')
+      expect(await whenInSync(client(), 'orders')).toEqual([1, 2, 3])
+    },
+  )
 })

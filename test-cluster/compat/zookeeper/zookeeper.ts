@@ -30,7 +30,7 @@ export class Zookeeper {
     return zookeeper
   }
 
-  /** Returns at once: brokers have to wait for it by themselves. */
+  /** Returns immediately, so brokers must wait for ZooKeeper themselves. */
   start(): void {
     this.#server ??= new Running(
       'java',

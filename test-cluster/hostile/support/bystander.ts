@@ -5,7 +5,10 @@ import { until } from '../../support/run.ts'
 
 export const topic = 'bystander'
 const partitions = [0, 1, 2]
-/** With this pause between a partition's batches, the bystander adds only a few hundred requests a second. */
+/**
+ * With this pause between a partition's batches, the bystander adds only a few hundred requests a
+ * second.
+ */
 const pauseMs = 5
 const drainTimeoutMs = 30_000
 
@@ -16,9 +19,9 @@ interface Verdict {
 }
 
 /**
- * A well-behaved idempotent producer and a consumer that work while something hostile happens beside them. `finish`
- * checks that every acknowledged record is stored once, at the offset of its acknowledgement, and that the consumer saw
- * each offset once and in order.
+ * A well-behaved idempotent producer and consumer that run during a hostile test. `finish` checks
+ * that every acknowledged record is stored once at its acknowledged offset, and that the consumer
+ * saw each offset once and in order.
  */
 export class Bystander {
   readonly #client: ClusterClient
@@ -132,7 +135,7 @@ export class Bystander {
     }
   }
 
-  /** Reads on to the last acknowledged offset. */
+  /** Reads up to the last acknowledged offset. */
   async #drain(): Promise<void> {
     const ends = new Map<number, number>()
     for (const place of this.#acknowledged.keys()) {

@@ -11,7 +11,7 @@ import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 
 const timeoutMs = 10_000
 
-/** A socket that sends any bytes, reads frames, and tells how the connection ended. */
+/** A socket that sends arbitrary bytes, reads frames, and reports how the connection closed. */
 export class RawClient {
   readonly socket: Socket
   readonly closed: Promise<void>
@@ -51,7 +51,10 @@ export class RawClient {
     this.socket.write(bytes)
   }
 
-  /** Returns the next whole response, without its size. Null means that the connection has ended before it. */
+  /**
+   * Returns the next whole response, without its size. Null means that the connection has ended
+   * before it.
+   */
   async frame(): Promise<Buffer | null> {
     const timer = setTimeout(() => this.socket.destroy(), timeoutMs)
     try {

@@ -11,15 +11,18 @@ import { measured, until } from '../../support/run.ts'
 import { Bystander, topic as bystanderTopic } from './bystander.ts'
 import { RawClient } from './raw-client.ts'
 
-// A test takes seconds on an idle machine. On a busy one, several restarts of processes take much longer.
+// A test takes seconds on an idle machine. On a busy one, several restarts of processes take much
+// longer.
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 })
 
-/** An idle node answers within a few milliseconds. This limit is for a loaded machine with two cores. */
+/** An idle node responds within milliseconds. This limit allows for a loaded two-core machine. */
 const responseMsMax = 100
-/** A garbage collection or the scheduler may delay a single response, so the best of a few counts. */
+/**
+ * A garbage collection or the scheduler may delay a single response, so the best of a few counts.
+ */
 const attempts = 5
 
-/** A cluster of three processes, and a well-behaved client at work on it for as long as the scene lasts. */
+/** A three-process cluster with a well-behaved client running against it. */
 export class Scene {
   readonly cluster: ChildCluster
   readonly bystander: Bystander
@@ -49,7 +52,10 @@ export class Scene {
     return this.cluster.node(await this.cluster.leaderOf(topic, partition))
   }
 
-  /** Checks that these nodes are live members that answer a new connection at once, and that the bystander goes on. */
+  /**
+   * Checks that these nodes are live members that respond promptly, and that the bystander
+   * progresses.
+   */
   async expectHealthy(nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
     await this.cluster.whenHealed(nodes)
     for (const { nodeId, ports } of nodes) {
@@ -78,7 +84,7 @@ interface TopicOptions {
   readonly configs?: Readonly<Record<string, string>>
 }
 
-/** Resolves when every node that answers knows a leader of the topic. */
+/** Resolves when every responsive node knows the topic's leader. */
 async function createTopic(
   cluster: ChildCluster,
   name: string,

@@ -1,4 +1,5 @@
-// The first test of docs/testing/test-clusters.md with each client that the page names, and default timeouts.
+// The first test of docs/testing/test-clusters.md with each client that the page names, and default
+// timeouts.
 import assert from 'node:assert/strict'
 import { createRequire } from 'node:module'
 import { test } from 'node:test'

@@ -15,11 +15,15 @@ const largeBytes = 9_000_000
 /** The services that run, each as a process with the environment that its container would have. */
 const services: Running[] = []
 
-/** Returns the addresses of the controllers. In a container of its own each would have port 9093. */
+/**
+ * Returns the addresses of the controllers. In a container of its own each would have port 9093.
+ */
 const controllersOf = (kafka: KafkaFolder): string[] =>
   kafka.brokers.map(broker => broker.replace(/\d$/, digit => String(Number(digit) + 5)))
 
-/** Returns the `environment` of one of three services, with the hosts and folders of this machine. */
+/**
+ * Returns the `environment` of one of three services, with the hosts and folders of this machine.
+ */
 function environmentOf(kafka: KafkaFolder, at: number): Record<string, string> {
   const controllers = controllersOf(kafka)
   const voters = controllers.map((address, voter) => `${kafka.brokerIds[voter]}@${address}`)

@@ -9,11 +9,13 @@ const deaths = 'test-cluster/hostile/transactions.test.ts'
 const reader = (topic: string, isolation: string): string =>
   `kafka-console-consumer.sh ${bootstrap} --topic ${topic} --from-beginning --isolation-level ${isolation}`
 
-/** Writes a record to each of two topics and commits the offset of a group, all in one transaction. */
+/**
+ * Writes a record to each of two topics and commits the offset of a group, all in one transaction.
+ */
 async function writeTogether(kafka: KafkaFolder, name: string): Promise<void> {
   const client = kafkaJs(kafka.brokers)
   const admin = client.admin()
-  // kafkajs commits in a transaction only to a group whose coordinator is there already.
+  // kafkajs can commit offsets in a transaction only if the group's coordinator already exists.
   await admin.fetchOffsets({ groupId: name })
   await admin.disconnect()
   const producer = client.producer({ transactionalId: name, maxInFlightRequests: 1 })
