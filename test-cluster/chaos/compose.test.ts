@@ -74,7 +74,7 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
   test('cluster kill --leader-of kills the container that leads the records, and none is lost', async () => {
     const killed = await trimaran('cluster kill --leader-of orders')
     const [, id = ''] = /^Killed node (\d), the leader of orders-4 \(3 records\)/.exec(killed) ?? []
-    expect(killed).toMatch(/Node \d leads it now, and has 3 records/)
+    expect(killed).toMatch(/Node \d is the new leader and has 3 records/)
     expect(await cluster.health(Number(id))).toMatch(/^exited/)
     expect(await trimaran('cluster status')).toMatch(new RegExp(`^ +${id} +down `, 'm'))
     expect(await trimaran('consume orders --from-beginning --exit-at-end')).toBe('a\nb\nc\n')

@@ -135,5 +135,5 @@ test('a slow disk', async () => {
     },
   )
   expect(ofFiles).toContain(`probably: node ${victim} is lagging`)
-  expect(ofFiles).toMatch(/^No node runs, and nodes? .* told of no shutdown\./)
+  expect(ofFiles).toMatch(/^No node is running, and nodes? .* did not record a shutdown\./)
 })

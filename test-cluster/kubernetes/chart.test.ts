@@ -139,12 +139,12 @@ describe.skipIf(!helmIsThere)('the chart', () => {
   test.each([
     [{ replica: 5 }, 'replica'],
     [{ users: { shop: { acls: [{ allow: 'raed', topic: 'a' }] } } }, 'acls'],
-    [{ replicas: 2, voters: 3 }, 'are voters and must stay'],
+    [{ replicas: 2, voters: 3 }, 'are voters and cannot be removed'],
     [{ resources: { limits: { memory: '0.25Gi' } } }, '512Mi or more'],
     [{ config: { listeners: 'PLAINTEXT://:1' } }, 'the chart sets listeners'],
     [{ auth: { enabled: false }, users: { shop: {} } }, 'users need auth.enabled'],
-    [{ external: { enabled: true } }, 'say where clients reach'],
-    [{ external: { enabled: true, type: 'LoadBalancer', host: 'a' } }, 'its own name'],
+    [{ external: { enabled: true } }, 'requires exactly one of external.host'],
+    [{ external: { enabled: true, type: 'LoadBalancer', host: 'a' } }, 'its own hostname'],
     [{ topics: { a: { replicationFactor: 4 } } }, 'only 3 replicas'],
   ])('refuses %j', async (values, words) => {
     expect(await template(values)).toMatchObject({

@@ -19,7 +19,7 @@ test('a recovery without metadata revives no user, and opens nothing until it is
   await operator.untilStatus(/Only super users have access/)
   const heading = 'Review access after a recovery'
   const lifted = await operator.run(`exec 2>&1\n${recipe(heading)[0]}`)
-  expect(lifted).toContain('Without an ACL, everybody may use')
+  expect(lifted).toContain('With no ACLs left, all users can access')
   await operator.run('trimaran cluster restart 1')
   const list = async what => JSON.parse(await operator.run(`trimaran ${what} list --json`))
   expect((await list('users')).map(({ name }) => name)).toEqual(['admin', 'shop'])

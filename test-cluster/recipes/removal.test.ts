@@ -12,7 +12,9 @@ test('the removal of a dead node names commands that work, and keeps its only re
   const refusal = await operator.run('! trimaran cluster remove 3 2>&1')
   await operator.run(refusal.match(/^ +trimaran .*/gm).join('\n'))
   const removal = await operator.run('trimaran cluster remove 3 2>&1')
-  expect(removal).toMatch(/Node 3 is gone; [^]*orders[^]*removed-node-3-\d+ is kept/)
+  expect(removal).toMatch(
+    /Node 3 is removed\. Remaining nodes[^]*orders[^]*removed-node-3-\d+ is kept/,
+  )
   await operator.run(/trimaran strays restore.*/.exec(removal)[0])
   expect(await operator.values('orders')).toEqual(seq(1, 100))
 }, 300_000)
@@ -33,6 +35,6 @@ test('a removal keeps quarantined records, and a wipe says that it deletes them'
   expect(await operator.run('trimaran cluster remove 1')).toMatch(listed)
   expect(await operator.run('trimaran strays restore --dry-run')).toMatch(/orders +0 +1 +100 +0/)
   const wiped = await operator.run('trimaran cluster down --wipe; ls .trimaran/cluster')
-  expect(wiped).toContain('1 topic (orders), records set aside from 1 partition (orders-0)')
+  expect(wiped).toContain('1 topic (orders), quarantined records of 1 partition (orders-0)')
   expect(wiped).not.toContain('node-')
 }, 300_000)

@@ -85,7 +85,7 @@ test('credentials survive a restart, and work on an added node', async () => {
 
 test('quorum recover does not mistake a voter that denies its request for one without a leader', async () => {
   const { code, stderr } = await outcomeOf('quorum recover --dry-run')
-  expect([code, stderr]).toEqual([1, expect.stringContaining('may be in a quorum that works')])
+  expect([code, stderr]).toEqual([1, expect.stringContaining('may be in a working quorum')])
 })
 
 test('a chaos run authenticates automatically, and loses nothing', async () => {

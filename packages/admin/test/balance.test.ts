@@ -43,7 +43,7 @@ async function killedWhileMoving(line: string, signal: NodeJS.Signals) {
 test('a dry run shows the plan and changes nothing', async () => {
   const { stdout } = await run('rebalance --dry-run')
   expect(stdout).toMatch(/5 +- +0 → \d+ +0 → \d/)
-  expect(stdout).toContain('at up to 50 MB/s a node.\nNothing was changed.')
+  expect(stdout).toContain('at up to 50 MB/s per node.\nNothing was changed.')
   expect(await column('replicaOf')).toEqual([15, 15, 15, 0, 0])
 })
 
@@ -63,6 +63,10 @@ test('a removal that cannot succeed is rejected before anything changes', async 
   expect(await run('cluster remove 3 4 5')).toMatchObject(refused('--fewer-copies'))
   const shrinking = await run('cluster remove 3 4 5 --fewer-copies --dry-run')
   expect(shrinking.stdout).toContain('The replication factor drops for 15 partitions (')
+  expect(await run('cluster remove 3 4 5 --reduce-replication-factor --dry-run')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('The replication factor drops for 15 partitions ('),
+  })
   expect(await run('cluster remove 1 2 3')).toMatchObject(refused('quorum add'))
   await run('topics create single --replica-assignment 5')
   await cluster.stop(5)

@@ -102,7 +102,7 @@ test('scripts can connect to controllers instead of brokers', async () => {
   const { code, stderr } = await kafkaScript('kafka-configs.sh', topics)
   expect([code, stderr]).toEqual([
     1,
-    expect.stringContaining('Controllers do not describe topics. Ask a broker'),
+    expect.stringContaining('Controllers do not describe topics. Set --bootstrap-server'),
   ])
 })
 

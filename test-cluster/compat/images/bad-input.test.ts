@@ -61,7 +61,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
       docker('exec', id, 'curl', '-s', ...more, `http://127.0.0.1:9000${path}`)
     expect(await curl('/api/health', '-f')).toBe('healthy')
     expect(await curl('/api/v1/session', '-u', 'admin:admin')).toContain('"isLoggedIn":true')
-    expect(await log(id)).toMatch(/is this container itself/)
+    expect(await log(id)).toMatch(/refers to this container/)
     expect(await log(id)).not.toContain('#code=')
     expect(await docker('exec', id, 'cat', '/proc/1/status')).toMatch(/^Uid:\s+1001/m)
     await docker('exec', id, '/opt/trimaran/health.sh')
@@ -83,7 +83,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     const volume = directory('locked', 0)
     const where = ['-v', `${volume}:${data}`, '-e', `KAFKA_LOG_DIRS=${data}`]
     const said = await refusal('--user', '1000', ...where)
-    expect(said).toMatch(/^error: user 1000 cannot write to \/data\/kafka.*leave `user:` out.*$/)
+    expect(said).toMatch(/^error: user 1000 cannot write to \/data\/kafka.*omit `user:`.*$/)
   })
 
   test('reports that it cannot switch users, and needs no capabilities as that user', async () => {

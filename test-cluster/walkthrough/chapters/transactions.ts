@@ -131,7 +131,7 @@ export const transactions: Chapter = {
     {
       id: 'transactions-13',
       what: 'a consumer goes on behind its last commit',
-      proof: ['packages/cli/test/commands.test.ts', 'a group goes on where it stopped'],
+      proof: ['packages/cli/test/commands.test.ts', 'a group resumes from its offsets'],
     },
     {
       id: 'transactions-14',
