@@ -142,7 +142,7 @@ test('what is copied to another cluster keeps key, headers and time, and a grace
       running.child.kill('SIGTERM')
       const { code, stderr } = await running.ended
       expect(code).toBe(143)
-      expect(stderr).toMatch(/WARN Only records are copied.*\n.*WARN Aborted records arrive/)
+      expect(stderr).toMatch(/WARN Only records are copied.*\n.*WARN Aborted records are copied/)
     }
     expect((await mirror(file('itself', servers)).ended).stderr).toContain('the same cluster')
   } finally {

@@ -53,7 +53,7 @@ describe('options of scripts', () => {
     ['--bogus', 'bogus is not a recognized option'],
     ['--topic', 'Option topic requires an argument'],
     ['--topic --list', 'Option topic requires an argument'],
-    ['--t x', '--t may be --topic, --topic-id, --time'],
+    ['--t x', '--t is ambiguous: it may be --topic, --topic-id, --time'],
   ])('are rejected with a clear message: %s', (line, words) => {
     expect(() => parse(line)).toThrow(words)
   })
