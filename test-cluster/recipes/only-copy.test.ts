@@ -22,6 +22,6 @@ test('the only replica of a partition keeps serving the records around a corrupt
     ...seq(201, 400),
   ])
   await operator.untilStatus(
-    /^orders-0 may have lost committed records[^]*1 other copy of logs set aside on node 1/,
+    /^orders-0 may have lost committed records[^]*1 other log quarantined on node 1/,
   )
 }, 240_000)

@@ -21,7 +21,7 @@ test('committed records that a leader lacks are reported, also after a restart, 
     trimaran cluster restart 1`)
   const status = await operator.run('trimaran cluster status')
   expect(status).toMatch(
-    /^RECORDS SET ASIDE.*\n +orders-0, offsets 100 to 199, on node 1: lost in an unclean election\n.*strays restore\n/,
+    /^RECORDS QUARANTINED.*\n +orders-0, offsets 100 to 199, on node 1: lost in an unclean election\n.*strays restore\n/,
   )
   expect(status).not.toMatch(allClear)
   const metrics = await (await fetch(`http://127.0.0.1:${port + 7}/metrics`)).text()

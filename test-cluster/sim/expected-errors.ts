@@ -73,7 +73,10 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
 
 const ofReadErrors: ReadonlySet<string> = new Set(['replica is unreadable', 'replica damaged'])
 
-const ofSecondQuorum: ReadonlySet<string> = new Set(['another quorum met', 'node stands aside'])
+const ofSecondQuorum: ReadonlySet<string> = new Set([
+  'conflicting quorum detected',
+  'node withdrew from the quorum',
+])
 
 /** Distinguishes logged errors that an injected fault explains from those that fail the seed. */
 export class ExpectedErrors {

@@ -68,7 +68,7 @@ test('stopping nodes warns of the impact, and status and health report it', asyn
       const health = await fetch(`http://127.0.0.1:${port + 2002}/healthz`)
       expect([health.status, await health.text()]).toEqual([
         503,
-        expect.stringMatching(/^no quorum: this node stands for election\n/),
+        expect.stringMatching(/^no quorum: a leader election is in progress\n/),
       ])
     },
     { timeout: 20_000, interval: 200 },

@@ -56,7 +56,7 @@ describe('an open cluster', () => {
     const error = async () => (await apiOf(url, null).ask('groups')).error
     await expect
       .poll(error, { timeout: 20_000 })
-      .toMatch(/node 1 has started, and waits for the controller/)
+      .toMatch(/node 1 has started and is waiting for the controller/)
   })
 })
 
@@ -122,10 +122,10 @@ describe('a secured cluster', () => {
     expect(await create({ principal: 'User:bob' })).toBe(denied)
     expect(await create({ ...admin, ceiling: [] })).toBe(denied)
     expect(await create({ ...admin, isObserver: true })).toBe(denied)
-    expect(await create({ principal: 'User:ANONYMOUS' })).toMatch(/needs a login/)
+    expect(await create({ principal: 'User:ANONYMOUS' })).toMatch(/requires authentication/)
     expect(await create({ ...admin, listenerName: 'PLAINTEXT' })).toMatch(/has no listener/)
     expect(await relay(apis.describeDelegationToken, 2, { owners: null }, admin)).toMatch(
-      /no delegation tokens/,
+      /delegation token requests are not allowed/,
     )
   })
 
@@ -173,7 +173,7 @@ test('the worker starts on the first visit and exits when idle or on failure, an
   ).toBe(403)
   expect(lines).toEqual([])
   const user = await logIn(url, { user: 'a', password: 'b' })
-  await expect.poll(() => lines).toEqual(['console started', 'console ended, since nobody looks'])
+  await expect.poll(() => lines).toEqual(['console started', 'console stopped because it is idle'])
   process.once('worker', worker => void worker.terminate())
   expect((await user.ask('session')).error).toMatch(/The node itself is not affected/)
   await expect

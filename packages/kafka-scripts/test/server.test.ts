@@ -81,7 +81,7 @@ describe('scripts for nodes', () => {
     expect(await start(1)).toMatchObject([waiting])
     for (const { stderr } of await start(0, 2)) expect(stderr).toBe('')
     const log = readFileSync(join(home, 'logs/server.log'), 'utf8')
-    expect(log).not.toContain('this node is a cluster of its own')
+    expect(log).not.toContain('starting as a single-node cluster')
     const output = readFileSync(join(home, 'logs/kafkaServer.out'), 'utf8')
     expect(output.match(/start them as well/g)).toHaveLength(1)
     const listed = await script('kafka-topics.sh', '-list', '-zookeeper', 'localhost:2181')

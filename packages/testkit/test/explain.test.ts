@@ -60,7 +60,7 @@ test('a warning that several nodes give is shown once', async () => {
     const status = { ...node.status(), warnings: ['Do something.'] }
     vi.spyOn(node, 'status').mockReturnValue(status)
   }
-  expect(String(cluster.explain())).toContain('\nWARNING of nodes 1, 3: Do something.\n')
+  expect(String(cluster.explain())).toContain('\nWARNING from nodes 1 and 3: Do something.\n')
 })
 
 test('a deposed leader that does not know it is named', async () => {
@@ -113,7 +113,7 @@ test('records that an unclean election has lost are named, with the node that ha
   await cluster.restart(follower)
   await until(() => cluster.leaderOf('orders', 0) === follower)
   await cluster.restart(leader)
-  await until(() => String(cluster.explain()).includes('RECORDS SET ASIDE'))
+  await until(() => String(cluster.explain()).includes('RECORDS QUARANTINED'))
   expect(String(cluster.explain())).toContain(
     `orders-0, offsets 0 to 0, on node ${leader}: lost in an unclean election`,
   )

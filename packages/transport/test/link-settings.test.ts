@@ -383,7 +383,7 @@ test('plaintext links cause one warning if clients are secured, and none if noth
 
 test('a node warns if clients could bypass its ACLs by acting as nodes', async () => {
   const open = { ...ssl, ...one, ...authorizer, 'super.users': 'User:ANONYMOUS' }
-  expect(await linesAtStart(configOf(1, open))).toContain('warn clients may count as nodes')
+  expect(await linesAtStart(configOf(1, open))).toContain('warn clients can authenticate as nodes')
   expect(await linesAtStart(configOf(1, { ...open, ...supers }))).toEqual([
     'info inter-node authentication required',
   ])

@@ -377,7 +377,7 @@ test.each(['peer', 'bootstrap server'])(
     expect(a.links.unreachable()).toMatchObject([
       {
         address: `two.test:${b.port}`,
-        reason: 'the name server has not answered for two.test yet',
+        reason: 'the DNS lookup of two.test has not finished yet',
       },
     ])
     expect(asked).toHaveLength(1)

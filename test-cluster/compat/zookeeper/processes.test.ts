@@ -84,8 +84,8 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
     async () => {
       chroot = '/late/kafka'
       start([1, 2, 3], { 'zookeeper.connection.timeout.ms': '60000' })
-      await logged(1, 'this node is a cluster of its own')
-      await logged(2, 'It cannot be asked')
+      await logged(1, 'starting as a single-node cluster')
+      await logged(2, 'ZooKeeper is unavailable')
       zookeeper.start()
       const clusterId = await formed()
       await createReplicated(client(), 'orders')
@@ -103,7 +103,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       await kill(2, 3)
       await wipe(1)
       start([1])
-      await logged(1, 'founds no second cluster while they may have their data')
+      await logged(1, 'will not bootstrap a second cluster while they may still have their data')
       start([2, 3])
       expect(await formed()).toBe(clusterId)
       await whenInSync(client(), 'orders')
@@ -143,7 +143,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       start([4], { 'broker.id': '1002' })
       expect(await running.get(4)?.outcome(patienceMs)).toMatchObject({
         code: 1,
-        stdout: expect.stringContaining('a broker that runs has the id 1002'),
+        stdout: expect.stringContaining('already has the ID 1002'),
       })
 
       await wipe(1, 2, 3)
