@@ -197,7 +197,7 @@ test.each([
   [`cluster status --watch --check --dir ${scratch}`, '--check has no effect with --watch'],
   [`strays list ${scratch} --dir ${scratch}`, '--dir has no effect with a path'],
   [`dump-log ${dumps}/orders-0 --skip-record-metadata`, 'no effect without --print-data'],
-  [`dump-log ${dumps} --print-data`, 'is only checked, one line a partition'],
+  [`dump-log ${dumps} --print-data`, 'only one summary line per partition is printed'],
 ])('an ignored option of a local command gets a warning: %#', async (line, text) => {
   expect((await command(line)).stderr).toContain(text)
 })

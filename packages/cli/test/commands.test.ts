@@ -117,7 +117,7 @@ test('lines go in as records and come out as lines, with keys, offsets and forma
   expect(JSON.parse(some.stdout)).toMatchObject({ offset: 498, key: 'k1', value: 'line 498' })
   const outside = await trimaran('consume lines --partition 0 --offset 9999 -e')
   expect(outside.code).toBe(1)
-  expect(outside.stderr).toContain('Offset 9999 of lines-0 is not in its log')
+  expect(outside.stderr).toContain('Offset 9999 of lines-0 is out of range')
 })
 
 test('an invalid line is reported, and the lines before it are produced', async () => {

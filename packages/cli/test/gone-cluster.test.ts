@@ -32,7 +32,7 @@ test.each([
   { retry: 1, timeout: 20_000 },
   async (...args) => {
     const waiting = startTrimaran(['script', ...args], { input: 'a record\n' })
-    await expect.poll(() => waiting.errors(), { timeout: 10_000 }).toContain('Waiting for it')
+    await expect.poll(() => waiting.errors(), { timeout: 10_000 }).toContain('Retrying.')
     expect(await endingOf(waiting)).toBeLessThan(endedWithinMs)
   },
 )

@@ -27,7 +27,7 @@ describe('the consumer protocol', () => {
     const more = '--group kafka --command-property session.timeout.ms=9000'
     const { stdout, stderr } = await script('kafka-console-consumer', `${line} ${more}`)
     expect(stdout).toBe('record 0\nrecord 1\nrecord 2\n')
-    expect(stderr).toContain('Without effect with group.protocol=consumer: session.timeout.ms.')
+    expect(stderr).toContain('Ignored with group.protocol=consumer: session.timeout.ms.')
     expect([typeOf('kafka'), cluster.lagOf('kafka')]).toEqual(['consumer', 0])
   })
 
@@ -42,7 +42,9 @@ describe('the consumer protocol', () => {
   test('if it is disabled, the script warns and joins as a classic member', async () => {
     cluster.failNext({ api: 'consumerGroupHeartbeat', error: 'UNSUPPORTED_VERSION' })
     const { stderr } = await script('kafka-console-consumer', `${line} --group older`)
-    expect(stderr).toMatch(/The member is a classic one\.\nProcessed a total of 3 messages/)
+    expect(stderr).toMatch(
+      /Falling back to the classic protocol\.\nProcessed a total of 3 messages/,
+    )
     expect(typeOf('older')).toBe('classic')
   })
 })

@@ -6,10 +6,10 @@ import { leaderlessOf } from '../src/commands/leaderless.ts'
 /** A Kafka that serves neither DescribeTopicPartitions nor DescribeLogDirs. */
 class OldCluster extends ClusterClient {
   override anyBroker(): Promise<never> {
-    return Promise.reject(new ConnectionError('old:9092 does not speak DescribeTopicPartitions'))
+    return Promise.reject(new ConnectionError('old:9092 does not support DescribeTopicPartitions'))
   }
   override broker(): Promise<never> {
-    return Promise.reject(new ConnectionError('old:9092 does not speak DescribeLogDirs'))
+    return Promise.reject(new ConnectionError('old:9092 does not support DescribeLogDirs'))
   }
 }
 

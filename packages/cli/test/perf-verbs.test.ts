@@ -81,7 +81,11 @@ test.each<[readonly string[], number, RegExp]>([
     /no producer property "linger". Did you mean linger.ms\?/,
   ],
   [['produce', 'loaded', '--num-records', '1', '--throughput', 'fast'], 2, /throughput must be/],
-  [['produce', 'loaded', '--num-records', '1', '--payload-file', '/none'], 2, /no file \/none/],
+  [
+    ['produce', 'loaded', '--num-records', '1', '--payload-file', '/none'],
+    2,
+    /file \/none does not exist/,
+  ],
   [['consume', 'loaded'], 2, /--messages, --duration, or --from-beginning/],
   [['consume', 'loaded', '--from-beginning', '--members', '3'], 2, /need a group/],
   [['e2e', 'loaded', '--record-size', '8'], 2, /at least 16/],

@@ -156,11 +156,11 @@ test('a delegation token authenticates', async () => {
 // A script that waited for its broker would do so for a minute.
 describe.each(['topics list @b', 'kafka-console-producer @b --topic orders'])('%s', line => {
   test.each([
-    ['security.protocol=PLAINTEXT', 'speaks TLS. Set security.protocol'],
+    ['security.protocol=PLAINTEXT', 'requires TLS. Set security.protocol'],
     ['security.protocol=SSL', 'is not trusted'],
-    [`security.protocol=SSL -X ssl.ca.location=${ca}`, 'wants a login'],
+    [`security.protocol=SSL -X ssl.ca.location=${ca}`, 'requires SASL authentication'],
     [`${typed.slice(3)}x`, 'Check the password of "admin"'],
-    [`${typed.slice(3)} -X sasl.mechanism=PLAIN`, 'does not take PLAIN'],
+    [`${typed.slice(3)} -X sasl.mechanism=PLAIN`, 'does not support PLAIN'],
   ])('fails immediately with one line (%#)', async (properties, text) => {
     const { code, stderr } = await run(
       `${line} ${`-X ${properties}`.replaceAll('-X', '--command-property')}`,
@@ -206,15 +206,17 @@ test('properties without effect are named, but not a line that may be part of a 
 
 test('a context uses its credentials only for its own brokers, and never prints them', async () => {
   expect((await run(`contexts create a @b ${trusting}`)).stderr).toContain(
-    'needs a name and a password',
+    'requires a username and a password',
   )
   await run(`contexts create a @b ${typed}x --use`)
   expect(statSync(contexts).mode & 0o777).toBe(0o600)
   expect((await run('topics list')).stderr).toContain('Check the password')
   await run(`contexts alter a -X sasl.password=${password}`)
   expect(await run('topics list')).toEqual(shows('orders'))
-  expect((await run('topics list @b')).stderr).toContain('speaks TLS')
-  expect((await run(`topics list -X bootstrap.servers=${brokers}`)).stderr).toContain('speaks TLS')
+  expect((await run('topics list @b')).stderr).toContain('requires TLS')
+  expect((await run(`topics list -X bootstrap.servers=${brokers}`)).stderr).toContain(
+    'requires TLS',
+  )
   expect(await run('contexts list')).toEqual(shows('SASL_SSL, SCRAM-SHA-512'))
   expect(await run('contexts list --json')).toEqual(shows('SASL_SSL'))
   chmodSync(contexts, 0o644)

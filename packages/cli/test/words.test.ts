@@ -23,7 +23,7 @@ test('a bootstrap list names hosts and ports, IPv6 in brackets', () => {
     { host: 'a', port: 9092 },
     { host: '::1', port: 9093 },
   ])
-  expect(() => parseBootstrap('localhost')).toThrow('it is written host:port')
+  expect(() => parseBootstrap('localhost')).toThrow('expected host:port')
 })
 
 test('numeric columns are right-aligned, and colour codes have no width', () => {

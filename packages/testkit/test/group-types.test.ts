@@ -205,8 +205,8 @@ describe('a share group', () => {
 
   test('says what is wrong with a call', async () => {
     expect(() => worker({ topics: 'jobs' })).toThrow("needs topics, as in topics: ['jobs']")
-    expect(() => worker({ maxRecords: 0 })).toThrow('maxRecords is a whole number from 1')
-    expect(() => worker().acknowledge({ offset: 0 })).toThrow("as this consumer's poll has")
+    expect(() => worker({ maxRecords: 0 })).toThrow('maxRecords must be an integer from 1')
+    expect(() => worker().acknowledge({ offset: 0 })).toThrow("returned by this consumer's poll")
     await expect(cluster.configureGroup('workers', { 'auto.offset.reset': 'x' })).rejects.toThrow(
       /configureGroup: .*auto\.offset\.reset/,
     )

@@ -140,7 +140,9 @@ export const server: Chapter = {
       command: 'bin/kafka-run-class.sh kafka.admin.TopicCommand --list --zookeeper localhost:2181',
       differs: 'a class of Kafka stands for the script that does the same; other Java is refused',
       check: async kafka => {
-        expect(await kafka.refused('bin/kafka-run-class.sh com.example.Main')).toContain('is Java')
+        expect(await kafka.refused('bin/kafka-run-class.sh com.example.Main')).toContain(
+          'Cannot run com.example.Main',
+        )
       },
     },
     {
