@@ -188,6 +188,7 @@ function nodesOf(
       diskWaitMs: own?.disk.waitMs ?? 0,
       warnings: securityError === undefined ? (own?.warnings ?? []) : [securityError.message],
       replicaProblems: own?.replicaProblems ?? [],
+      unreachable: own?.unreachable ?? [],
     }
   })
 }

@@ -50,6 +50,8 @@ export interface NodeSnapshot {
   /** The node's own messages, as in `/status`, or the TLS or SASL error that prevented a query. */
   readonly warnings: readonly string[]
   readonly replicaProblems: readonly ReplicaProblem[]
+  /** The peers that this node has failed to connect to for several seconds, and the last error. */
+  readonly unreachable?: readonly { readonly nodeId: NodeId | null; readonly reason: string }[]
 }
 
 export interface ReplicaProblem {

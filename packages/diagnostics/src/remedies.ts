@@ -2,7 +2,7 @@
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
 import type { StoryEvent } from './story.ts'
-import { openOf, type Situation } from './view.ts'
+import { linkRejectionOf, openOf, type Situation } from './view.ts'
 
 export interface Remedy {
   readonly text: string
@@ -75,6 +75,12 @@ export class Remedies {
    * only the preparatory steps.
    */
   forAway(node: NodeId): Remedy[] {
+    if (linkRejectionOf(this.#situation, node) !== null) {
+      const text =
+        `Compare the configuration of node ${node} with that of the other nodes: cluster id, ` +
+        'node.link.secret, certificates and credentials. Correct it, then restart the node.'
+      return [{ text, command: this.#onNode('logs', node) }]
+    }
     const { story, view } = this.#situation
     const absence = story.find(
       openOf(story, 'away').find(each => each.node === node)?.event.id ?? null,

@@ -12,8 +12,14 @@ import { stepOf, summed, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type Setting } from './remedies.ts'
 import { tellingOf, type Severity } from './sentences.ts'
 import { Story, storyOf, type StoryEvent } from './story.ts'
-import { openOf, situationOfEvents, situationOfView, type Situation } from './view.ts'
-import { clause, counted, partitionCount } from './words.ts'
+import {
+  openOf,
+  situationOfEvents,
+  situationOfView,
+  type Situation,
+  linkRejectionOf,
+} from './view.ts'
+import { clause, counted, partitionCount, named } from './words.ts'
 
 export type { Remedy, Setting } from './remedies.ts'
 
@@ -142,7 +148,7 @@ function evaluate(situation: Situation, setting: Setting): Verdict {
     severity: finding.severity,
     label: finding.label,
     sentence: finding.sentence,
-    why: whyOf(finding, symptoms, story),
+    why: explanationOf(finding, symptoms, situation),
     safe: isKnown ? safeOf(situation, finding, chain) : null,
     risk:
       [
@@ -246,6 +252,39 @@ function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
 }
 
 const causesMax = 3
+const reasonLengthMax = 500
+const causedByAbsence: ReadonlySet<Rule> = new Set([
+  'noQuorum',
+  'offline',
+  'writesRefused',
+  'fragile',
+])
+
+/** A rejected link is why a node stays out of the cluster, so it replaces the reason it left. */
+function explanationOf(
+  finding: Finding,
+  symptoms: readonly StoryEvent[],
+  situation: Situation,
+): string | null {
+  const { story, away } = situation
+  const rejections = (causedByAbsence.has(finding.rule) ? away : []).flatMap(node => {
+    const rejection = linkRejectionOf(situation, node)
+    return rejection === null ? [] : [{ node, ...rejection }]
+  })
+  if (rejections.length === 0) return whyOf(finding, symptoms, story)
+  const isExplained = (event: StoryEvent): boolean =>
+    event.kind === 'node.away' && rejections.some(({ node }) => node === subjectOf(event))
+  const others = symptoms.filter(({ id }) => !story.chainOf(id).some(isExplained))
+  const texts = rejections
+    .slice(0, causesMax)
+    .map(
+      ({ node, reportedBy, reason }) =>
+        `Node ${node} is running, but its links to the cluster are rejected. ` +
+        `Node ${reportedBy} reports: "${named(reason, reasonLengthMax)}".`,
+    )
+  const why = rejections.length === away.length ? null : (finding.why ?? null)
+  return [...texts, whyOf({ ...finding, why }, others, story) ?? []].flat().join(' ')
+}
 
 /**
  * States the root cause of each symptom. A node that is down is always mentioned, because operators
@@ -268,15 +307,15 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
     const { sentence, detail } = tellingOf(root)
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
-    const named = chain[away]
+    const absence = chain[away]
     const back =
-      named?.kind === 'node.away' && named.facts.backTime !== null
-        ? ` Node ${subjectOf(named)} has since returned.`
+      absence?.kind === 'node.away' && absence.facts.backTime !== null
+        ? ` Node ${subjectOf(absence)} has since returned.`
         : ''
-    if (named !== undefined && away > at) {
+    if (absence !== undefined && away > at) {
       causes.set(
         root.id,
-        `${tellingOf(named).sentence}, ${isInferred(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
+        `${tellingOf(absence).sentence}, ${isInferred(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
       )
     } else if (
       !(causes.has(root.id) && isInferred(at)) &&

@@ -41,6 +41,23 @@ export const partitionsWhere = (
     return numbers.length === 0 ? [] : [{ name: topic.name, partitions: rangesOf(numbers) }]
   })
 
+/** Nodes of all releases put this prefix before the reason when they reject a link. */
+const rejectionPattern = /(?:^|; )refused: (.+)/s
+
+/**
+ * Returns the error with which a running node failed to link to one that is considered down. Only a
+ * live process rejects a link, so this overrides whatever the journal says about its last exit.
+ */
+export function linkRejectionOf({ view, away }: Situation, node: NodeId) {
+  for (const { id, unreachable = [] } of view?.nodes ?? []) {
+    if (away.includes(id)) continue
+    const error = unreachable.find(({ nodeId }) => nodeId === node)?.reason ?? ''
+    const [, reason] = rejectionPattern.exec(error) ?? []
+    if (reason !== undefined) return { reportedBy: id, reason }
+  }
+  return null
+}
+
 export function situationOfView(story: Story, view: HealthSnapshot): Situation {
   const { voters = [], hasLeader = true, missing = [] } = view.quorum ?? {}
   const missed = new Set(openOf(story, 'away').map(({ node }) => node))

@@ -1,0 +1,68 @@
+/** The verdict must follow the operator's attempts to recover a cluster started by `cluster up`. */
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createTopics } from '@trimaran/admin/topics'
+import { ClusterClient } from '@trimaran/client'
+import { fetchText } from '@trimaran/local-cluster/processes/node-status'
+import { spawnNode } from '@trimaran/local-cluster/processes/processes'
+import { errorCodes } from '@trimaran/protocol'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
+import { expectSameVerdict, pollOptions } from './front-ends.ts'
+import { write } from './telling.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
+
+const port = await allocatePorts()
+
+async function up(settings = {}) {
+  const cluster = await CliCluster.up({ port, settings })
+  onTestFinished(() => cluster.destroy())
+  const { directory, bootstrapServers, state } = cluster
+  const client = new ClusterClient({ bootstrapServers })
+  onTestFinished(() => client.close())
+  const words = ['--dir', directory]
+  const metrics = async () =>
+    (await Promise.all(state.nodes.map(node => fetchText(node, '/metrics', 2000)))).join('')
+  const why = async () => JSON.parse((await command(['why', '--json', ...words])).stdout).verdict
+  const create = async (brokerIds: number[], configs = {}) => {
+    const assignments = [{ partitionIndex: 0, brokerIds }]
+    await createTopics(client, [{ name: 'orders', assignments, configs: Object.entries(configs) }])
+    await expect
+      .poll(() => write(client, 'orders').catch(String), pollOptions)
+      .toBe(errorCodes.NONE)
+  }
+  return { cluster, client, create, why, frontEnds: { words, bootstrapServers, metrics } }
+}
+
+test('a node is restarted with the wrong link secret', async () => {
+  const secrets = mkdtempSync(join(tmpdir(), 'trimaran-secrets-'))
+  onTestFinished(() => rmSync(secrets, { recursive: true, force: true }))
+  const secretFile = (name: string) => {
+    writeFileSync(join(secrets, name), name.repeat(8), { mode: 0o600 })
+    return join(secrets, name)
+  }
+  const { cluster, create, why, frontEnds } = await up({
+    'node.link.secret.file': secretFile('right'),
+  })
+  await create([1, 2, 3])
+  await cluster.one('stop', 3)
+  const properties = join(cluster.dataDirectory(3), '..', 'server.properties')
+  appendFileSync(properties, `\nnode.link.secret.file=${secretFile('wrong')}\n`)
+  spawnNode(cluster.directory, cluster.state, 3)
+  await expectSameVerdict(frontEnds, {
+    rule: 'fragile',
+    // Only a local `cluster status` sees the warnings of node 3, which change the sentence.
+    sentence: /^(The cluster is available|Node 3 is down)/,
+    cause: /^(?!.*shut down).*Node 3 is running.*node\.link\.secret/,
+  })
+  expect((await why()).remedies).toEqual([
+    {
+      text: expect.stringContaining('node.link.secret'),
+      command: expect.stringContaining('cluster logs 3'),
+    },
+  ])
+})
