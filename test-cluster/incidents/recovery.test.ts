@@ -66,3 +66,26 @@ test('a node is restarted with the wrong link secret', async () => {
     },
   ])
 })
+
+test('records that were not known to be committed are restored after an unclean election', async () => {
+  const { cluster, client, create, why, frontEnds } = await up()
+  await create([1, 2], { 'min.insync.replicas': '1' })
+  await cluster.one('kill', 2)
+  await expect
+    .poll(async () => (await cluster.partitionsOf('orders'))[0].isr, pollOptions)
+    .toEqual([1])
+  expect(await write(client, 'orders', 120)).toBe(errorCodes.NONE)
+  // The leader is killed before it checkpoints its high watermark.
+  process.kill(cluster.pid(1), 'SIGKILL')
+  await cluster.one('restart', 2)
+  await expect.poll(() => cluster.leaderOf('orders', 0), pollOptions).toBe(-1)
+  await cluster.trimaran('elect', '--type', 'unclean', '--topic', 'orders')
+  await cluster.one('restart', 1)
+  await cluster.whenHealed()
+  const strays = (await cluster.statuses()).flatMap(status => status.strays)
+  expect(strays).toMatchObject([{ reason: 'tail' }])
+  expect((await why()).rule).toBe('recordsLost')
+  const restore = ['strays', 'restore', '--all', '--yes', ...frontEnds.words]
+  expect(await command(restore)).toMatchObject({ code: 0 })
+  expect(await command(['why', '--check', ...frontEnds.words])).toMatchObject({ code: 0 })
+})
