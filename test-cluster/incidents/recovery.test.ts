@@ -1,5 +1,5 @@
 /** The verdict must follow the operator's attempts to recover a cluster started by `cluster up`. */
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createTopics } from '@trimaran/admin/topics'
@@ -88,4 +88,20 @@ test('records that were not known to be committed are restored after an unclean 
   const restore = ['strays', 'restore', '--all', '--yes', ...frontEnds.words]
   expect(await command(restore)).toMatchObject({ code: 0 })
   expect(await command(['why', '--check', ...frontEnds.words])).toMatchObject({ code: 0 })
+})
+
+test('the oldest segments are deleted after a clean shutdown of the cluster', async () => {
+  const { cluster, client, create, why } = await up()
+  await create([1, 2, 3], { 'segment.ms': '1' })
+  await new Promise(resolve => setTimeout(resolve, 10))
+  expect(await write(client, 'orders', 100)).toBe(errorCodes.NONE)
+  await cluster.command('down')
+  for (const id of cluster.nodeIds) {
+    const folder = join(cluster.dataDirectory(id), 'orders-0')
+    for (const name of readdirSync(folder)) if (/^0+\./.test(name)) rmSync(join(folder, name))
+  }
+  await cluster.launch()
+  await expect.poll(async () => (await why()).rule, pollOptions).toBe('recordsLost')
+  await cluster.whenHealed()
+  expect((await why()).unchecked).toEqual([])
 })

@@ -386,6 +386,25 @@ describe('the verdict', () => {
     expect([statusAt(second), statusAt(hour)]).toEqual(['unknown', 'healthy'])
   })
 
+  test.each([
+    [['stopped'], ['missingStart'], 'healthy'],
+    [['killed'], ['missingStart'], 'unknown'],
+    [['killed', 'stopped'], ['missingStart'], 'unknown'],
+    [[], ['missingStart'], 'unknown'],
+    [['stopped'], ['missingStart', 'missingEnd'], 'unknown'],
+    [['stopped'], [], 'unknown'],
+  ])('a recovery election after leader restarts %j with %j is %s', (restarts, reasons, status) => {
+    const emit = journal()
+    const all = [
+      emit('m', 0, 'partition.offline', of('orders'), { from: [1], waitsFor: [1] }),
+      ...reasons.map(reason => emit(1, 1, 'replica.damaged', of('orders'), { reason })),
+      ...restarts.map(previous => emit(1, 2, 'node.started', 1, { previous })),
+      emit('m', 3, 'partition.leader', of('orders'), { from: [], to: [1], rule: 'compared' }),
+    ]
+    for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
+      expect(verdictOf(viewOf({ nowMs: second }), events).status).toBe(status)
+  })
+
   test('a restore ends only the loss that it undoes, and quarantined records never expire', () => {
     const loss = journal()('m', hour, 'records.lost', of('orders', 0, 1), {
       reason: 'uncleanElection',

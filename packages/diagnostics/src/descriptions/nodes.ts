@@ -206,7 +206,7 @@ export const nodeDescribers: Describers<
     severity: event.facts.previous === 'newDisk' ? 'warn' : 'plain',
     rule:
       event.facts.previous === 'unclean'
-        ? 'Its last shutdown was unclean, so its replicas are not considered complete until they have caught up.'
+        ? 'It shut down uncleanly or lost files, so its replicas are not considered complete until they have caught up.'
         : null,
   }),
   'broker.unfenced': event => ({

@@ -1,8 +1,10 @@
 /** Lists what could not be checked. The status is never healthy while this list has entries. */
+import type { NodeId } from '@trimaran/common'
+import { subjectOf } from '../absences.ts'
 import { overlap } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { summed } from '../incidents.ts'
-import type { StoryEvent } from '../story.ts'
+import type { Story, StoryEvent } from '../story.ts'
 import type { Situation } from '../view.ts'
 import { nodes, partitions } from '../words.ts'
 import { isLossEvent, lossReportedForMs } from './data-loss.ts'
@@ -51,18 +53,66 @@ const isTruncationEvidence = (event: StoryEvent): boolean =>
   (event.kind === 'partition.leader' && event.facts.from.length === 0) ||
   (event.kind === 'log.truncated' && event.facts.records !== 0)
 
+/** The events that `keptUnflushedRecords` needs, apart from the outage itself. */
+const isShutdownEvidence = ({ kind }: StoryEvent): boolean =>
+  kind === 'node.started' || kind === 'broker.unfenced' || kind === 'replica.damaged'
+
 /** The events that a collector must not miss, because the current state does not show a loss. */
 export const lossEvidenceAt = (nowMs: number) => ({
   sinceMs: nowMs - lossReportedForMs,
   streams: ['metadata', 'node'] as const,
   matches: (event: StoryEvent): boolean =>
-    isLossEvent(event) || isRecoveryElection(event) || isTruncationEvidence(event),
+    isLossEvent(event) ||
+    isRecoveryElection(event) ||
+    isTruncationEvidence(event) ||
+    isShutdownEvidence(event),
 })
+
+/**
+ * Deleting the oldest segments of every replica also forces a recovery election. No recent record
+ * is at risk if the previous leaders shut down cleanly, which flushes their logs, and nothing but
+ * the start of a log is missing. The rule `recordsLost` reports the deleted records.
+ */
+function keptUnflushedRecords({ time, about }: StoryEvent, story: Story): boolean {
+  const damage = story.events
+    .filter(each => each.kind === 'replica.damaged')
+    .filter(each => (each.lastTime ?? each.time) > time - lossReportedForMs)
+    .filter(each => overlap(each.about, about))
+  if (damage.length === 0 || damage.some(({ facts }) => facts.reason !== 'missingStart'))
+    return false
+  const outages = story.conditions.all
+    .filter(({ event, endMs }) => event.time <= time && (endMs ?? Infinity) >= time)
+    .map(({ event }) => event)
+    .filter(each => each.kind === 'partition.offline')
+    .filter(each => overlap(each.about, about))
+  return (
+    outages.length > 0 &&
+    outages.every(outage =>
+      outage.facts.from.every(node => restartedCleanly(story, node, outage.time, time)),
+    )
+  )
+}
+
+/**
+ * Checks every start of a node between its last service before the outage and the election. The
+ * registration is no evidence, because a broker that lost files always registers as unclean.
+ */
+function restartedCleanly(story: Story, node: NodeId, outageMs: number, untilMs: number): boolean {
+  const own = story.events.filter(each => subjectOf(each) === node && each.time <= untilMs)
+  const served = own.findLast(each => each.kind === 'broker.unfenced' && each.time < outageMs)
+  const starts = own
+    .filter(each => each.kind === 'node.started')
+    .filter(each => each.time > (served?.time ?? -Infinity))
+  return starts.length > 0 && starts.every(({ facts }) => facts.previous === 'stopped')
+}
 
 /** If all in-sync replicas lose their page cache, no disk shows what had been acknowledged. */
 function unverifiedRecoveries({ story, nowMs }: Situation): string[] {
   const elections = story.events.filter(
-    each => isRecoveryElection(each) && nowMs - each.time < lossReportedForMs,
+    each =>
+      isRecoveryElection(each) &&
+      nowMs - each.time < lossReportedForMs &&
+      !keptUnflushedRecords(each, story),
   )
   if (elections.length === 0) return []
   return [
