@@ -12,10 +12,10 @@ const verbPlace = '{}'
 const saidCharactersMax = 2_000
 
 /** Substitutes the subcommand for `{}` in the command, or appends it. */
-export const withVerb = (command: string, verb: string): string =>
+export const withSubcommand = (command: string, verb: string): string =>
   command.includes(verbPlace) ? command.replaceAll(verbPlace, verb) : `${command} ${verb}`
 
-export class BesideCluster implements Cluster {
+export class ComparisonCluster implements Cluster {
   readonly side = 'beside'
   readonly label = labelOfSide(this.side)
   readonly addresses: readonly Address[]
@@ -155,7 +155,7 @@ export class BesideCluster implements Cluster {
   #run(verb: string): Promise<void> {
     const control = this.#control
     if (control === null) throw new Error(`${verb} needs --beside-control`)
-    const command = withVerb(control, verb)
+    const command = withSubcommand(control, verb)
     return new Promise((settle, fail) => {
       // Do not pipe stdout, because the nodes that it starts may keep the pipe open.
       const child = spawn(command, {

@@ -22,7 +22,7 @@ export const retryPauseMs = 5
  */
 const connectPauseMs = 25
 /** The timeout for any wait. A JVM cluster on a busy machine takes 30 s to format and start. */
-const patienceMs = 90_000
+const waitTimeoutMs = 90_000
 
 /** A topic with the leader of every partition, by index. */
 export interface TopicLayout {
@@ -78,7 +78,7 @@ export const untilGiven = <T>(
   what: string,
   attempt: () => Promise<T | null>,
   pauseMs = retryPauseMs,
-  withinMs = patienceMs,
+  withinMs = waitTimeoutMs,
 ): Promise<T> => until(what, attempt, withinMs, pauseMs)
 
 export interface NewTopic {

@@ -1,7 +1,7 @@
 /** Runs the benchmarks for docs/reference/benchmarks.md as an external client; see --help. */
 import { join } from 'node:path'
 import { parseOptions, usage, UsageError, type BenchOptions } from './arguments.ts'
-import { BesideCluster } from './beside.ts'
+import { ComparisonCluster } from './beside.ts'
 import type { ClusterFacts } from './cluster.ts'
 import { readConditions } from './conditions.ts'
 import { measurements } from './measurements.ts'
@@ -10,7 +10,7 @@ import { runRatios } from './ratios/main.ts'
 import { findRelease, type Release } from './release.ts'
 import { allHold, jsonReport, textReport, type Results } from './report.ts'
 import { Run } from './run.ts'
-import { assertSameRun, readSamples, saveSamples, setAside, withAttempt } from './samples.ts'
+import { assertSameRun, readSamples, saveSamples, rotateSamples, withAttempt } from './samples.ts'
 
 const root = join(import.meta.dirname, '..', '..')
 
@@ -19,7 +19,7 @@ const say = (text: string): void => {
 }
 
 /** Errors here are usage errors, so this runs before any measurement. */
-async function describeBeside(cluster: BesideCluster): Promise<ClusterFacts> {
+async function describeBeside(cluster: ComparisonCluster): Promise<ClusterFacts> {
   say('— beside: what it is')
   try {
     return await cluster.describe()
@@ -35,7 +35,7 @@ async function describeBeside(cluster: BesideCluster): Promise<ClusterFacts> {
  */
 async function firstResults(
   options: BenchOptions,
-  beside: BesideCluster | null,
+  beside: ComparisonCluster | null,
   release: Release | null,
 ): Promise<Results> {
   const { samples, isRepeat, besideName } = options
@@ -47,14 +47,14 @@ async function firstResults(
   if (saved !== null) assertSameRun(saved.conditions, conditions, beside !== null)
   const facts = beside === null ? null : await describeBeside(beside)
   if (saved !== null) return saved
-  if (samples !== null) setAside(samples)
+  if (samples !== null) rotateSamples(samples)
   const other = facts === null ? {} : { beside: facts, ...(besideName !== null && { besideName }) }
   return { conditions: { ...conditions, ...other }, outcomes: [], failures: [] }
 }
 
 async function measureAll(options: BenchOptions): Promise<Results> {
   const { beside, besideControl, only, samples } = options
-  const besideCluster = beside === null ? null : new BesideCluster(beside, besideControl)
+  const besideCluster = beside === null ? null : new ComparisonCluster(beside, besideControl)
   const release = options.release === null ? null : findRelease(root, options.release)
   const run = new Run({ ...options, root, besideCluster, say })
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {

@@ -1,5 +1,5 @@
 import type { LoadName } from './arguments.ts'
-import type { BesideCluster } from './beside.ts'
+import type { ComparisonCluster } from './beside.ts'
 import type { Address } from './client.ts'
 import type { Outcome } from './report.ts'
 import type { ClusterContext, WarmCluster } from './own-cluster.ts'
@@ -9,7 +9,7 @@ export interface BenchContext extends ClusterContext {
   /** The brokers of the comparison cluster, or null. */
   readonly beside: readonly Address[] | null
   /** The comparison cluster, with its control commands. */
-  readonly besideCluster: BesideCluster | null
+  readonly besideCluster: ComparisonCluster | null
   /** Our cluster, for measurements that need a running one. */
   readonly ownCluster: WarmCluster
   /** The earlier release's running cluster, or null if none is measured. */

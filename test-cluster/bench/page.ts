@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { detailsMarkdown, headlineMarkdown, missingOf, readmeMarkdown } from './markdown.ts'
 import type { Results } from './report.ts'
-import { writeWhole } from './samples.ts'
+import { writeAtomically } from './samples.ts'
 
 /** Each block is delimited by `<!-- MARKER:start -->` and `<!-- MARKER:end -->`. */
 export const blocks = [
@@ -30,7 +30,7 @@ export function writePages(root: string, results: Results): string[] {
   for (const { page, marker, textOf } of blocks) {
     const path = join(root, page)
     const replaced = replaceBlock(readFileSync(path, 'utf8'), textOf(results), marker)
-    if (replaced !== null) writeWhole(path, replaced)
+    if (replaced !== null) writeAtomically(path, replaced)
     else
       problems.push(
         `${page} has no <!-- ${marker}:start --> … <!-- ${marker}:end -->; add them and use --pages.`,

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { BenchOptions } from './arguments.ts'
-import type { BesideCluster } from './beside.ts'
+import type { ComparisonCluster } from './beside.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
 import { WarmCluster } from './own-cluster.ts'
 import { installRelease, type Release } from './release.ts'
@@ -13,7 +13,7 @@ import type { Attempt } from './samples.ts'
 
 export interface RunOptions extends Pick<BenchOptions, 'beside' | 'perfTest' | 'loads' | 'rounds'> {
   readonly root: string
-  readonly besideCluster: BesideCluster | null
+  readonly besideCluster: ComparisonCluster | null
   readonly say: (text: string) => void
 }
 

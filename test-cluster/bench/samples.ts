@@ -13,17 +13,17 @@ export interface Attempt {
 }
 
 /** Writes the file atomically. */
-export function writeWhole(path: string, text: string): void {
+export function writeAtomically(path: string, text: string): void {
   writeFileSync(`${path}.tmp`, text)
   renameSync(`${path}.tmp`, path)
 }
 
 export function saveSamples(path: string, results: Results): void {
-  writeWhole(path, `${JSON.stringify(results, null, 2)}\n`)
+  writeAtomically(path, `${JSON.stringify(results, null, 2)}\n`)
 }
 
 /** Renames the previous run's samples to PATH.old. */
-export function setAside(path: string): void {
+export function rotateSamples(path: string): void {
   if (existsSync(path)) renameSync(path, `${path}.old`)
 }
 

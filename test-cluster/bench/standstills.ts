@@ -11,7 +11,7 @@ const recentMax = /^nodejs_eventloop_lag_recent_max_seconds (\S+)$/m
 const buckets = /^nodejs_eventloop_delay_seconds_bucket\{le="([^"]+)"\} (\d+)$/gm
 
 /** The stall time is null if no node has event loop metrics. */
-export async function withStandstill<T>(
+export async function withEventLoopStall<T>(
   addresses: readonly Address[],
   work: () => Promise<T>,
 ): Promise<{ readonly result: T; readonly standstillMs: number | null }> {

@@ -11,7 +11,7 @@ import type { BenchContext, Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
 import { besideNote, inRunningTurns, withRunning } from './running.ts'
 import { samplesOf, type Turns } from './sides.ts'
-import { withStandstill } from './standstills.ts'
+import { withEventLoopStall } from './standstills.ts'
 import { warmUpText } from './warm-up.ts'
 
 /** The records per second of a second, latency-sensitive client. */
@@ -159,7 +159,7 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
       lingerMs: 5,
       durationMs: stretchCount * stretchMs,
     })
-    const { result: rates, standstillMs } = await withStandstill(addresses, () =>
+    const { result: rates, standstillMs } = await withEventLoopStall(addresses, () =>
       load.produce(addresses, topic),
     )
     const usedMs = processorTime() - beforeMs

@@ -1,5 +1,5 @@
 /** Measures the clusters in alternating rounds, so that changing machine conditions affect all. */
-import type { BesideCluster } from './beside.ts'
+import type { ComparisonCluster } from './beside.ts'
 import type { Cluster } from './cluster.ts'
 import type { BenchContext } from './measurement.ts'
 import { OwnCluster, ownClusters } from './own-cluster.ts'
@@ -44,7 +44,7 @@ export async function inTurns<T>(
 }
 
 export function noteOf(
-  cluster: BesideCluster | null,
+  cluster: ComparisonCluster | null,
   { needsControl, needsProcesses }: Pick<TurnOptions, 'needsControl' | 'needsProcesses'>,
 ): string {
   if (cluster === null) return ''

@@ -8,7 +8,7 @@ import { Spans } from './transactions/spans.ts'
 import { violated } from './violation.ts'
 
 /** A DeleteRecords request that a client has sent. */
-export interface Asked {
+export interface RequestedDeletion {
   /** Records below this offset may be deleted. */
   below: Offset
 }
@@ -52,7 +52,7 @@ export class CommittedLog {
   /** The highest log start offset of any replica that has passed the checks. */
   begin: Offset = 0
   /** DeleteRecords requests that may take effect, which is all except the rejected ones. */
-  readonly asked = new Set<Asked>()
+  readonly asked = new Set<RequestedDeletion>()
   /**
    * Offset ranges (end offset to first offset) that a new leader skips because its files lost them.
    * Each counts as one empty batch, so P7 fails if any of those offsets was committed.
@@ -201,7 +201,7 @@ export class CommittedLog {
 }
 
 /** What a replica held before its log was compacted, or before its process died. */
-export interface Before {
+export interface MirrorSnapshot {
   readonly batches: readonly StoredBatch[]
   readonly remains: ReadonlyMap<Offset, Remains>
 }
@@ -225,7 +225,7 @@ export class Mirror {
   /** True if records are missing in the middle of the log. */
   hasGaps = false
   /** The mirror's contents before `forget`, kept until the next check has reread the log. */
-  before: Before | null = null
+  before: MirrorSnapshot | null = null
   /** The log start offset, or -1 before the first check. */
   start: Offset = -1
   end: Offset = 0

@@ -2,7 +2,7 @@ import type { Offset } from '@trimaran/common'
 import type { NodeView } from './cluster-view.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import type { Remains } from './compaction.ts'
-import type { Before, Mirror } from './committed-log.ts'
+import type { MirrorSnapshot, Mirror } from './committed-log.ts'
 import { violated } from './violation.ts'
 
 const holds = (
@@ -15,7 +15,7 @@ const holds = (
  * C2: a tombstone may be removed once a later record has the same key, or `delete.retention.ms`
  * after it was first compacted. Until then, a consumer reading from the start must see it.
  */
-export function noteExpired(mirror: Mirror, before: Before, node: NodeView): void {
+export function noteExpired(mirror: Mirror, before: MirrorSnapshot, node: NodeView): void {
   const { log } = mirror
   const { compaction } = log
   if (compaction === null) return

@@ -50,7 +50,7 @@ export class JournalChecker {
   readonly #topicNames = new Map<string, string>()
   readonly #partitions = new Map<string, { leader: NodeId; isr: readonly NodeId[] }>()
   /** Quorum changes since the last data entry. The next data entry must report them. */
-  #untold: string[] = []
+  #unreported: string[] = []
   /** For each change, its occurrences in the log minus the events that report it. */
   readonly #balance = new Map<string, number>()
   /** The JSON of each replicated event, and '' for a local one. */
@@ -129,14 +129,14 @@ export class JournalChecker {
   }
 
   #read({ kind, epoch, payload }: Entry): void {
-    if (kind === 'leaderChange') this.#untold.push(`the leader of epoch ${epoch}`)
+    if (kind === 'leaderChange') this.#unreported.push(`the leader of epoch ${epoch}`)
     else if (kind === 'voters') {
       const voters = decodeVoters(payload).voters.map(({ nodeId }) => nodeId)
       if (voters.join() !== (this.#voters ?? voters).join())
-        this.#untold.push(`the voters ${voters.join()}`)
+        this.#unreported.push(`the voters ${voters.join()}`)
       this.#voters = voters
     } else {
-      for (const change of this.#untold.splice(0)) this.#add(change, 1)
+      for (const change of this.#unreported.splice(0)) this.#add(change, 1)
       for (const record of decodeRecords(payload)) this.#readRecord(record)
     }
   }

@@ -13,7 +13,7 @@ export interface Files {
 /**
  * Yields each batch with a valid CRC and its position, including batches after a corrupt region.
  */
-export function* wholeBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
+export function* intactBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
   for (let at = 0; at < bytes.length;) {
     const header = plausibleHeader(bytes, at, { nextOffset: 0, roomBytes: bytes.length - at })
     if (typeof header !== 'string' && verifyBatchCrc(bytes, at, header.sizeBytes)) {
@@ -49,7 +49,7 @@ export class Copies {
   }
 
   #add(segment: Uint8Array): void {
-    for (const [{ lastOffset, partitionLeaderEpoch, crc }] of wholeBatches(segment)) {
+    for (const [{ lastOffset, partitionLeaderEpoch, crc }] of intactBatches(segment)) {
       const key = `${lastOffset}/${partitionLeaderEpoch}`
       this.#crcs.set(key, [...(this.#crcs.get(key) ?? []), crc])
     }

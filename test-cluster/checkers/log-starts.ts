@@ -2,7 +2,7 @@ import type { NodeId, Offset } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
-import type { Asked, CommittedLog, Mirror } from './committed-log.ts'
+import type { RequestedDeletion, CommittedLog, Mirror } from './committed-log.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
 
@@ -62,7 +62,7 @@ export class LogStarts {
  * True if nothing was deleted. After any other error the leader may have deleted its own records,
  * as in Kafka: the followers were too slow, or the leader resigned while it waited for them.
  */
-export const isRefusal = (errorCode: number): boolean =>
+export const isRejection = (errorCode: number): boolean =>
   errorCode === errorCodes.OFFSET_OUT_OF_RANGE ||
   errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 
@@ -70,11 +70,11 @@ export const isRefusal = (errorCode: number): boolean =>
 export class Deletion {
   readonly #log: CommittedLog
   readonly #look: () => Cluster
-  readonly #asked: Asked
+  readonly #asked: RequestedDeletion
   readonly #to: NodeId
   readonly #before: PartitionImage | undefined
   /** The incarnations of the ISR members when the request was sent. */
-  readonly #lives = new Map<NodeId, number>()
+  readonly #incarnations = new Map<NodeId, number>()
 
   /**
    * An `offset` of -1 means the high watermark when the request reaches the leader, which is not
@@ -93,7 +93,7 @@ export class Deletion {
     this.#before = this.#image()
     for (const id of this.#before?.isr ?? []) {
       const node = look().nodes.get(id)
-      if (node !== undefined) this.#lives.set(id, node.incarnation)
+      if (node !== undefined) this.#incarnations.set(id, node.incarnation)
     }
   }
 
@@ -102,7 +102,7 @@ export class Deletion {
     if (told === null) return
     const { errorCode, lowWatermark } = told
     if (errorCode === errorCodes.NONE) this.#acknowledged(lowWatermark)
-    else if (isRefusal(errorCode)) this.#log.asked.delete(this.#asked)
+    else if (isRejection(errorCode)) this.#log.asked.delete(this.#asked)
     else this.#asked.below = Math.min(this.#asked.below, this.#log.end)
   }
 
@@ -130,7 +130,7 @@ export class Deletion {
     if (image.leader !== this.#to) return
     for (const id of image.isr) {
       const node = this.#look().nodes.get(id)
-      if (node === undefined || this.#lives.get(id) !== node.incarnation) continue
+      if (node === undefined || this.#incarnations.get(id) !== node.incarnation) continue
       const replica = node.replica(log.topicId, log.partition)
       if (replica === undefined || replica.failure !== null) continue
       if (replica.logStartOffset >= lowWatermark) continue

@@ -172,8 +172,8 @@ export class ReplicatedLogs {
   #truncated(mirror: Mirror, replica: ReplicaView): void {
     const { logEndOffset } = replica
     this.truncations++
-    const beginsAnew = logEndOffset === replica.logStartOffset && mayMissDeletion(mirror)
-    if (logEndOffset < mirror.highWatermark && !beginsAnew) {
+    const isFullTruncation = logEndOffset === replica.logStartOffset && mayMissDeletion(mirror)
+    if (logEndOffset < mirror.highWatermark && !isFullTruncation) {
       violated(
         'P8',
         `node ${mirror.nodeId} truncates ${mirror.log.name} to ${logEndOffset}, below its high watermark ${mirror.highWatermark}`,

@@ -15,7 +15,7 @@ import { violated } from './violation.ts'
  * - P14: see LogStarts.
  * - I6: producer IDs are unique.
  */
-export class ToldClients {
+export class ClientResponseChecker {
   readonly leases: LeaderLeases
   /** Called for each batch that is acknowledged with acks=1. */
   onLeaderAck: (log: CommittedLog, batch: StoredBatch) => void = () => {}

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { Campaign } from './campaign.ts'
+import { SeedRunner } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 
 async function seedsRun(wantsMore: (count: number) => boolean): Promise<number[]> {
   const options = parseOptions(['--seeds', '2', '--workers', '1', '--seconds', '1']) as RunOptions
   const seeds: number[] = []
-  await new Campaign(options, ({ seed }) => seeds.push(seed)).run(() => wantsMore(seeds.length))
+  await new SeedRunner(options, ({ seed }) => seeds.push(seed)).run(() => wantsMore(seeds.length))
   return seeds
 }
 

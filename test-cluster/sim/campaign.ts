@@ -9,7 +9,7 @@ import { SimulatorProcess } from './simulator-process.ts'
 const extensionFactor = 3
 
 /** Runs a range of seeds in parallel worker processes. */
-export class Campaign {
+export class SeedRunner {
   readonly #options: RunOptions
   readonly #onOutcome: (outcome: Outcome) => void
   readonly #workers: readonly SimulatorProcess[]

@@ -79,7 +79,7 @@ export class Nemesis {
   /** The crash mode for each node that is being killed during compaction. */
   readonly #endings = new Map<NodeId, CrashMode>()
   /** The random streams of pending `strike-deciding` faults, by victim. */
-  readonly #ambushes = new Map<SimNode, Prng>()
+  readonly #pendingStrikes = new Map<SimNode, Prng>()
 
   constructor(options: NemesisOptions) {
     this.#options = options
@@ -188,7 +188,7 @@ export class Nemesis {
       case 'kill-compacting':
         return this.#killCompacting(victim)
       case 'strike-deciding':
-        this.#ambushes.set(victim, this.#random)
+        this.#pendingStrikes.set(victim, this.#random)
         return true
       default:
         return networkFaults[kind]({
@@ -205,9 +205,9 @@ export class Nemesis {
 
   /** Called when the node appends a transaction decision or marker. */
   deciding(victim: SimNode): void {
-    const random = this.#ambushes.get(victim)
+    const random = this.#pendingStrikes.get(victim)
     if (random === undefined) return
-    this.#ambushes.delete(victim)
+    this.#pendingStrikes.delete(victim)
     this.#after(random.pick([0, 0, 1, 3, 10]), () => {
       this.#random = random
       if (random.chance(1, 12)) this.#stallWrites(victim)

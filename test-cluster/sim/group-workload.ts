@@ -4,7 +4,7 @@ import { GroupMember } from './clients/group-member.ts'
 import { ConsumerMember } from './clients/groups/consumer-member.ts'
 import { GroupAdmin } from './clients/groups/group-admin.ts'
 import { OffsetKeeper } from './clients/groups/offset-keeper.ts'
-import type { GroupScene, Life } from './clients/groups/scene.ts'
+import type { GroupContext, MemberProcess } from './clients/groups/scene.ts'
 import { shareGroup, ShareMember } from './clients/groups/share-member.ts'
 import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import type { GroupProfile } from './group-profile.ts'
@@ -23,12 +23,12 @@ const consumerGroup = 'consumers'
  * clients finish, until both groups have processed every record.
  */
 export class GroupWorkload {
-  readonly scene: GroupScene
+  readonly scene: GroupContext
   readonly admin: GroupAdmin
   readonly #shared: ClientWorld
   readonly #random: Prng
   /** The member in each slot of each group, or null while it is being replaced. */
-  readonly #seats = new Map<string, (Life | null)[]>()
+  readonly #seats = new Map<string, (MemberProcess | null)[]>()
   #streams = 0
   #running = 0
   /** True while the share group is kept empty for an offset reset. */
@@ -111,7 +111,7 @@ export class GroupWorkload {
     return lifeMs === 0 ? at > 0 : Math.floor(this.#shared.world.nowMs / (1.5 * lifeMs)) % 2 === 0
   }
 
-  #consumer(client: KafkaClient, at: number, isClassic: boolean): Life {
+  #consumer(client: KafkaClient, at: number, isClassic: boolean): MemberProcess {
     const { profile, topics } = this.scene
     const group = consumerGroup
     const instanceId = profile.hasStaticMembers && at !== 1 ? `instance-${at}` : null

@@ -9,14 +9,14 @@ const replicaCount = 3
  * Checks P16, M5 and G6, which must eventually hold after the last fault. Returns the first unmet
  * condition, or null.
  */
-export const isSettled = (
+export const livenessProblem = (
   nodes: readonly SimNode[],
   image: Image,
   workload: Workload,
-): string | null => clusterPicture(nodes, image) ?? groupPicture(workload)
+): string | null => clusterProblem(nodes, image) ?? groupProblem(workload)
 
 /** Describes the first unhealthy node or partition in the latest `image`, or returns null. */
-export function clusterPicture(nodes: readonly SimNode[], image: Image): string | null {
+export function clusterProblem(nodes: readonly SimNode[], image: Image): string | null {
   for (const node of nodes) {
     if (node.node === null) return `node ${node.id} is down`
     if (node.isPaused) return `node ${node.id} is paused`
@@ -51,7 +51,7 @@ export function clusterPicture(nodes: readonly SimNode[], image: Image): string 
 }
 
 /** G7: the members of a generation together have all partitions that their leader has assigned. */
-function uncoveredPicture({ members }: Workload): string | null {
+function unassignedProblem({ members }: Workload): string | null {
   for (const { plan, generation } of members) {
     if (plan?.generation !== generation) continue
     const count = members.reduce((sum, { reader }) => sum + reader.positions.size, 0)
@@ -89,7 +89,7 @@ export function watchReaders(
   }
 }
 
-function groupPicture(workload: Workload): string | null {
+function groupProblem(workload: Workload): string | null {
   const { members } = workload
   const generations = new Set(members.map(({ generation }) => generation))
   if (members.length === 0) return null
@@ -97,5 +97,5 @@ function groupPicture(workload: Workload): string | null {
     return `group members are ${members.map(one => (one.isStable ? 'stable' : 'joining')).join(' ')}`
   }
   if (generations.size > 1) return `generations ${[...generations].join(' ')}`
-  return uncoveredPicture(workload)
+  return unassignedProblem(workload)
 }

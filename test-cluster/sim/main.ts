@@ -2,9 +2,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { runBank } from './bank/bank-run.ts'
+import { runMutations } from './bank/bank-run.ts'
 import { type BugName, groupsOf, operatorsOf, transactionsOf } from './bank/mutations.ts'
-import { Campaign } from './campaign.ts'
+import { SeedRunner } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
 import { runSeed } from './run-seed.ts'
@@ -66,7 +66,7 @@ async function runMany(options: RunOptions): Promise<number> {
   const say = (line: string): void => {
     if (!json) console.log(line)
   }
-  const campaign = new Campaign(options, outcome => {
+  const campaign = new SeedRunner(options, outcome => {
     tally.add(outcome)
     if (outcome.failure === null) return
     say(failureText(outcome, options))
@@ -156,7 +156,7 @@ const failureOf = ({ kind, message, stack }: Failure): string => `${kind}: ${mes
 
 function runOf(options: RunOptions): (options: RunOptions) => Promise<number> {
   if (options.replay !== null) return runReplay
-  if (options.bank) return runBank
+  if (options.bank) return runMutations
   if (options.shrinks) return runShrink
   return options.isSingle ? runOne : runMany
 }

@@ -2,14 +2,14 @@ import type { Message } from '@trimaran/raft'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { harmKinds } from './operators/harm.ts'
 import { disasterKinds } from './operators/profile.ts'
-import { waitedForRoom } from './small-budgets.ts'
+import { waitedForMemory } from './small-budgets.ts'
 import { faultKinds } from './swarm.ts'
 
 /**
  * Counts coverage points, because a run proves nothing about situations that it never reached. They
  * come from node logs, quorum messages, client responses and injected faults.
  */
-export class Marks {
+export class CoveragePoints {
   readonly counts: Record<string, number> = {}
 
   hit(name: string): void {
@@ -162,9 +162,9 @@ const ofNewGroups: readonly string[] = [
 ]
 
 /** The coverage points that a run of several hundred seeds must reach. */
-export const marksWanted: readonly string[] = [
+export const requiredCoveragePoints: readonly string[] = [
   ...faultKinds.filter(kind => kind !== 'blackout').flatMap(ofRoles),
-  waitedForRoom,
+  waitedForMemory,
   'controller active',
   'controller resigned',
   'broker fenced: peerGone',

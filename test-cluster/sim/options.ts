@@ -117,13 +117,13 @@ function parsed(args: readonly string[]): RunOptions {
     throw new UsageError(`unknown focus ${focus}; choose from ${focusNames.join(', ')}`)
   }
   const isSingle = values.seed !== undefined
-  const seeds = isSingle ? 1 : whole('--seeds', values.seeds ?? '100', 1)
+  const seeds = isSingle ? 1 : parseInteger('--seeds', values.seeds ?? '100', 1)
   return {
-    from: whole('--seed', values.seed ?? values.from, 0),
+    from: parseInteger('--seed', values.seed ?? values.from, 0),
     seeds,
-    nodes: whole('--nodes', values.nodes, 3),
-    seconds: whole('--seconds', values.seconds ?? (bank ? '6' : '12'), 1),
-    workers: whole('--workers', values.workers, 1),
+    nodes: parseInteger('--nodes', values.nodes, 3),
+    seconds: parseInteger('--seconds', values.seconds ?? (bank ? '6' : '12'), 1),
+    workers: parseInteger('--workers', values.workers, 1),
     transactions: values.transactions,
     operators: values.operators,
     groups: values.groups,
@@ -141,7 +141,7 @@ function parsed(args: readonly string[]): RunOptions {
   }
 }
 
-function whole(name: string, text: string, min: number): number {
+function parseInteger(name: string, text: string, min: number): number {
   const value = Number(text)
   if (Number.isSafeInteger(value) && value >= min) return value
   throw new UsageError(`${name} must be an integer of at least ${min}, not '${text}'`)

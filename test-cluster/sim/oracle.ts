@@ -11,7 +11,7 @@ import { MetadataChecker } from '../checkers/metadata.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
 import { checkStoredSequences } from '../checkers/stored-sequences.ts'
-import { ToldClients } from '../checkers/told-clients.ts'
+import { ClientResponseChecker } from '../checkers/told-clients.ts'
 import {
   TransactionChecker,
   type TransactionWatch,
@@ -32,7 +32,7 @@ export class Oracle {
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
   readonly health: HealthChecker
-  readonly clients: ToldClients
+  readonly clients: ClientResponseChecker
   /** This is null in a cluster without transactions. */
   readonly transactions: TransactionChecker | null
   /** This is null in a cluster without consumer groups and share groups. */
@@ -65,7 +65,7 @@ export class Oracle {
     this.#properties = properties
     this.#compacts = compacts
     this.logs = new ReplicatedLogs(numberOf, compacts)
-    this.clients = new ToldClients(this.logs, new LeaderLeases(properties), () => ({
+    this.clients = new ClientResponseChecker(this.logs, new LeaderLeases(properties), () => ({
       image: this.metadata.latest,
       nodes: this.#views,
     }))

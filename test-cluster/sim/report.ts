@@ -1,5 +1,5 @@
 import type { BugName } from './bank/mutations.ts'
-import { marksWanted } from './marks.ts'
+import { requiredCoveragePoints } from './marks.ts'
 import type { RunOptions } from './options.ts'
 import type { Failure, FailureKind, Outcome } from './simulation.ts'
 
@@ -50,7 +50,7 @@ export class Tally {
   }
 
   get marksMissed(): readonly string[] {
-    return marksWanted.filter(mark => (this.#marks[mark] ?? 0) === 0)
+    return requiredCoveragePoints.filter(mark => (this.#marks[mark] ?? 0) === 0)
   }
 
   summary(wallMs: number): Summary {
@@ -75,7 +75,7 @@ function addTo(sums: Record<string, number>, values: Readonly<Record<string, num
 }
 
 const marksText = ({ marksMissed }: Summary): string => {
-  const hit = `${marksWanted.length - marksMissed.length} of ${marksWanted.length} hit`
+  const hit = `${requiredCoveragePoints.length - marksMissed.length} of ${requiredCoveragePoints.length} hit`
   return marksMissed.length === 0 ? hit : `${hit}, missing: ${marksMissed.join('; ')}`
 }
 
@@ -107,7 +107,11 @@ export type SeedSettings = Pick<
 >
 
 /** Returns the command that reproduces a run. */
-export function againText(seed: number, settings: SeedSettings, bug: BugName | null): string {
+export function reproduceCommand(
+  seed: number,
+  settings: SeedSettings,
+  bug: BugName | null,
+): string {
   const { nodes, seconds, transactions, operators, groups, focus } = settings
   return (
     `node test-cluster/sim/main.ts --seed ${seed}` +
@@ -127,6 +131,6 @@ export function failureText(outcome: Outcome, options: RunOptions): string {
   if (failure === null) return ''
   const lines = [`seed ${seed}: ${failure.kind}: ${failure.message}`]
   if (trace.length > 0) lines.push(failure.stack, '', ...trace, '')
-  lines.push(`reproduce: ${againText(seed, options, options.bug)}`)
+  lines.push(`reproduce: ${reproduceCommand(seed, options, options.bug)}`)
   return lines.join('\n')
 }

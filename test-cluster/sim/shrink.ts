@@ -47,14 +47,14 @@ export async function shrink(
   using simulator = new SimulatorProcess(bug)
   const first = await simulator.run(from)
   if (first.failure === null) return null
-  const promise = noticedBy(first.failure)
+  const invariant = noticedBy(first.failure)
   const title = first.failure.message.split('\n')[0] ?? ''
   let best: Scenario = {
     ...from,
     title,
     trims: [],
     plan: first.plan,
-    noticedBy: promise,
+    noticedBy: invariant,
   }
   let runs = 1
   const attempt = async (change: Partial<Scenario>): Promise<boolean> => {
@@ -62,11 +62,11 @@ export async function shrink(
     runs++
     const next = { ...best, ...change }
     const { failure } = await simulator.run(next)
-    if (failure === null || noticedBy(failure) !== promise) return false
+    if (failure === null || noticedBy(failure) !== invariant) return false
     best = { ...next, title: failure.message.split('\n')[0] ?? title }
     return true
   }
-  say(`seed ${seed} fails with ${promise} and has ${best.plan.length} faults`)
+  say(`seed ${seed} fails with ${invariant} and has ${best.plan.length} faults`)
   for (let less = Math.ceil(seconds / 2); less < best.seconds;) {
     if (!(await attempt({ seconds: less, plan: before(best.plan, less) }))) less++
     else less = Math.ceil(less / 2)
@@ -80,7 +80,7 @@ export async function shrink(
     `after ${runs} runs: ${best.plan.length} faults, ${best.seconds} s, removed: ${best.trims.join(', ') || 'nothing'}`,
   )
   for (const decision of best.plan) say(decisionText(decision))
-  say(`${promise}: ${best.title}`)
+  say(`${invariant}: ${best.title}`)
   return best
 }
 

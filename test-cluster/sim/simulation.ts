@@ -8,13 +8,13 @@ import { NodeDisks } from './disk.ts'
 import { ExpectedErrors } from './expected-errors.ts'
 import { Nemesis } from './faults.ts'
 import type { FocusName } from './focus.ts'
-import { isSettled, watchReaders } from './liveness.ts'
-import { Marks } from './marks.ts'
-import { waitedForRoom } from './small-budgets.ts'
+import { livenessProblem, watchReaders } from './liveness.ts'
+import { CoveragePoints } from './marks.ts'
+import { waitedForMemory } from './small-budgets.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Disaster } from './operators/disasters.ts'
-import { emptyNodesAside, found, settingsOf } from './operators/founding.ts'
+import { wipeWithdrawnNodes, bootstrapCluster, settingsOf } from './operators/founding.ts'
 import type { Stage } from './operators/stage.ts'
 import { VoterChanges } from './operators/voter-changes.ts'
 import { Oracle } from './oracle.ts'
@@ -108,7 +108,7 @@ export class Simulation {
   readonly #nemesis: Nemesis
   readonly #workload: Workload
   readonly #history = new History()
-  readonly #marks = new Marks()
+  readonly #marks = new CoveragePoints()
   readonly #plan: readonly Decision[]
   readonly #trace: Trace | null
   readonly #streams: Streams
@@ -239,8 +239,8 @@ export class Simulation {
     this.#every(keepAliveEveryUs, () => this.#network.keepAlive())
     const { operators } = this.#swarm
     const stage = this.#stage()
-    this.#every(keepAliveEveryUs, () => this.#check(() => emptyNodesAside(stage)))
-    found(stage)
+    this.#every(keepAliveEveryUs, () => this.#check(() => wipeWithdrawnNodes(stage)))
+    bootstrapCluster(stage)
     this.#workload.start()
     this.#runUntil('warm-up', warmUpMaxMs, () => this.#workload.isReady)
     this.#note(0, '== faults')
@@ -254,7 +254,7 @@ export class Simulation {
     this.#runUntil('P25: failover', recoveryMaxMs, () => !missingFailover(), missingFailover)
     badDisks.endHangs()
     const picture = (): string | null =>
-      isSettled(this.#nodes, this.#oracle.metadata.latest, this.#workload)
+      livenessProblem(this.#nodes, this.#oracle.metadata.latest, this.#workload)
     const healedAtMs = this.#world.nowMs
     const isRecovered = (): boolean => {
       this.#workload.ease(this.#world.nowMs - healedAtMs)
@@ -383,7 +383,7 @@ export class Simulation {
         stopped: stopped => this.#oracle.stopped(stopped),
         storeReplaced: replaced => this.#oracle.storeReplaced(replaced),
         log: (from, level, phrase, fields) => this.#log(from, level, phrase, fields),
-        waitedForRoom: () => this.#marks.hit(waitedForRoom),
+        waitedForRoom: () => this.#marks.hit(waitedForMemory),
         failed: error => this.#fail(error),
         halted: (from, error) => {
           const isExpected = error instanceof ClusterError && diskFailures.has(error.code)

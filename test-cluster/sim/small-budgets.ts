@@ -9,7 +9,7 @@ export interface SmallBudgets {
   readonly responseBytes: number
 }
 
-export const waitedForRoom = 'fetch: waited for memory'
+export const waitedForMemory = 'fetch: waited for memory'
 
 const keyBudget = 'log.cleaner.dedupe.buffer.size'
 

@@ -4,11 +4,11 @@ import type { TransactionChecker } from '../checkers/transactions/transaction-ch
 import { Consumer } from './clients/consumer.ts'
 import { GroupMember } from './clients/group-member.ts'
 import { ConsumerMember } from './clients/groups/consumer-member.ts'
-import type { GroupScene } from './clients/groups/scene.ts'
+import type { GroupContext } from './clients/groups/scene.ts'
 import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import { Copier, copiesTopic } from './clients/transactions/copier.ts'
 import { HangingTransactions } from './clients/transactions/hanging.ts'
-import type { Scene } from './clients/transactions/transactional-producer.ts'
+import type { TransactionContext } from './clients/transactions/transactional-producer.ts'
 import { Writer } from './clients/transactions/writer.ts'
 import type { Values } from './clients/values.ts'
 import type { TransactionProfile } from './swarm.ts'
@@ -29,12 +29,12 @@ export class TransactionWorkload {
     values: Values,
     topics: readonly string[],
     setting: TransactionSetting,
-    groups: GroupScene | null,
+    groups: GroupContext | null,
   ) {
     const { profile, checker, random } = setting
     const { versions, timeoutMs, pauseMaxMs } = profile
     const replayer = profile.replays ? new KafkaClient(shared, 'replayer', random.fork(0)) : null
-    const scene: Scene = { checker, values, replayer, versions, timeoutMs }
+    const scene: TransactionContext = { checker, values, replayer, versions, timeoutMs }
     const add = <T extends { run(): Promise<void> }>(
       name: string,
       make: (client: KafkaClient) => T,

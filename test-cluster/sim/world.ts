@@ -41,7 +41,7 @@ export const mix = (hash: number, value: number): number =>
  * not be called from a microtask, so the simulation runs in a timer callback (see
  * `Simulation.run`).
  */
-const runPromiseJobs = (process as unknown as { _tickCallback: () => void })._tickCallback
+const drainMicrotasks = (process as unknown as { _tickCallback: () => void })._tickCallback
 
 /**
  * Virtual time: a heap of events with microsecond resolution. Time advances only from one event to
@@ -123,7 +123,7 @@ export class World {
     this.events++
     this.hash = mix(mix(this.hash, event.atUs), event.owner.id)
     event.run()
-    runPromiseJobs()
+    drainMicrotasks()
   }
 }
 

@@ -10,10 +10,10 @@ export interface Target {
 }
 
 /** What the abuser reports for the progress output: how much of its load the cluster carries. */
-export type Told = Readonly<Record<string, number>>
+export type AbuseReport = Readonly<Record<string, number>>
 
 export interface Attack {
-  tell(): Told
+  tell(): AbuseReport
   stop(): Promise<void>
 }
 

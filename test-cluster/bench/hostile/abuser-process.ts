@@ -1,26 +1,28 @@
 import { fork } from 'node:child_process'
 import { join } from 'node:path'
-import type { Told } from './abuse.ts'
-import type { Order, Word } from './abuser.ts'
+import type { AbuseReport } from './abuse.ts'
+import type { Order, AbuserMessage } from './abuser.ts'
 
 export interface Abuser {
   /** Stops the abuse. Resolves with its report once the process has exited. */
-  stop(): Promise<{ readonly told: Told; readonly cpuMs: number }>
+  stop(): Promise<{ readonly told: AbuseReport; readonly cpuMs: number }>
   kill(): void
 }
 
 /** Resolves when the abuse has started. */
 export async function startAbuser(order: Order): Promise<Abuser> {
   const child = fork(join(import.meta.dirname, 'abuser.ts'), [], { execArgv: [] })
-  const wordOf = (): Promise<Word> =>
+  const wordOf = (): Promise<AbuserMessage> =>
     new Promise((settle, fail) => {
-      child.once('message', word => settle(word as Word))
+      child.once('message', word => settle(word as AbuserMessage))
       child.once('exit', code => fail(new Error(`the abuser ended with ${String(code)}`)))
       child.once('error', fail)
     })
-  const next = async <K extends Word['kind']>(kind: K): Promise<Extract<Word, { kind: K }>> => {
+  const next = async <K extends AbuserMessage['kind']>(
+    kind: K,
+  ): Promise<Extract<AbuserMessage, { kind: K }>> => {
     const word = await wordOf()
-    if (word.kind === kind) return word as Extract<Word, { kind: K }>
+    if (word.kind === kind) return word as Extract<AbuserMessage, { kind: K }>
     child.kill('SIGKILL')
     throw new Error(
       `${order.abuse}: ${word.kind === 'failed' ? word.why : `"${word.kind}" instead of "${kind}"`}`,

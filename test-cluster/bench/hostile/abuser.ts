@@ -1,6 +1,6 @@
 /** The abusive client process. It starts on its parent's message and reports when it is stopped. */
 import { enableCompileCache } from 'node:module'
-import type { Start, Target, Told } from './abuse.ts'
+import type { Start, Target, AbuseReport } from './abuse.ts'
 
 enableCompileCache()
 
@@ -10,9 +10,9 @@ export interface Order {
   readonly target: Omit<Target, 'layout'>
 }
 /** The abuser sends `begun`, and later its report when it is stopped. */
-export type Word =
+export type AbuserMessage =
   | { readonly kind: 'begun' }
-  | { readonly kind: 'ended'; readonly told: Told; readonly cpuMs: number }
+  | { readonly kind: 'ended'; readonly told: AbuseReport; readonly cpuMs: number }
   | { readonly kind: 'failed'; readonly why: string }
 
 const starts = {
@@ -24,7 +24,7 @@ const starts = {
   'many-partitions': async () => (await import('./many-partitions.ts')).manyPartitions,
 } satisfies Record<string, () => Promise<Start>>
 
-const say = (word: Word): void => void process.send?.(word)
+const say = (word: AbuserMessage): void => void process.send?.(word)
 
 async function layoutOfTarget({ addresses, topic }: Omit<Target, 'layout'>) {
   const { layoutOf, withConnection } = await import('../client.ts')

@@ -9,7 +9,7 @@ import { conditionsMarkdown } from '../markdown.ts'
 import { OwnCluster } from '../own-cluster.ts'
 import { replaceBlock } from '../page.ts'
 import { conditionsText } from '../report.ts'
-import { writeWhole } from '../samples.ts'
+import { writeAtomically } from '../samples.ts'
 import { patienceMs, type Series } from './job.ts'
 import type { Cost } from './meter.ts'
 import { connections, groups, keys, producers } from './one-node.ts'
@@ -164,7 +164,7 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
     const block = `${ratiosMarkdown(rows).replaceAll(' ✗', '')}\n\n${conditionsMarkdown(conditions)}`
     const replaced = replaceBlock(readFileSync(page, 'utf8'), block, 'bench-ratios')
     if (replaced === null) throw new Error(`${page} has no <!-- bench-ratios:start -->`)
-    writeWhole(page, replaced)
+    writeAtomically(page, replaced)
   }
   return isWhole && rows.every(isLinear) ? 0 : 1
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { startCluster } from 'trimaran'
 import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { parseBootstrap } from 'trimaran/client'
-import { BesideCluster, withVerb } from '../beside.ts'
+import { ComparisonCluster, withSubcommand } from '../beside.ts'
 import type { Address } from '../client.ts'
 import { untilHealthy } from '../cluster.ts'
 import { createTopics, deleteTopics, topicsOf, untilAllLed } from '../many-topics.ts'
@@ -46,10 +46,10 @@ async function cluster(): Promise<readonly Address[]> {
 }
 
 test('the subcommand replaces {} in the control command, or is appended to it', () => {
-  expect(withVerb('./kafka {} --dir /k --heap 1g', 'kill 2')).toBe(
+  expect(withSubcommand('./kafka {} --dir /k --heap 1g', 'kill 2')).toBe(
     './kafka kill 2 --dir /k --heap 1g',
   )
-  expect(withVerb('./kafka', 'down --wipe')).toBe('./kafka down --wipe')
+  expect(withSubcommand('./kafka', 'down --wipe')).toBe('./kafka down --wipe')
 })
 
 test.runIf(isLinux)(
@@ -115,7 +115,7 @@ test.runIf(isLinux)('CPU time, age and memory are those of the process', { retry
 test('the control command receives every subcommand with its arguments', async () => {
   const addresses = await cluster()
   const { control, verbs } = recorder()
-  const beside = new BesideCluster(addresses, control)
+  const beside = new ComparisonCluster(addresses, control)
   expect(beside).toMatchObject({ isControlled: true, isLasting: false })
   // The bench wipes nothing before it has looked at the cluster.
   await beside.stop()
@@ -136,14 +136,14 @@ test('the control command receives every subcommand with its arguments', async (
 
 test('a control command that starts more than the single node that was asked for is noticed', async () => {
   const { control, verbs } = recorder()
-  const beside = new BesideCluster(await cluster(), control)
+  const beside = new ComparisonCluster(await cluster(), control)
   await expect(beside.launchSingleNode()).rejects.toThrow('has started 3 brokers')
   expect(verbs()).toEqual(['up --nodes 1'])
 })
 
 test('the error for a failed control command includes its output', async () => {
   const { control } = recorder('echo no java here >&2; exit 3; echo {} >>')
-  await expect(new BesideCluster([], control).kill(1)).rejects.toThrow(
+  await expect(new ComparisonCluster([], control).kill(1)).rejects.toThrow(
     /exit 3; echo kill 1 >> .*ended with 3: no java here/,
   )
 })
@@ -153,19 +153,19 @@ test('a cluster that has topics or unlisted brokers is never wiped', async () =>
   const { control, verbs } = recorder()
   await createTopics(addresses, ['orders'], 1)
   await untilHealthy(addresses)
-  const held = new BesideCluster(addresses, control)
+  const held = new ComparisonCluster(addresses, control)
   await expect(held.describe()).rejects.toThrow('holds topics (orders)')
   await held.stop()
   expect(verbs()).toEqual(['up'])
-  await expect(new BesideCluster(addresses.slice(1), null).describe()).rejects.toThrow(
+  await expect(new ComparisonCluster(addresses.slice(1), null).describe()).rejects.toThrow(
     'has 3 brokers: name every one',
   )
   // Without a control command nothing is wiped, so the cluster may hold topics.
-  expect(await new BesideCluster(addresses, null).describe()).toMatchObject({ brokerCount: 3 })
+  expect(await new ComparisonCluster(addresses, null).describe()).toMatchObject({ brokerCount: 3 })
 })
 
 test('without a control command the cluster is left as it is', async () => {
-  const beside = new BesideCluster([], null)
+  const beside = new ComparisonCluster([], null)
   expect(beside).toMatchObject({ isControlled: false, isLasting: true })
   await beside.launch()
   await beside.stop()

@@ -10,7 +10,7 @@ import {
   assertSameRun,
   readSamples,
   saveSamples,
-  setAside,
+  rotateSamples,
   withAttempt,
   type Attempt,
 } from '../samples.ts'
@@ -48,10 +48,10 @@ test('samples are saved where a page is written from them, and elsewhere only if
 
 test('saved samples are read as they were, and a new run keeps those of the last one', () => {
   const path = join(scratchDirectory(), 'samples.json')
-  setAside(path)
+  rotateSamples(path)
   saveSamples(path, saved)
   expect(readSamples(path)).toEqual(saved)
-  setAside(path)
+  rotateSamples(path)
   expect(readSamples(`${path}.old`)).toEqual(saved)
   expect(() => readSamples(path)).toThrow(UsageError)
 })

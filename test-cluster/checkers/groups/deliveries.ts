@@ -31,7 +31,7 @@ interface Lock {
 }
 
 /** The delivery and acknowledgement history of one record, as observed by clients. */
-interface Fate {
+interface DeliveryHistory {
   /** The highest delivery count, and the send time of the fetch that returned it. */
   count: number
   countedAtMs: number
@@ -63,11 +63,11 @@ export class Deliveries implements ShareWatch {
   readonly #rules: ShareRules
   readonly #nowMs: () => number
   readonly #mark: (name: string) => void
-  readonly #fates = new Map<StoredShare, Map<Offset, Fate>>()
+  readonly #fates = new Map<StoredShare, Map<Offset, DeliveryHistory>>()
   /**
    * Records completed without a known acknowledgement. A response in flight may still explain them.
    */
-  readonly #unexplained = new Map<Fate, readonly [StoredShare, Offset]>()
+  readonly #unexplained = new Map<DeliveryHistory, readonly [StoredShare, Offset]>()
   /** When fetches were abandoned, by partition. Each may have incremented delivery counts. */
   readonly #lostFetches = new Map<PartitionName, number[]>()
   /** The leaders observed by fetches, keyed by `partition epoch`. */
@@ -108,7 +108,7 @@ export class Deliveries implements ShareWatch {
   fetching(holder: Holder, name: PartitionName) {
     const sentAtMs = this.#nowMs()
     const share = this.states.get(name)
-    const reign = this.#reign(holder.nodeId, name)
+    const reign = this.#lockGeneration(holder.nodeId, name)
     const leaderEpoch = this.#leaderEpoch(holder.nodeId, name)
     if (leaderEpoch >= 0) this.#leaders.set(`${name} ${leaderEpoch}`, holder.nodeId)
     return {
@@ -215,7 +215,7 @@ export class Deliveries implements ShareWatch {
     }
   }
 
-  #confirmed(share: StoredShare, offset: Offset, fate: Fate): void {
+  #confirmed(share: StoredShare, offset: Offset, fate: DeliveryHistory): void {
     this.counts.shareConfirmed++
     if (share.isDone(offset)) fate.confirmedAtMs = Math.min(fate.confirmedAtMs, this.#nowMs())
     // The leader ignores offsets below its start offset, which moves past a poison record even if
@@ -262,7 +262,7 @@ export class Deliveries implements ShareWatch {
     return this.#rules.readsCommitted && !log.spans.isVisible(batch)
   }
 
-  #mayBePoison(name: PartitionName, { count, countedAtMs }: Fate): boolean {
+  #mayBePoison(name: PartitionName, { count, countedAtMs }: DeliveryHistory): boolean {
     const lost = this.#lostFetches.get(name)?.filter(atMs => atMs >= countedAtMs - lateMs) ?? []
     return count + lost.length >= this.#rules.deliveryLimit
   }
@@ -270,11 +270,11 @@ export class Deliveries implements ShareWatch {
   /** True if the lock is certainly still held. */
   #holds(lock: Lock | null, name: PartitionName): lock is Lock {
     if (lock === null || !lock.holder.isOpen || this.#nowMs() >= lock.untilMs) return false
-    return lock.reign === this.#reign(lock.holder.nodeId, name)
+    return lock.reign === this.#lockGeneration(lock.holder.nodeId, name)
   }
 
   /** Returns a token that changes whenever the node may have discarded the partition's locks. */
-  #reign(nodeId: NodeId, name: PartitionName): string {
+  #lockGeneration(nodeId: NodeId, name: PartitionName): string {
     const incarnation = this.#log(name)?.mirrors.get(nodeId)?.incarnation
     return [nodeId, incarnation, this.#leaderEpoch(nodeId, name), this.#loads.get(nodeId)].join()
   }
@@ -292,8 +292,8 @@ export class Deliveries implements ShareWatch {
     return `${this.#log(name)?.name ?? name}@${offset}`
   }
 
-  #fate(share: StoredShare, offset: Offset): Fate {
-    const fates = this.#fates.get(share) ?? new Map<Offset, Fate>()
+  #fate(share: StoredShare, offset: Offset): DeliveryHistory {
+    const fates = this.#fates.get(share) ?? new Map<Offset, DeliveryHistory>()
     this.#fates.set(share, fates)
     let fate = fates.get(offset)
     if (fate === undefined) {

@@ -8,8 +8,8 @@ import { offsetKey, offsetsTopic } from '../transactions/records.ts'
 import { Deliveries, type ShareRules } from './deliveries.ts'
 import type { PartitionName } from './records.ts'
 import { partitionName, readGroupRecord, readShareState, shareStateTopic } from './records.ts'
-import { ToldMembers } from './told-members.ts'
-import { ToldRebalances } from './told-rebalances.ts'
+import { MemberResponseChecker } from './told-members.ts'
+import { RebalanceEventChecker } from './told-rebalances.ts'
 
 export interface GroupWatch {
   readonly rules: ShareRules & { readonly sessionTimeoutMs: number }
@@ -35,9 +35,9 @@ const shareWritesPerDecision = 8
  * it arrives.
  */
 export class GroupChecker implements LogWatch {
-  readonly members: ToldMembers
+  readonly members: MemberResponseChecker
   readonly deliveries: Deliveries
-  readonly rebalances: ToldRebalances
+  readonly rebalances: RebalanceEventChecker
   readonly offsets: GroupOffsets
   readonly #counts = { targetsComputed: 0, memberSteps: 0 }
   readonly #logs: ReplicatedLogs
@@ -49,9 +49,9 @@ export class GroupChecker implements LogWatch {
   constructor(logs: ReplicatedLogs, watch: GroupWatch) {
     this.#logs = logs
     this.#watch = watch
-    this.members = new ToldMembers(watch.rules.sessionTimeoutMs, watch.nowMs)
+    this.members = new MemberResponseChecker(watch.rules.sessionTimeoutMs, watch.nowMs)
     this.deliveries = new Deliveries({ ...watch, logs, isDeleted: id => this.#deleted.has(id) })
-    this.rebalances = new ToldRebalances(this.members.stored)
+    this.rebalances = new RebalanceEventChecker(this.members.stored)
     this.offsets = new GroupOffsets(watch.mark)
   }
 

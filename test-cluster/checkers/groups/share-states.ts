@@ -1,5 +1,5 @@
 import type { Offset, TopicId } from '@trimaran/common'
-import type { Asked, CommittedLog } from '../committed-log.ts'
+import type { RequestedDeletion, CommittedLog } from '../committed-log.ts'
 import { violated } from '../violation.ts'
 import {
   partitionName,
@@ -52,7 +52,10 @@ export class ShareStates {
   /**
    * For each state topic partition: its live share partitions, and the offset it may be pruned to.
    */
-  readonly #logs = new Map<CommittedLog, { shares: Set<StoredShare>; needless: Asked }>()
+  readonly #logs = new Map<
+    CommittedLog,
+    { shares: Set<StoredShare>; needless: RequestedDeletion }
+  >()
   readonly #deliveryLimit: number
   readonly #watch: ShareWatch
 

@@ -29,7 +29,7 @@ export interface Group {
 }
 
 /** The states that may explain the response to one request. */
-export interface Truths {
+export interface CandidateStates {
   /**
    * All states since the node's high watermark at request time, which is stale if it was deposed.
    */
@@ -126,7 +126,7 @@ export class StoredGroups {
     return this.#groups.get(name)?.log.mirrors.get(nodeId)?.leading?.leaderEpoch ?? -1
   }
 
-  asking(nodeId: NodeId, name: string): Truths {
+  asking(nodeId: NodeId, name: string): CandidateStates {
     const known = this.#groups.get(name)
     const since = (offset: Offset) => () => this.#groups.get(name)?.since(offset) ?? [noGroup]
     return { known: since(known?.knownTo(nodeId) ?? 0), current: since(known?.log.end ?? 0) }

@@ -21,7 +21,7 @@ export interface HeartbeatSent {
   readonly owned: readonly PartitionName[] | null
 }
 
-export interface HeartbeatTold {
+export interface HeartbeatResult {
   readonly errorCode: number
   readonly epoch: number
   /** The assignment in the response or, if there is none, the member's current assignment. */
@@ -35,7 +35,7 @@ interface Session {
 }
 
 /** Retriable errors that carry no information about the group. */
-const passing: ReadonlySet<number> = new Set([
+const retriableErrors: ReadonlySet<number> = new Set([
   errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
   errorCodes.COORDINATOR_NOT_AVAILABLE,
   errorCodes.NOT_COORDINATOR,
@@ -51,7 +51,7 @@ const isSame = (a: readonly string[], b: readonly string[]): boolean => a.join()
  * - G12: a partition is not taken from a member that still holds it, unless the member is removed.
  * - G13: a member is not removed before its session times out.
  */
-export class ToldMembers implements MemberWatch {
+export class MemberResponseChecker implements MemberWatch {
   readonly stored = new StoredGroups(this)
   readonly #sessions = new Map<string, Session>()
   readonly #sessionTimeoutMs: number
@@ -89,7 +89,7 @@ export class ToldMembers implements MemberWatch {
     nodeId: NodeId,
     participant: Participant,
     sent: HeartbeatSent,
-  ): (told: HeartbeatTold) => boolean {
+  ): (told: HeartbeatResult) => boolean {
     const { group, memberId } = participant
     const session = this.#sessions.get(memberId) ?? { participant, heard: null }
     this.#sessions.set(memberId, session)
@@ -98,7 +98,7 @@ export class ToldMembers implements MemberWatch {
     const heard = { leaderEpoch: this.stored.leaderEpochOf(nodeId, group), atMs: this.#nowMs() }
     return told => {
       const { errorCode } = told
-      if (passing.has(errorCode) || (errorCode === errorCodes.NONE && sent.epoch === -1))
+      if (retriableErrors.has(errorCode) || (errorCode === errorCodes.NONE && sent.epoch === -1))
         return true
       const explains = (state: Group): boolean => isExplained(state, participant, sent, told)
       if (!truths.known().some(explains)) {
@@ -162,7 +162,7 @@ function isExplained(
   state: Group,
   { type, memberId, instanceId }: Participant,
   sent: HeartbeatSent,
-  told: HeartbeatTold,
+  told: HeartbeatResult,
 ): boolean {
   const member = state.members.get(memberId)
   switch (told.errorCode) {

@@ -8,7 +8,7 @@ type Rebalanced = Extract<ClusterEvent, { kind: 'group.rebalanced' }>
  * Checks J1 for consumer groups and share groups, whose rebalances may span many epochs. Every
  * rebalance event must match a committed state, and the final stable state must have an event.
  */
-export class ToldRebalances {
+export class RebalanceEventChecker {
   readonly #stored: StoredGroups
   readonly #rebalances: Rebalanced[] = []
   /**

@@ -17,7 +17,7 @@ interface Position {
 const none: Position = { offset: -1, writtenAt: -1, pending: [] }
 
 /** An OffsetFetch with `requireStable` that was sent for one partition. */
-export interface AskedOffset {
+export interface PendingOffsetFetch {
   /** False if the node was missing committed records, for example as a deposed coordinator. */
   readonly isCurrent: boolean
   told(offset: Offset | 'unstable'): void
@@ -71,7 +71,7 @@ export class GroupOffsets {
    * The response must match a state between the node's current high watermark and the committed
    * offset when the response arrives.
    */
-  asking(nodeId: NodeId, key: string): AskedOffset {
+  asking(nodeId: NodeId, key: string): PendingOffsetFetch {
     const known = this.#positions.get(key)
     const from = known?.knownTo(nodeId) ?? 0
     return {

@@ -20,7 +20,7 @@ export const isFence = (errorCode: number): boolean =>
   errorCode === errorCodes.INVALID_PRODUCER_ID_MAPPING
 
 /** Checks the requests and responses of transactional producers against the committed logs. */
-export class ToldProducers {
+export class ProducerResponseChecker {
   readonly #coordinators: CoordinatorLogs
   readonly #intentOfValue = new Map<number, Intent>()
   readonly #intents = new Map<Transaction, Intent>()

@@ -17,7 +17,7 @@ import {
 } from './records.ts'
 import type { Identity, StateRecord } from './records.ts'
 import { StableOffsets } from './stable-offsets.ts'
-import { ToldProducers } from './told-producers.ts'
+import { ProducerResponseChecker } from './told-producers.ts'
 
 export interface TransactionWatch {
   mark(name: string): void
@@ -35,7 +35,7 @@ const markerText = (identity: Identity, isCommit: boolean, partition: string): s
 export class TransactionChecker implements LogWatch {
   readonly coordinators: CoordinatorLogs
   readonly offsets: GroupOffsets
-  readonly producers: ToldProducers
+  readonly producers: ProducerResponseChecker
   readonly stableOffsets: StableOffsets
   /** Producer IDs that deliberately bypass their coordinator while verification is disabled. */
   readonly strays = new Set<number>()
@@ -66,7 +66,7 @@ export class TransactionChecker implements LogWatch {
       completed: transaction => this.#completed(transaction),
     })
     this.offsets = new GroupOffsets(watch.mark)
-    this.producers = new ToldProducers(this.coordinators)
+    this.producers = new ProducerResponseChecker(this.coordinators)
     this.stableOffsets = new StableOffsets(logs, watch.mark)
   }
 

@@ -22,9 +22,9 @@ import { controllerListenerName, SimNode } from '../node-host.ts'
 import type { Streams, Swarm } from '../swarm.ts'
 import { Owner, World } from '../world.ts'
 import type { Call } from './call.ts'
-import type { Visitor } from './slow-oracle.ts'
+import type { ClientIdentity } from './slow-oracle.ts'
 
-export const admin: Visitor = { principal: 'User:admin', host: '10.0.0.9' }
+export const admin: ClientIdentity = { principal: 'User:admin', host: '10.0.0.9' }
 
 const sizeBytes = 4
 const keepAliveEveryUs = 500_000
@@ -44,7 +44,7 @@ export class Connection implements ConnectionContext {
   readonly listenerName: string
   readonly securityProtocol = 'SSL'
   readonly principal: string
-  readonly ceiling: Visitor['ceiling']
+  readonly ceiling: ClientIdentity['ceiling']
   readonly remoteAddress: string
   readonly server: SimNode
   closed = false
@@ -52,7 +52,7 @@ export class Connection implements ConnectionContext {
   dispatchedAt: Image | undefined
   readonly #listeners = new Set<() => void>()
 
-  constructor(id: number, server: SimNode, visitor: Visitor, listenerName: string) {
+  constructor(id: number, server: SimNode, visitor: ClientIdentity, listenerName: string) {
     this.id = id
     this.server = server
     this.listenerName = listenerName
@@ -188,7 +188,8 @@ export class AccessCluster {
             task().then(result => results.push(result), this.fail),
           )
           while (results.length === 0 && this.#failure === null) {
-            if (!this.world.step(untilUs)) throw new TookTooLong(`timed out after ${withinMs} ms`)
+            if (!this.world.step(untilUs))
+              throw new SimulationTimeout(`timed out after ${withinMs} ms`)
           }
           if (this.#failure !== null) throw this.#failure
           resolve(results[0] as T)
@@ -223,7 +224,7 @@ export class AccessCluster {
     while (!isDone()) await this.pause(10)
   }
 
-  connect(server: SimNode, visitor: Visitor, isAtController = false): Connection {
+  connect(server: SimNode, visitor: ClientIdentity, isAtController = false): Connection {
     const listenerName = isAtController ? controllerListenerName : 'PLAINTEXT'
     return new Connection(this.#network.nextConnectionId(), server, visitor, listenerName)
   }
@@ -279,8 +280,8 @@ export class AccessCluster {
   }
 }
 
-export class TookTooLong extends Error {
-  override readonly name = 'TookTooLong'
+export class SimulationTimeout extends Error {
+  override readonly name = 'SimulationTimeout'
 }
 
 export type Served = IncomingResponseOf<typeof apis.apiVersions>['apiKeys']

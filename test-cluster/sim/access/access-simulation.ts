@@ -20,12 +20,18 @@ import { controllerListenerName, type SimNode } from '../node-host.ts'
 import type { FailureKind, Outcome, SimulationOptions } from '../simulation.ts'
 import { drawSwarm, streamsOf } from '../swarm.ts'
 import { fieldsText, Trace } from '../trace.ts'
-import { AccessCluster, admin, TookTooLong, versionsOf, type Connection } from './access-cluster.ts'
+import {
+  AccessCluster,
+  admin,
+  SimulationTimeout,
+  versionsOf,
+  type Connection,
+} from './access-cluster.ts'
 import { adminCalls, creationOf, filterOf, idleResource } from './admin-calls.ts'
-import { nameOf, type Asked, type Call, type Scene } from './call.ts'
+import { nameOf, type RequestTargets, type Call, type AuthorizationContext } from './call.ts'
 import { dataCalls, fetchInSession } from './data-calls.ts'
 import { judge } from './judge.ts'
-import { SlowOracle, type Visitor } from './slow-oracle.ts'
+import { ReferenceAuthorizer, type ClientIdentity } from './slow-oracle.ts'
 
 /** Many of these names are prefixes of others. */
 const topicNames = ['a', 'ab', 'aba', 'abc', 'b', 'ba']
@@ -312,7 +318,7 @@ export class AccessSimulation {
     }
   }
 
-  async #call(connection: Connection, call: Call, asked: Asked): Promise<unknown> {
+  async #call(connection: Connection, call: Call, asked: RequestTargets): Promise<unknown> {
     const oldest = this.#oldest.get(connection.server) ?? 0
     const exchange = await this.#cluster.ask(
       connection,
@@ -324,8 +330,8 @@ export class AccessSimulation {
     const { principal, remoteAddress: host, ceiling, listenerName, server } = connection
     this.#note(server.id, `${principal} at ${host} sent ${nameOf(call)} v${asked.version}`)
     const isAtController = listenerName === controllerListenerName
-    const scene = (acls: readonly Acl[]): Scene => {
-      const oracle = new SlowOracle(acls, this.#settings, { principal, host, ceiling })
+    const scene = (acls: readonly Acl[]): AuthorizationContext => {
+      const oracle = new ReferenceAuthorizer(acls, this.#settings, { principal, host, ceiling })
       return { ...asked, oracle, image: exchange.image, isAtController }
     }
     const at = this.#stateOf(exchange.image)
@@ -355,11 +361,11 @@ export class AccessSimulation {
     return must(this.#states.at(at), 'there is such a state')
   }
 
-  #connect(visitor: Visitor, isAtController = false): Connection {
+  #connect(visitor: ClientIdentity, isAtController = false): Connection {
     return this.#cluster.connect(this.#random.pick(this.#cluster.nodes), visitor, isAtController)
   }
 
-  #drawVisitor(): Visitor {
+  #drawVisitor(): ClientIdentity {
     const random = this.#random
     return {
       principal: random.chance(1, 8) ? admin.principal : random.pick(users),
@@ -368,7 +374,7 @@ export class AccessSimulation {
     }
   }
 
-  #drawAsked({ server }: Connection, version: number): Asked {
+  #drawAsked({ server }: Connection, version: number): RequestTargets {
     const random = this.#random
     const some = (names: readonly string[]): [string, ...string[]] => {
       const first = random.pick(names)
@@ -394,7 +400,7 @@ function failureOf(error: Error): Outcome['failure'] {
   const isCheck = error instanceof Violation || error instanceof AssertionError
   const kind: FailureKind = isCheck
     ? 'correctness'
-    : error instanceof TookTooLong
+    : error instanceof SimulationTimeout
       ? 'liveness'
       : 'crash'
   return { kind, message: error.message, stack: error.stack ?? '' }

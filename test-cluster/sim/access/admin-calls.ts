@@ -19,9 +19,9 @@ import {
   needsNothing,
   operationBits,
   partitions,
-  type Asked,
+  type RequestTargets,
   type Call,
-  type Scene,
+  type AuthorizationContext,
 } from './call.ts'
 import { indexesOf } from './data-calls.ts'
 
@@ -52,13 +52,13 @@ export const idleAcl = (operation: number): Acl => ({
   permissionType: aclPermissions.allow,
 })
 
-const configResources = (asked: Asked) => [
+const configResources = (asked: RequestTargets) => [
   ...namesOf(asked).map(resourceName => ({ resourceType: 2, resourceName })),
   { resourceType: 32, resourceName: asked.groups[0] },
   { resourceType: 4, resourceName: '1' },
 ]
 
-const configChanges = (asked: Asked) => ({
+const configChanges = (asked: RequestTargets) => ({
   resources: configResources(asked).map(resource => {
     const name = resource.resourceType === 2 ? 'retention.ms' : 'log.retention.ms'
     return { ...resource, configs: [{ name, value: '99999999', configOperation: 0 }] }
@@ -66,14 +66,15 @@ const configChanges = (asked: Asked) => ({
   validateOnly: false,
 })
 
-const configDenials = (operation: 'describeConfigs' | 'alterConfigs') => (scene: Scene) => [
-  ...eachNamed(namesOf(scene), name => need(scene, operation, 'topic', name)),
-  ...eachNamed([scene.groups[0]], name => need(scene, operation, 'group', name)),
-  ...eachNamed(['1'], () => need(scene, operation, 'cluster')),
-]
+const configDenials =
+  (operation: 'describeConfigs' | 'alterConfigs') => (scene: AuthorizationContext) => [
+    ...eachNamed(namesOf(scene), name => need(scene, operation, 'topic', name)),
+    ...eachNamed([scene.groups[0]], name => need(scene, operation, 'group', name)),
+    ...eachNamed(['1'], () => need(scene, operation, 'cluster')),
+  ]
 
 /** A client with Describe permission gets "unknown topic" for a missing topic, not a denial. */
-function deletionDenial(scene: Scene, name: string): number {
+function deletionDenial(scene: AuthorizationContext, name: string): number {
   if (scene.oracle.may('delete', 'cluster')) return errorCodes.NONE
   const exists = scene.image.topicsByName.has(name)
   return (

@@ -5,7 +5,7 @@
 import type { Image } from '@trimaran/metadata'
 import { aclOperations, errorCodes } from '@trimaran/protocol'
 import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
-import type { Operation, ResourceType, SlowOracle } from './slow-oracle.ts'
+import type { Operation, ResourceType, ReferenceAuthorizer } from './slow-oracle.ts'
 
 export interface Topic {
   readonly name: string
@@ -13,7 +13,7 @@ export interface Topic {
 }
 
 /** The resources of a request. APIs that take a single group or transactional ID use the first. */
-export interface Asked {
+export interface RequestTargets {
   readonly version: number
   readonly topics: readonly Topic[]
   readonly groups: readonly [string, ...string[]]
@@ -24,8 +24,8 @@ export interface Asked {
 }
 
 /** A request, with the node's state when it was dispatched. */
-export interface Scene extends Asked {
-  readonly oracle: SlowOracle
+export interface AuthorizationContext extends RequestTargets {
+  readonly oracle: ReferenceAuthorizer
   readonly image: Pick<Image, 'topicsById' | 'topicsByName'>
   readonly isAtController: boolean
 }
@@ -41,12 +41,12 @@ export interface Call<A extends Api = Api> {
   /** Distinguishes calls to the same API. */
   readonly variant?: string
   readonly since?: number
-  request(asked: Asked): OutgoingRequestOf<A>
-  denials(scene: Scene): Denials
+  request(asked: RequestTargets): OutgoingRequestOf<A>
+  denials(scene: AuthorizationContext): Denials
   /** True if a cluster permission allows the response to name any resource. */
-  seesAll?(scene: Scene): boolean
+  seesAll?(scene: AuthorizationContext): boolean
   /** An additional check: returns a value from the response and its expected value. */
-  also?(scene: Scene, response: IncomingResponseOf<A>): readonly [unknown, unknown]
+  also?(scene: AuthorizationContext, response: IncomingResponseOf<A>): readonly [unknown, unknown]
 }
 
 export const call = <A extends Api>(api: A, row: Omit<Call<A>, 'api'>): Call =>
@@ -65,7 +65,7 @@ export const denialCodes = {
 
 /** Returns NONE, or the code of the denial. */
 export const need = (
-  { oracle }: Scene,
+  { oracle }: AuthorizationContext,
   operation: Operation,
   type: keyof typeof denialCodes,
   name?: string,
@@ -73,15 +73,15 @@ export const need = (
 
 export const needsCluster =
   (operation: Operation) =>
-  (scene: Scene): number =>
+  (scene: AuthorizationContext): number =>
     need(scene, operation, 'cluster')
 
 export const needsGroup =
   (operation: Operation) =>
-  (scene: Scene): number =>
+  (scene: AuthorizationContext): number =>
     need(scene, operation, 'group', scene.groups[0])
 
-export const needsTransaction = (scene: Scene): number =>
+export const needsTransaction = (scene: AuthorizationContext): number =>
   need(scene, 'write', 'transactionalId', scene.transactionalIds[0])
 
 export const needsNothing = (): number => errorCodes.NONE
@@ -89,13 +89,17 @@ export const needsNothing = (): number => errorCodes.NONE
 export const eachNamed = (names: readonly string[], codeOf: (name: string) => number): string[] =>
   names.flatMap(name => (codeOf(name) === errorCodes.NONE ? [] : [`${name} ${codeOf(name)}`]))
 
-export const namesOf = ({ topics }: Asked): string[] => topics.map(({ name }) => name)
+export const namesOf = ({ topics }: RequestTargets): string[] => topics.map(({ name }) => name)
 
 /** Every request names these partitions of each topic. */
 export const partitions = [0, 1]
 
 /** Unknown topic IDs require no permission. */
-export const eachPartition = (scene: Scene, operation: Operation, isById = false): string[] =>
+export const eachPartition = (
+  scene: AuthorizationContext,
+  operation: Operation,
+  isById = false,
+): string[] =>
   scene.topics
     .filter(({ id }) => !isById || scene.image.topicsById.has(id))
     .filter(({ name }) => !scene.oracle.may(operation, 'topic', name))
@@ -127,7 +131,7 @@ const operationsOn = {
 } as const
 
 export function operationBits(
-  { oracle }: Scene,
+  { oracle }: AuthorizationContext,
   type: keyof typeof operationsOn,
   name?: string,
 ): number {

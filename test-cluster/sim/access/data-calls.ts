@@ -13,16 +13,16 @@ import {
   needsTransaction,
   operationBits,
   partitions,
-  type Asked,
+  type RequestTargets,
   type Call,
-  type Scene,
+  type AuthorizationContext,
 } from './call.ts'
 
 const record = { key: null, value: Uint8Array.of(1), headers: [], timestampMs: 1_700_000_000_000 }
 const producer = { producerId: 0, producerEpoch: 0 }
 const member = { generationId: 1, memberId: 'member' }
 
-const produceRequest = ({ topics }: Asked, transactionalId: string | null) => ({
+const produceRequest = ({ topics }: RequestTargets, transactionalId: string | null) => ({
   transactionalId,
   acks: 1,
   timeoutMs: 200,
@@ -36,7 +36,7 @@ const produceRequest = ({ topics }: Asked, transactionalId: string | null) => ({
   })),
 })
 
-const fetchRequest = ({ topics }: Asked) => ({
+const fetchRequest = ({ topics }: RequestTargets) => ({
   maxWaitMs: 0,
   minBytes: 0,
   maxBytes: 1000,
@@ -52,7 +52,7 @@ const fetchRequest = ({ topics }: Asked) => ({
   })),
 })
 
-const shareRequest = ({ groups, topics }: Asked, shareSessionEpoch: number) => ({
+const shareRequest = ({ groups, topics }: RequestTargets, shareSessionEpoch: number) => ({
   groupId: groups[0],
   memberId: member.memberId,
   shareSessionEpoch,
@@ -62,10 +62,10 @@ const shareRequest = ({ groups, topics }: Asked, shareSessionEpoch: number) => (
   })),
 })
 
-const shareDenials = (scene: Scene) =>
+const shareDenials = (scene: AuthorizationContext) =>
   needsGroup('read')(scene) || eachPartition(scene, 'read', true)
 
-const offsetsOf = ({ topics }: Asked) =>
+const offsetsOf = ({ topics }: RequestTargets) =>
   topics.map(({ name, id }) => ({
     name,
     topicId: id,
@@ -76,16 +76,19 @@ const offsetsOf = ({ topics }: Asked) =>
     })),
   }))
 
-export const indexesOf = ({ topics }: Asked) =>
+export const indexesOf = ({ topics }: RequestTargets) =>
   topics.map(({ name, id }) => ({ name, topicId: id, partitionIndexes: partitions }))
 
-const offsetFetchRequest = ({ groups }: Asked, topics: ReturnType<typeof indexesOf> | null) => ({
+const offsetFetchRequest = (
+  { groups }: RequestTargets,
+  topics: ReturnType<typeof indexesOf> | null,
+) => ({
   groupId: groups[0],
   topics,
   groups: groups.map(groupId => ({ groupId, topics })),
 })
 
-function offsetFetchDenials(scene: Scene, ofTopics: readonly string[]) {
+function offsetFetchDenials(scene: AuthorizationContext, ofTopics: readonly string[]) {
   if (scene.version < 8) return needsGroup('describe')(scene) || ofTopics
   return scene.groups.flatMap(groupId => {
     const errorCode = need(scene, 'describe', 'group', groupId)
@@ -94,7 +97,8 @@ function offsetFetchDenials(scene: Scene, ofTopics: readonly string[]) {
 }
 
 const findCoordinator = (type: 'group' | 'transactionalId'): Call => {
-  const keysOf = (asked: Asked) => (type === 'group' ? asked.groups : asked.transactionalIds)
+  const keysOf = (asked: RequestTargets) =>
+    type === 'group' ? asked.groups : asked.transactionalIds
   return call(apis.findCoordinator, {
     variant: `of a ${type}`,
     since: type === 'group' ? 0 : 1,
@@ -273,7 +277,7 @@ const metadata: readonly Call[] = [
   }),
 ]
 
-const describable = (scene: Scene, hasBits: boolean): string[] =>
+const describable = (scene: AuthorizationContext, hasBits: boolean): string[] =>
   [...scene.image.topicsByName.keys()]
     .filter(name => scene.oracle.may('describe', 'topic', name))
     .map(name => `${name} ${hasBits ? operationBits(scene, 'topic', name) : -(2 ** 31)}`)

@@ -2,7 +2,7 @@
 import { zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { violated } from '../../checkers/violation.ts'
-import { denialCodes, nameOf, type Call, type Denials, type Scene } from './call.ts'
+import { denialCodes, nameOf, type Call, type Denials, type AuthorizationContext } from './call.ts'
 
 /** The groups and transactional IDs that may exist. Topics come from the metadata image. */
 export interface KnownNames {
@@ -74,7 +74,7 @@ function fits(expected: Denials, errors: readonly ErrorAt[]): boolean {
   return told.toSorted().join() === wanted.toSorted().join()
 }
 
-function hiddenNames({ oracle, image }: Scene, known: KnownNames): string[] {
+function hiddenNames({ oracle, image }: AuthorizationContext, known: KnownNames): string[] {
   const topics = [...image.topicsByName.values()].filter(
     ({ name }) => !oracle.may('describe', 'topic', name),
   )
@@ -88,7 +88,7 @@ function hiddenNames({ oracle, image }: Scene, known: KnownNames): string[] {
 /** Checks a decoded request and response. Returns whether anything was denied. */
 export function judge(
   call: Call,
-  scene: Scene,
+  scene: AuthorizationContext,
   known: KnownNames,
   { request, response }: { readonly request: unknown; readonly response: unknown },
 ): boolean {

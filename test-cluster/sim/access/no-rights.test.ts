@@ -5,10 +5,10 @@ import { focused } from '../focus.ts'
 import { drawSwarm, streamsOf } from '../swarm.ts'
 import { AccessCluster, admin, versionsOf } from './access-cluster.ts'
 import { adminCalls, creationOf, idleAcl } from './admin-calls.ts'
-import { nameOf, type Asked, type Call } from './call.ts'
+import { nameOf, type RequestTargets, type Call } from './call.ts'
 import { dataCalls } from './data-calls.ts'
 import { judge } from './judge.ts'
-import { SlowOracle } from './slow-oracle.ts'
+import { ReferenceAuthorizer } from './slow-oracle.ts'
 
 const calls = [...dataCalls, ...adminCalls]
 const settings = { superUsers: new Set([admin.principal]), allowsIfNoAclFound: false }
@@ -36,7 +36,7 @@ const cluster = new AccessCluster({
 const [server] = cluster.nodes
 const run = task => cluster.run(60_000, task)
 
-const about = (prefix: 'secret' | 'absent', version: number): Asked => ({
+const about = (prefix: 'secret' | 'absent', version: number): RequestTargets => ({
   version,
   topics: [{ name: `${prefix}-topic`, id: server.node.image.topicsByName.get('secret-topic')?.id }],
   groups: [`${prefix}-group`],
@@ -119,7 +119,7 @@ describe.for([
   async function tryCall(call: Call, version: number, visitor) {
     const ask = (prefix: 'secret' | 'absent') =>
       cluster.ask(connect(visitor), call.api, version, call.request(about(prefix, version)))
-    const oracle = new SlowOracle([], settings, visitor)
+    const oracle = new ReferenceAuthorizer([], settings, visitor)
     const { image } = server.node
     const [secret, absent] = [await ask('secret'), await ask('absent')]
     judge(call, { ...about('secret', version), oracle, image, isAtController }, known, secret)

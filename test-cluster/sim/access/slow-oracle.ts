@@ -8,18 +8,18 @@ import type { Acl, AuthorizerSettings } from '@trimaran/protocol'
 export type Operation = Exclude<keyof typeof aclOperations, 'any' | 'all'>
 export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
 
-export interface Visitor {
+export interface ClientIdentity {
   readonly principal: string
   readonly host: string
   readonly ceiling?: ReadonlySet<Operation | `${Operation} ${ResourceType}`> | undefined
 }
 
-export class SlowOracle {
+export class ReferenceAuthorizer {
   readonly #acls: readonly Acl[]
   readonly #settings: AuthorizerSettings
-  readonly visitor: Visitor
+  readonly visitor: ClientIdentity
 
-  constructor(acls: readonly Acl[], settings: AuthorizerSettings, visitor: Visitor) {
+  constructor(acls: readonly Acl[], settings: AuthorizerSettings, visitor: ClientIdentity) {
     this.#acls = acls
     this.#settings = settings
     this.visitor = visitor

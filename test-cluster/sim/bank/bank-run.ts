@@ -19,10 +19,10 @@ import { clipped, detailsText, type Finding, findingText, scoreOf, scoreText } f
 import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
 
 /** Print a progress line after this long without output. */
-const silenceMaxMs = 10_000
+const progressIntervalMs = 10_000
 
 /** Returns the exit code: 1 if any mutation had an unexpected result. */
-export async function runBank(options: RunOptions): Promise<number> {
+export async function runMutations(options: RunOptions): Promise<number> {
   const bugs = options.bug === null ? bugNames : [options.bug]
   const startedMs = performance.now()
   using searches = new Searches(options, bugs)
@@ -30,7 +30,10 @@ export async function runBank(options: RunOptions): Promise<number> {
     if (!options.json) console.log(line)
     progress.refresh()
   }
-  const progress = setInterval(() => say(clipped(`… ${searches.doing}`)), silenceMaxMs).unref()
+  const progress = setInterval(
+    () => say(clipped(`… ${searches.doing}`)),
+    progressIntervalMs,
+  ).unref()
   const findings: Finding[] = []
   const left = [...bugs]
   const work = async (): Promise<void> => {

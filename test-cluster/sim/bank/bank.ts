@@ -29,15 +29,15 @@ export interface Trials {
   readonly raftSeeds: Trial<SeedRange, SeedFailure> | null
 }
 
-export type Notice =
+export type Detection =
   | ({ readonly by: 'simulator' | 'raft simulator' } & SeedFailure)
   | { readonly by: 'test'; readonly test: ScriptedTest; readonly message: string }
 
-export interface Verdict {
+export interface MutationResult {
   /**
    * The broadest check that detected the mutation: cluster simulator, Raft simulator, then test.
    */
-  readonly notice: Notice | null
+  readonly notice: Detection | null
   /** Unexpected results. Any of them fails the run. */
   readonly complaints: readonly string[]
 }
@@ -69,7 +69,7 @@ export async function judge(
   mutation: Mutation,
   seeds: SeedRange,
   trials: Trials,
-): Promise<Verdict> {
+): Promise<MutationResult> {
   const complaints: string[] = []
   const inQuorum = trials.raftSeeds && (await searchQuorums(trials.raftSeeds, complaints))
   const inCluster = await searchClusters(trials.seed, seeds, complaints)
@@ -86,7 +86,7 @@ async function searchClusters(
   run: Trials['seed'],
   { first, last }: SeedRange,
   complaints: string[],
-): Promise<Notice | null> {
+): Promise<Detection | null> {
   let crashesInRow = 0
   for (let seed = first; seed <= last; seed++) {
     const failure = await run(seed, true)
@@ -108,7 +108,7 @@ async function searchClusters(
 async function searchQuorums(
   run: Trial<SeedRange, SeedFailure>,
   complaints: string[],
-): Promise<Notice | null> {
+): Promise<Detection | null> {
   const complain = (what: string): null => {
     complaints.push(`the raft simulator ${what}`)
     return null
@@ -126,7 +126,7 @@ async function runTest(
   run: Trials['test'],
   test: ScriptedTest,
   complaints: string[],
-): Promise<Notice | null> {
+): Promise<Detection | null> {
   const complain = (what: string): null => {
     complaints.push(`its test in ${test.file} ${what}`)
     return null

@@ -2,11 +2,11 @@
  * Formats the output of `--mutations`. The table and score fit in 80 columns; commands and errors
  * are not truncated.
  */
-import { againText, noticedBy, type SeedSettings } from '../report.ts'
-import type { Notice, Verdict } from './bank.ts'
+import { reproduceCommand, noticedBy, type SeedSettings } from '../report.ts'
+import type { Detection, MutationResult } from './bank.ts'
 import { type BugName, bugNames, mutations } from './mutations.ts'
 
-export interface Finding extends Verdict {
+export interface Finding extends MutationResult {
   readonly bug: BugName
   readonly settings: SeedSettings
 }
@@ -41,12 +41,13 @@ export function detailsText({ bug, notice, settings }: Finding): string {
     const { message } = notice.by === 'test' ? notice : notice.failure
     lines.push(`failure:   ${firstLine(message)}`)
   }
-  if (notice?.by === 'simulator') lines.push(`reproduce: ${againText(notice.seed, settings, bug)}`)
+  if (notice?.by === 'simulator')
+    lines.push(`reproduce: ${reproduceCommand(notice.seed, settings, bug)}`)
   return lines.join('\n')
 }
 
 export function scoreOf(findings: readonly Finding[]) {
-  const by = (what: Notice['by'] | undefined): BugName[] =>
+  const by = (what: Detection['by'] | undefined): BugName[] =>
     findings.filter(({ notice }) => notice?.by === what).map(({ bug }) => bug)
   return {
     simulator: by('simulator'),

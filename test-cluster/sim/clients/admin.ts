@@ -1,5 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import { answerTo, type KafkaClient, NoResponse } from './kafka-client.ts'
+import { responseOrNull, type KafkaClient, NoResponse } from './kafka-client.ts'
 
 export interface TopicSpec {
   readonly name: string
@@ -72,7 +72,7 @@ export class Admin {
       deleted.add(`${topic.topicId}/${partition}`)
     }
     this.#client.topics.delete(name)
-    const response = await answerTo(
+    const response = await responseOrNull(
       this.#client.call(this.#client.anyNode(), apis.deleteTopics, {
         topics: [{ name, topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }],
         topicNames: [name],
@@ -87,7 +87,7 @@ export class Admin {
     const topic = this.#client.topics.get(name)
     if (topic === undefined || topic.partitions.length >= partitionsMax) return
     const count = topic.partitions.length + 1
-    const response = await answerTo(
+    const response = await responseOrNull(
       this.#client.call(this.#client.anyNode(), apis.createPartitions, {
         topics: [{ name, count, assignments: null }],
         timeoutMs: 2_000,
@@ -98,7 +98,7 @@ export class Admin {
   }
 
   async electPreferred(): Promise<void> {
-    const response = await answerTo(
+    const response = await responseOrNull(
       this.#client.call(this.#client.anyNode(), apis.electLeaders, {
         electionType: 0,
         topicPartitions: null,
@@ -119,7 +119,7 @@ export class Admin {
     config: { readonly name: string; readonly value: string },
   ): Promise<void> {
     const configs = [{ ...config, configOperation: 0 }]
-    const response = await answerTo(
+    const response = await responseOrNull(
       client.call(client.anyNode(), apis.incrementalAlterConfigs, {
         resources: [{ resourceType: 2, resourceName: topic, configs }],
         validateOnly: false,
@@ -135,7 +135,7 @@ export class Admin {
     replicas: readonly number[] | null,
   ): Promise<void> {
     const partitions = [{ partitionIndex: partition, replicas }]
-    const response = await answerTo(
+    const response = await responseOrNull(
       client.call(client.anyNode(), apis.alterPartitionReassignments, {
         timeoutMs: 2_000,
         topics: [{ name, partitions }],
@@ -172,7 +172,9 @@ export class Admin {
     const { voterChanges } = client.shared
     if (!voterChanges.begin(voterId, voterDirectoryId)) return
     const request = { clusterId: null, voterId, voterDirectoryId }
-    const response = await answerTo(client.call(client.anyNode(), apis.removeRaftVoter, request))
+    const response = await responseOrNull(
+      client.call(client.anyNode(), apis.removeRaftVoter, request),
+    )
     voterChanges.ended(isClear(response))
     if (response?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
   }
@@ -181,7 +183,7 @@ export class Admin {
     const { voterChanges } = client.shared
     if (!voterChanges.begin(voterId, voterDirectoryId)) return
     client.shared.askedToAddVoter(voterId)
-    const response = await answerTo(
+    const response = await responseOrNull(
       client.call(client.anyNode(), apis.addRaftVoter, {
         clusterId: null,
         timeoutMs: 2_000,
@@ -203,7 +205,7 @@ const isClear = (response: { readonly errorCode: number } | null): boolean =>
 /** Returns the node's directory ID from DescribeQuorum, as a voter or as an observer. */
 async function directoryIdsOf(client: KafkaClient, nodeId: number) {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-  const told = await answerTo(
+  const told = await responseOrNull(
     client.call(client.anyNode(), apis.describeQuorum, { topics }, { version: 2 }),
   )
   const { currentVoters = [], observers = [] } = told?.topics[0]?.partitions[0] ?? {}

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { OffsetCommit } from 'trimaran/history'
-import { slips } from './groups/scene.ts'
+import { misbehaves } from './groups/scene.ts'
 import { type KafkaClient, NoResponse } from './kafka-client.ts'
 import { type Position, Reader, type ReaderOptions } from './reader.ts'
 import type { Offsets } from './transactions/requests.ts'
@@ -157,7 +157,8 @@ export class GroupMember {
     this.#generation = joined.generationId
     const isLeader = joined.leader === joined.memberId
     const members = joined.members.map(({ memberId }) => memberId).toSorted()
-    if (this.#profile.isConvertible && slips(this.#client, 15)) await this.#client.sleep(lateSyncMs)
+    if (this.#profile.isConvertible && misbehaves(this.#client, 15))
+      await this.#client.sleep(lateSyncMs)
     const synced = await this.#ask(
       apis.syncGroup,
       {

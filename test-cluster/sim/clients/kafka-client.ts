@@ -10,7 +10,7 @@ import {
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { History } from 'trimaran/history'
 import { ClientPort, clientPlace } from '../client-network.ts'
-import type { Marks } from '../marks.ts'
+import type { CoveragePoints } from '../marks.ts'
 import type { SimNetwork } from '../network.ts'
 import type { SimNode } from '../node-host.ts'
 import type { VoterChanges } from '../operators/voter-changes.ts'
@@ -22,7 +22,7 @@ export class NoResponse extends Error {
 }
 
 /** Returns null if there is no response. */
-export async function answerTo<T>(call: Promise<T>): Promise<T | null> {
+export async function responseOrNull<T>(call: Promise<T>): Promise<T | null> {
   try {
     return await call
   } catch (error) {
@@ -41,7 +41,7 @@ export interface ClientWorld {
   /** Called before a request to add the node as a voter, since it may be one from then on. */
   askedToAddVoter(nodeId: NodeId): void
   readonly voterChanges: VoterChanges
-  readonly marks: Marks
+  readonly marks: CoveragePoints
   /** True once clients must stop starting new operations. */
   isDraining: boolean
   /** A multiplier for producers' pauses. */
@@ -64,7 +64,7 @@ export interface ClientOracle {
   isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
   logStart(topicId: string, partition: number, offset: number): void
-  deleting(topicId: string, partition: number, offset: number, to: NodeId): AskedDeletion | null
+  deleting(topicId: string, partition: number, offset: number, to: NodeId): PendingDeletion | null
   /** I6: producer IDs are unique. */
   producerId(producerId: number): void
   read(told: {
@@ -89,7 +89,7 @@ export interface ClientOracle {
 }
 
 /** A DeleteRecords request that was sent. `told` is null if it got no response. */
-export interface AskedDeletion {
+export interface PendingDeletion {
   ended(told: { readonly errorCode: number; readonly lowWatermark: number } | null): void
 }
 

@@ -22,7 +22,7 @@ export interface ProducerProfile {
 }
 
 /** Errors after which the batch is certainly not written. */
-const refusals: ReadonlySet<number> = new Set([
+const definiteFailures: ReadonlySet<number> = new Set([
   errorCodes.NOT_ENOUGH_REPLICAS,
   errorCodes.UNKNOWN_TOPIC_ID,
   errorCodes.FENCED_LEADER_EPOCH,
@@ -42,7 +42,7 @@ interface Batch {
 }
 
 /** The sequence numbers of one partition, and its batches that are not acknowledged yet. */
-class Line {
+class PartitionQueue {
   readonly topicId: string
   readonly partition: number
   nextSequence = 0
@@ -68,7 +68,7 @@ export class Producer {
   readonly #client: KafkaClient
   readonly #profile: ProducerProfile
   readonly #values: Values
-  readonly #lines = new Map<string, Line>()
+  readonly #lines = new Map<string, PartitionQueue>()
   #producerId = -1
   #producerEpoch = -1
   #open = 0
@@ -145,11 +145,11 @@ export class Producer {
     if (!line.isBusy) void this.#deliver(line)
   }
 
-  #line({ topicId, partition }: PartitionAddress): Line {
+  #line({ topicId, partition }: PartitionAddress): PartitionQueue {
     const key = `${topicId}/${partition}`
     const known = this.#lines.get(key)
     if (known) return known
-    const line = new Line(topicId, partition)
+    const line = new PartitionQueue(topicId, partition)
     this.#lines.set(key, line)
     return line
   }
@@ -169,7 +169,7 @@ export class Producer {
       if (outcome !== null) this.#client.shared.marks.told('produce', outcome.errorCode)
       if (outcome === null) this.#end(batch, 'unknown', -1)
       else if (outcome.errorCode === errorCodes.NONE) this.#end(batch, 'acked', outcome.baseOffset)
-      else this.#end(batch, refusals.has(outcome.errorCode) ? 'failed' : 'unknown', -1)
+      else this.#end(batch, definiteFailures.has(outcome.errorCode) ? 'failed' : 'unknown', -1)
       if (outcome?.errorCode !== errorCodes.NONE) void this.#client.refresh([this.#profile.topic])
     })
   }
@@ -177,7 +177,7 @@ export class Producer {
   /**
    * Pipelines the queued batches in rounds. Unacknowledged ones are sent again in the same order.
    */
-  async #deliver(line: Line): Promise<void> {
+  async #deliver(line: PartitionQueue): Promise<void> {
     line.isBusy = true
     const era = this.#era
     while (line.queue.length > 0 && era === this.#era) {
@@ -211,14 +211,14 @@ export class Producer {
   /**
    * Returns the batches within the broker's deduplication window, from the oldest unacknowledged.
    */
-  #round(line: Line): Batch[] {
+  #round(line: PartitionQueue): Batch[] {
     const first = line.queue[0]?.ordinal ?? 0
     return line.queue.filter(({ ordinal }) => ordinal < first + this.#profile.inFlightMax)
   }
 
   /** Handles a batch's response. Returns true if the batch is complete. */
   #judge(
-    line: Line,
+    line: PartitionQueue,
     batch: Batch,
     leaderEpoch: number,
     outcome: { errorCode: number; baseOffset: number } | null,
@@ -263,11 +263,11 @@ export class Producer {
     }
   }
 
-  #mayBeDeleted({ topicId, partition }: Line): boolean {
+  #mayBeDeleted({ topicId, partition }: PartitionQueue): boolean {
     return this.#client.shared.oracle.mayBeginAt(topicId, partition) > 0
   }
 
-  #isLate(line: Line): boolean {
+  #isLate(line: PartitionQueue): boolean {
     const [first] = line.queue
     const ageUs = this.#client.nowUs - (first?.send.invokedAt ?? 0)
     return first !== undefined && ageUs > this.#profile.deliveryTimeoutMs * 1000
@@ -288,11 +288,11 @@ export class Producer {
     this.#lines.clear()
   }
 
-  #abandon(line: Line): void {
+  #abandon(line: PartitionQueue): void {
     for (const batch of line.queue.splice(0)) this.#end(batch, 'unknown', -1)
   }
 
-  #address(line: Line): PartitionAddress | 'gone' | null {
+  #address(line: PartitionQueue): PartitionAddress | 'gone' | null {
     const topic = this.#client.topics.get(this.#profile.topic)
     if (topic === undefined) return null
     if (topic.topicId !== line.topicId) return 'gone'

@@ -1,6 +1,6 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { Deletion } from 'trimaran/history'
-import { isRefusal } from '../../checkers/log-starts.ts'
+import { isRejection } from '../../checkers/log-starts.ts'
 import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import { endOffset } from './reader.ts'
 
@@ -95,5 +95,5 @@ export class RecordDeleter {
 
 function statusOf(errorCode: number | undefined): Deletion['status'] {
   if (errorCode === errorCodes.NONE) return 'acked'
-  return errorCode !== undefined && isRefusal(errorCode) ? 'failed' : 'unknown'
+  return errorCode !== undefined && isRejection(errorCode) ? 'failed' : 'unknown'
 }

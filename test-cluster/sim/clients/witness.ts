@@ -1,6 +1,6 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import { apis, decodeBatch, encodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
-import { answerTo, type KafkaClient, type PartitionAddress } from './kafka-client.ts'
+import { responseOrNull, type KafkaClient, type PartitionAddress } from './kafka-client.ts'
 import { numberOf, Values } from './values.ts'
 
 export const witnessTopic = 'witness'
@@ -33,7 +33,7 @@ export class Witness {
     }
     const request = { topics: [topic], timeoutMs: 1_000, validateOnly: false }
     while (!(await this.#client.refresh([witnessTopic]))) {
-      await answerTo(this.#client.call(this.#client.anyNode(), apis.createTopics, request))
+      await responseOrNull(this.#client.call(this.#client.anyNode(), apis.createTopics, request))
       await this.#client.sleep(retryMs)
     }
   }
@@ -82,7 +82,7 @@ export class Witness {
   async electUncleanly(): Promise<void> {
     const request = { electionType: 1, topicPartitions: null, timeoutMs: 1_000 }
     const node = this.#client.anyNode()
-    await answerTo(this.#client.call(node, apis.electLeaders, request, { version: 2 }))
+    await responseOrNull(this.#client.call(node, apis.electLeaders, request, { version: 2 }))
   }
 
   /** Requests the topic's metadata from a random node, which must not report it as unknown (M6). */
@@ -101,7 +101,7 @@ export class Witness {
     const records = encodeBatch({ records: [this.#values.record(value, 300, client.wallMs)] })
     const topicData = [{ name: witnessTopic, topicId, partitionData: [{ index: 0, records }] }]
     const request = { transactionalId: null, acks: -1, timeoutMs: 1_500, topicData }
-    const response = await answerTo(client.call(leader, apis.produce, request))
+    const response = await responseOrNull(client.call(leader, apis.produce, request))
     const told = response?.responses[0]?.partitionResponses[0]
     return told?.errorCode === errorCodes.NONE ? told.baseOffset : null
   }
@@ -112,7 +112,7 @@ export class Witness {
     const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: maxBytes }]
     const topics = [{ topic: witnessTopic, topicId, partitions }]
     const request = { maxWaitMs: 0, minBytes: 1, maxBytes, topics, rackId: '' }
-    const response = await answerTo(this.#client.call(leader, apis.fetch, request as never))
+    const response = await responseOrNull(this.#client.call(leader, apis.fetch, request as never))
     return response?.responses[0]?.partitions[0]?.records ?? new Uint8Array(0)
   }
 }

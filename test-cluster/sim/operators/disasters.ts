@@ -12,7 +12,7 @@ import type { StoredBatch } from '../../checkers/stored-batch.ts'
 import { violated } from '../../checkers/violation.ts'
 import { type Witness, witnessTopic } from '../clients/witness.ts'
 import { agreedVoters } from '../fault-budget.ts'
-import { clusterPicture } from '../liveness.ts'
+import { clusterProblem } from '../liveness.ts'
 import type { SimNode } from '../node-host.ts'
 import { shuffled } from '../shuffled.ts'
 import {
@@ -29,7 +29,7 @@ import type { Stage } from './stage.ts'
 
 const stepMaxMs = 60_000
 /** How long empty voters wait for the other configured voters before bootstrapping. */
-const foundingPatienceMs = 5_000
+const bootstrapWaitMs = 5_000
 const askEveryMs = 400
 const folderName = `${witnessTopic}-0`
 const path = `logs/${folderName}`
@@ -60,7 +60,7 @@ export class Disaster {
   /** The replicas of the witness's partition, the preferred leader first. */
   #replicas: readonly SimNode[]
   /** Batches that were intact on every surviving replica, and must be served after recovery. */
-  #whole: readonly StoredBatch[] = []
+  #intact: readonly StoredBatch[] = []
   #committed: CommittedLog | null = null
   /** The last copy has lost only what its inventory had not recorded yet, so no disk shows it. */
   #isLossUndetectable = false
@@ -113,11 +113,11 @@ export class Disaster {
       loss === 'disks' ? this.#replicas.filter(node => !victims.includes(node)) : this.#replicas,
     )
     for (const victim of victims) victim.start()
-    this.#standStill(downMs)
+    this.#observe(downMs)
     survivor.start()
-    this.#standStill(random.pick([2_000, 6_500]))
+    this.#observe(random.pick([2_000, 6_500]))
     const founder = victims.find(one => one.isForeign && one.voters.includes(survivor.id))
-    if (founder !== undefined && downMs < foundingPatienceMs) {
+    if (founder !== undefined && downMs < bootstrapWaitMs) {
       violated(
         'R19',
         `node ${founder.id} is in a new quorum, although its peer ${survivor.id} has the old one`,
@@ -129,7 +129,7 @@ export class Disaster {
     stage.trace(`recover the quorum from ${survivor.id}`)
     survivor.recoverQuorum()
     survivor.start()
-    this.#standStill(2_000)
+    this.#observe(2_000)
   }
 
   /** The only replica, or only in-sync replica, is corrupted or loses power. */
@@ -148,7 +148,7 @@ export class Disaster {
       this.#strike(() => victim.crash(random.pick(['subset', 'torn'] as const)), this.#replicas)
     } else this.#harm(victim)
     for (const node of this.#replicas) node.start()
-    this.#standStill(2_000)
+    this.#observe(2_000)
   }
 
   #harm(victim: SimNode): void {
@@ -169,7 +169,7 @@ export class Disaster {
     this.#strike(() => victim.harm(() => writeFolder(disk, path, after)), this.#replicas)
     // A sole replica must keep serving every intact batch, including those after the corruption.
     if (this.#replicas.length === 1)
-      this.#whole = this.#log.batches.filter(isHeldBy(this.#replicas, this.#log))
+      this.#intact = this.#log.batches.filter(isHeldBy(this.#replicas, this.#log))
   }
 
   /**
@@ -196,7 +196,7 @@ export class Disaster {
     }
     this.#strike(() => victim.harm(putBack), this.#replicas)
     for (const node of this.#leaderFirst()) node.start()
-    this.#standStill(4_000)
+    this.#observe(4_000)
   }
 
   /**
@@ -221,13 +221,13 @@ export class Disaster {
     const startOffsets = (): number[] => this.#replicas.map(node => basesOf(folderOf(node))[0] ?? 0)
     const starts = startOffsets()
     this.#stage.trace(`the replicas start at ${starts.join(', ')}`)
-    this.#whole = this.#log.batches.filter(({ baseOffset }) => baseOffset >= Math.min(...starts))
+    this.#intact = this.#log.batches.filter(({ baseOffset }) => baseOffset >= Math.min(...starts))
     for (const node of shuffled(this.#replicas, random)) {
       node.start()
-      this.#standStill(random.pick([0, 400]))
+      this.#observe(random.pick([0, 400]))
     }
     this.#settle()
-    this.#standStill(2_000)
+    this.#observe(2_000)
     if (startOffsets().join() !== starts.join())
       violated(
         'P18',
@@ -292,10 +292,10 @@ export class Disaster {
     oracle.lastCopies.excuse([log])
     const isHeld = isHeldBy(copies, log)
     const lacking = log.batches.findIndex(batch => !isHeld(batch))
-    this.#whole = log.batches.slice(0, lacking < 0 ? undefined : lacking)
+    this.#intact = log.batches.slice(0, lacking < 0 ? undefined : lacking)
   }
 
-  #standStill(forMs: number): void {
+  #observe(forMs: number): void {
     for (let leftMs = forMs; leftMs > 0; leftMs -= askEveryMs) {
       void this.#witness.ask()
       this.#stage.runFor(Math.min(leftMs, askEveryMs))
@@ -311,7 +311,7 @@ export class Disaster {
     const [stage, witness, log] = [this.#stage, this.#witness, this.#log]
     const elect = (): Promise<void> => witness.electUncleanly()
     const [offset, value] = stage.finish('P18: a write', stepMaxMs, witness.write(1, elect))
-    const offsets = this.#whole.map(({ baseOffset }) => baseOffset)
+    const offsets = this.#intact.map(({ baseOffset }) => baseOffset)
     // A read may be the first to detect the corruption, and only then require an election.
     const reading = witness.read(offsets[0] ?? 0, (offsets.at(-1) ?? -1) + 1, elect)
     const old = stage.finish('P18: reading', stepMaxMs, reading)
@@ -342,7 +342,7 @@ export class Disaster {
     const picture = (): string | null => {
       const images = stage.nodes.flatMap(({ node }) => node?.image ?? [])
       const [newest] = images.toSorted((a, b) => b.endOffset - a.endOffset)
-      return clusterPicture(stage.nodes, must(newest, 'a node runs'))
+      return clusterProblem(stage.nodes, must(newest, 'a node runs'))
     }
     for (let leftMs = stepMaxMs; leftMs > 0 && picture() !== null; leftMs -= askEveryMs) {
       void meanwhile()

@@ -4,7 +4,7 @@ import type { NodeSpec, SimNode } from '../node-host.ts'
 import type { Swarm } from '../swarm.ts'
 import type { Stage } from './stage.ts'
 
-const foundingMaxMs = 30_000
+const bootstrapTimeoutMs = 30_000
 const ageMs = 86_400_000
 
 /**
@@ -41,7 +41,7 @@ function startAsFounder(node: SimNode): void {
 }
 
 /** Starts all nodes for the first time. */
-export function found(stage: Stage): void {
+export function bootstrapCluster(stage: Stage): void {
   const { nodes, swarm } = stage
   const { founding = 'together', lateMs = 0 } = swarm.operators ?? {}
   const voters = votersOf(swarm)
@@ -57,7 +57,7 @@ export function found(stage: Stage): void {
   if (founding === 'together') return startInTurn([founder], others)
   for (const { id } of others) stage.oracle.emptied(id)
   startAsFounder(founder)
-  stage.runUntil('founding', foundingMaxMs, () => (founder.node?.image.endOffset ?? 0) > 0)
+  stage.runUntil('founding', bootstrapTimeoutMs, () => (founder.node?.image.endOffset ?? 0) > 0)
   if (founding === 'added') return startInTurn([], others)
   stage.stop(founder)
   stage.trace(`configured voters: ${voters.join(' ')}`)
@@ -69,7 +69,7 @@ export function found(stage: Stage): void {
  * Applies the documented fix for a node that withdrew from service: wipes the nodes of its quorum
  * so that they join the original cluster.
  */
-export function emptyNodesAside({ nodes, oracle, survivor, trace, mark }: Stage): void {
+export function wipeWithdrawnNodes({ nodes, oracle, survivor, trace, mark }: Stage): void {
   for (const node of nodes) {
     const why = node.asideBecause
     if (why === null) continue

@@ -2,7 +2,7 @@
 import type { Offset, Prng, TopicId } from '@trimaran/common'
 import { parseInventory, parseSegmentFileName } from '@trimaran/log/formats'
 import type { SimDisk } from '@trimaran/log/testing'
-import { wholeBatches } from '../../checkers/last-copies.ts'
+import { intactBatches } from '../../checkers/last-copies.ts'
 
 /** The files of a partition directory, by name. */
 export type Folder = ReadonlyMap<string, Uint8Array>
@@ -41,7 +41,7 @@ const ofSegment =
     return new Map([...folder, [name, change(content, random)]])
   }
 
-const startsIn = (segment: Uint8Array): number[] => [...wholeBatches(segment)].map(([, at]) => at)
+const startsIn = (segment: Uint8Array): number[] => [...intactBatches(segment)].map(([, at]) => at)
 
 /**
  * Each returns the modified directory, or the same object if the fault does not apply. An empty
@@ -113,7 +113,7 @@ export function endOf(folder: Folder): { readonly offset: Offset; readonly isTor
   const content = folder.get(name) ?? nothing
   let offset = parseSegmentFileName(name)?.baseOffset ?? 0
   let wholeBytes = 0
-  for (const [{ lastOffset, sizeBytes }] of wholeBatches(content)) {
+  for (const [{ lastOffset, sizeBytes }] of intactBatches(content)) {
     offset = lastOffset + 1
     wholeBytes += sizeBytes
   }

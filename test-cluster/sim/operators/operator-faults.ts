@@ -28,8 +28,13 @@ export interface OperatorOptions extends RotOptions {
 }
 
 /** An operator action that modifies the disks of a stopped node. */
-type Deed = 'harm-files' | 'remove-quorum' | 'restore-quorum' | 'lose-disk'
-const deeds: readonly Deed[] = ['harm-files', 'remove-quorum', 'restore-quorum', 'lose-disk']
+type OperatorAction = 'harm-files' | 'remove-quorum' | 'restore-quorum' | 'lose-disk'
+const deeds: readonly OperatorAction[] = [
+  'harm-files',
+  'remove-quorum',
+  'restore-quorum',
+  'lose-disk',
+]
 
 const secondBackupMs = 1_500
 /** Some kinds of corruption do not apply to a node's files or exceed the budget, so try several. */
@@ -55,7 +60,7 @@ export class OperatorFaults {
   }
 
   /** Stops or kills the node, changes its disks, and starts it again. */
-  strike(deed: Deed, victim: SimNode, random: Prng): boolean {
+  strike(deed: OperatorAction, victim: SimNode, random: Prng): boolean {
     const { swarm, budget } = this.#options
     if (!victim.isUp || victim.isStopping) return false
     if (deed !== 'harm-files' && !budget.mayLoseStore(victim)) return false
@@ -82,7 +87,9 @@ export class OperatorFaults {
     const gapMs = random.pick([0, 100, 700])
     const aloneMs = random.pick([0, 200, 1_500])
     const planned = deeds.filter(deed => swarm.faults.some(({ kinds }) => kinds.includes(deed)))
-    const deed = founder ? 'lose-disk' : random.pick<Deed>(['harm-files', 'harm-files', ...planned])
+    const deed = founder
+      ? 'lose-disk'
+      : random.pick<OperatorAction>(['harm-files', 'harm-files', ...planned])
     const startAll = (isClean: boolean): void => {
       if (this.#do(deed, victim, { random, isClean })) mark(`outage: ${deed}, and first to start`)
       this.#startAfter(victim, 5)
@@ -123,7 +130,7 @@ export class OperatorFaults {
     )
   }
 
-  #do(deed: Deed, victim: SimNode, how: { random: Prng; isClean: boolean }): boolean {
+  #do(deed: OperatorAction, victim: SimNode, how: { random: Prng; isClean: boolean }): boolean {
     const { random, isClean } = how
     const { isOver, mark } = this.#options
     if (isOver() || victim.isUp || victim.hasFailingDisk || victim.isForeign) return false
@@ -149,7 +156,7 @@ export class OperatorFaults {
     this.#options.mark('harm-files: folder copied')
   }
 
-  #harmStore(deed: Deed, victim: SimNode): boolean {
+  #harmStore(deed: OperatorAction, victim: SimNode): boolean {
     const { budget, nodes, trace, mark } = this.#options
     if (!budget.mayLoseStore(victim)) return false
     if (deed === 'lose-disk') {

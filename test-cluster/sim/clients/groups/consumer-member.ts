@@ -11,7 +11,14 @@ import {
   Heartbeats,
 } from './heartbeats.ts'
 import { OffsetKeeper } from './offset-keeper.ts'
-import { drawTopics, type GroupScene, type Life, newMemberId, slips, topicNameOf } from './scene.ts'
+import {
+  drawTopics,
+  type GroupContext,
+  type MemberProcess,
+  newMemberId,
+  misbehaves,
+  topicNameOf,
+} from './scene.ts'
 
 export interface ConsumerSeat {
   readonly group: string
@@ -46,14 +53,14 @@ const byTopic = (partitions: readonly PartitionName[]) =>
  * application, which reads, commits and revokes. It occasionally changes its subscription, fails to
  * revoke, or commits with a stale epoch.
  */
-export class ConsumerMember implements Life, Heartbeater {
+export class ConsumerMember implements MemberProcess, Heartbeater {
   readonly type = 'consumer'
   readonly group: string
   readonly memberId: string
   readonly instanceId: string | null
   held: readonly PartitionName[] = []
   readonly #client: KafkaClient
-  readonly #scene: GroupScene
+  readonly #scene: GroupContext
   readonly #seat: ConsumerSeat
   readonly #heartbeats: Heartbeats
   readonly #processor: Processor
@@ -70,7 +77,7 @@ export class ConsumerMember implements Life, Heartbeater {
   /** The epoch in which the reader got its positions. */
   #readEpoch = 0
 
-  constructor(client: KafkaClient, scene: GroupScene, seat: ConsumerSeat) {
+  constructor(client: KafkaClient, scene: GroupContext, seat: ConsumerSeat) {
     const { random } = client
     this.#client = client
     this.#scene = scene
@@ -107,8 +114,8 @@ export class ConsumerMember implements Life, Heartbeater {
     const { epoch } = this.#heartbeats
     this.held = []
     client.close()
-    if (epoch === 0 || slips(client, 3)) return
-    const isAway = this.instanceId !== null && slips(client, 2)
+    if (epoch === 0 || misbehaves(client, 3)) return
+    const isAway = this.instanceId !== null && misbehaves(client, 2)
     await this.#heartbeats.sendLast(isAway ? -2 : -1)
     // A zombie heartbeat that arrives after a replacement has claimed the instance ID.
     if (isAway)
@@ -163,7 +170,7 @@ export class ConsumerMember implements Life, Heartbeater {
     while (!isOver()) {
       await client.sleep(client.random.between(20, 200))
       if (client.nowUs < this.#heartbeats.pausedUntilUs) continue
-      if (slips(client, 60)) this.#subscribe()
+      if (misbehaves(client, 60)) this.#subscribe()
       if (this.#heartbeats.epoch === 0) this.#drop(this.held)
       else if (this.#revoked.length > 0) await this.#revoke()
       else if (this.#read?.join() !== this.held.join()) await this.#seek()
@@ -180,7 +187,7 @@ export class ConsumerMember implements Life, Heartbeater {
   async #revoke(): Promise<void> {
     const client = this.#client
     const heartbeats = this.#heartbeats
-    if (slips(client, 5)) {
+    if (misbehaves(client, 5)) {
       // The application hangs while heartbeats continue, so only the rebalance timeout can end
       // this.
       heartbeats.isSteady = true
@@ -195,7 +202,8 @@ export class ConsumerMember implements Life, Heartbeater {
       revoked.includes(partitionName(one)),
     )
     this.#drop(revoked)
-    if (lost === undefined || lost.offset < 0 || this.#seat.processor || !slips(client, 2)) return
+    if (lost === undefined || lost.offset < 0 || this.#seat.processor || !misbehaves(client, 2))
+      return
     // This commit was built before the revocation, and arrives after it.
     await client.sleep(client.random.between(50, 300))
     if (heartbeats.epoch > epoch) await this.#commitAs(epoch, [lost])
@@ -228,7 +236,7 @@ export class ConsumerMember implements Life, Heartbeater {
     for (const positions of Map.groupBy(moved, ({ topicId }) => topicId).values()) {
       // A commit may predate the last heartbeat response. It is still valid for retained
       // partitions.
-      const epoch = slips(this.#client, 4) ? this.#readEpoch : this.#heartbeats.epoch
+      const epoch = misbehaves(this.#client, 4) ? this.#readEpoch : this.#heartbeats.epoch
       if (this.#heartbeats.epoch === 0 || !(await this.#commitAs(epoch, positions)))
         return this.#drop([])
       for (const position of positions) this.#committed.set(position, position.offset)

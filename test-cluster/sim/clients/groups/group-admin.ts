@@ -1,8 +1,8 @@
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { violated } from '../../../checkers/violation.ts'
-import { answerTo, type KafkaClient } from '../kafka-client.ts'
+import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
 import { Coordinator, firstError, type Request } from '../transactions/coordinators.ts'
-import type { GroupScene } from './scene.ts'
+import type { GroupContext } from './scene.ts'
 import { shareGroup } from './share-member.ts'
 
 const groupResourceType = 32
@@ -21,10 +21,10 @@ const refusals: ReadonlySet<number> = new Set([
 /** Configures and describes groups, and resets or deletes the offsets of the share group. */
 export class GroupAdmin {
   readonly #client: KafkaClient
-  readonly #scene: GroupScene
+  readonly #scene: GroupContext
   readonly #queue: Coordinator
 
-  constructor(client: KafkaClient, scene: GroupScene) {
+  constructor(client: KafkaClient, scene: GroupContext) {
     this.#client = client
     this.#scene = scene
     this.#queue = new Coordinator(client, 'group', shareGroup)
@@ -41,7 +41,7 @@ export class GroupAdmin {
     const resources = [{ resourceType: groupResourceType, resourceName: shareGroup, configs }]
     for (;;) {
       const body = { resources, validateOnly: false }
-      const response = await answerTo(
+      const response = await responseOrNull(
         client.call(client.anyNode(), apis.incrementalAlterConfigs, body),
       )
       if (response?.responses[0]?.errorCode === errorCodes.NONE) return

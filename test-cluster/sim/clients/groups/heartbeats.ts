@@ -4,7 +4,7 @@ import { type PartitionName, partitionNames } from '../../../checkers/groups/rec
 import type { Participant } from '../../../checkers/groups/told-members.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { Coordinator } from '../transactions/coordinators.ts'
-import { type GroupScene, slips } from './scene.ts'
+import { type GroupContext, misbehaves } from './scene.ts'
 
 export interface HeartbeatResponse {
   readonly errorCode: number
@@ -43,7 +43,7 @@ export class Heartbeats {
   /** While true, the member avoids any misbehavior that would get it fenced. */
   isSteady = false
   readonly #client: KafkaClient
-  readonly #scene: GroupScene
+  readonly #scene: GroupContext
   readonly #member: Heartbeater
   readonly #coordinator: Coordinator
   #isFull = true
@@ -52,7 +52,7 @@ export class Heartbeats {
   #reported = ''
   #dueUs = 0
 
-  constructor(client: KafkaClient, scene: GroupScene, member: Heartbeater) {
+  constructor(client: KafkaClient, scene: GroupContext, member: Heartbeater) {
     this.#client = client
     this.#scene = scene
     this.#member = member
@@ -85,16 +85,16 @@ export class Heartbeats {
 
   async #beat(): Promise<void> {
     const client = this.#client
-    if (!this.isSteady && slips(client, 120)) {
+    if (!this.isSteady && misbehaves(client, 120)) {
       const forMs = client.random.between(0, 2 * this.#scene.profile.sessionTimeoutMs)
       this.pausedUntilUs = client.nowUs + forMs * 1000
       return
     }
     const told = await this.#ask(
-      this.epoch + (this.epoch > 0 && !this.isSteady && slips(client, 150) ? futureEpochs : 0),
+      this.epoch + (this.epoch > 0 && !this.isSteady && misbehaves(client, 150) ? futureEpochs : 0),
     )
     // Simulate a lost response: the member retries with its previous epoch.
-    if (told.isOutdated || (told.errorCode === errorCodes.NONE && slips(client, 10))) return
+    if (told.isOutdated || (told.errorCode === errorCodes.NONE && misbehaves(client, 10))) return
     const isIn = told.errorCode === errorCodes.NONE
     this.#isFull = !isIn
     this.#dueUs =

@@ -8,7 +8,7 @@ import type { KafkaClient } from '../kafka-client.ts'
 import type { Position } from '../reader.ts'
 import { Coordinator, firstError } from '../transactions/coordinators.ts'
 import type { Offsets } from '../transactions/requests.ts'
-import type { GroupScene } from './scene.ts'
+import type { GroupContext } from './scene.ts'
 
 /**
  * Returns the member id and the epoch for OffsetFetch, or null for a classic member, which sends
@@ -19,11 +19,11 @@ export type Identify = () => { readonly memberId: string; readonly memberEpoch: 
 /** Fetches and commits a member's offsets without transactions, and checks each response. */
 export class OffsetKeeper implements Processor {
   readonly #client: KafkaClient
-  readonly #scene: GroupScene
+  readonly #scene: GroupContext
   readonly #group: Coordinator
   readonly #identify: Identify
 
-  constructor(client: KafkaClient, scene: GroupScene, group: string, identify: Identify) {
+  constructor(client: KafkaClient, scene: GroupContext, group: string, identify: Identify) {
     this.#client = client
     this.#scene = scene
     this.#group = new Coordinator(client, 'group', group)

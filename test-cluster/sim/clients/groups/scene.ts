@@ -4,7 +4,7 @@ import type { GroupProfile } from '../../group-profile.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 
 /** State shared by all consumer group and share group members. */
-export interface GroupScene {
+export interface GroupContext {
   readonly checker: GroupChecker
   readonly profile: GroupProfile
   /** The topics that members may subscribe to. Some may not exist. */
@@ -12,7 +12,7 @@ export interface GroupScene {
 }
 
 /** One process that is a member of a group. */
-export interface Life extends Subscriber {
+export interface MemberProcess extends Subscriber {
   /** Runs until the process exits, with or without leaving the group. */
   run(isOver: () => boolean): Promise<void>
 }
@@ -22,7 +22,7 @@ export const newMemberId = ({ random }: KafkaClient): string => uuidFromBytes(ra
 /**
  * Decides whether a member misbehaves now. Always false while draining, so that groups stabilize.
  */
-export const slips = ({ random, shared }: KafkaClient, oneIn: number): boolean =>
+export const misbehaves = ({ random, shared }: KafkaClient, oneIn: number): boolean =>
   !shared.isDraining && random.chance(1, oneIn)
 
 /** Returns at least one of the topics. */

@@ -8,7 +8,14 @@ import {
   type HeartbeatResponse,
   Heartbeats,
 } from './heartbeats.ts'
-import { drawTopics, type GroupScene, type Life, newMemberId, slips, topicNameOf } from './scene.ts'
+import {
+  drawTopics,
+  type GroupContext,
+  type MemberProcess,
+  newMemberId,
+  misbehaves,
+  topicNameOf,
+} from './scene.ts'
 import { ShareSession } from './share-session.ts'
 
 export const shareGroup = 'queue'
@@ -16,7 +23,7 @@ export const shareGroup = 'queue'
 /**
  * One process in a share group (KIP-932), with a share session at each leader of its partitions.
  */
-export class ShareMember implements Life, Heartbeater {
+export class ShareMember implements MemberProcess, Heartbeater {
   readonly type = 'share'
   readonly group = shareGroup
   readonly memberId: string
@@ -28,13 +35,13 @@ export class ShareMember implements Life, Heartbeater {
    * locks.
    */
   readonly #fetcher: KafkaClient
-  readonly #scene: GroupScene
+  readonly #scene: GroupContext
   readonly #heartbeats: Heartbeats
   readonly #sessions = new Map<NodeId, ShareSession>()
   #names: readonly string[]
   #isStale = false
 
-  constructor(client: KafkaClient, scene: GroupScene) {
+  constructor(client: KafkaClient, scene: GroupContext) {
     this.#client = client
     this.#scene = scene
     this.memberId = newMemberId(client)
@@ -48,7 +55,7 @@ export class ShareMember implements Life, Heartbeater {
   async run(isOver: () => boolean): Promise<void> {
     const client = this.#client
     await Promise.all([this.#work(isOver), this.#heartbeats.run(isOver)])
-    const isClean = !slips(client, 3)
+    const isClean = !misbehaves(client, 3)
     await Promise.all([...this.#sessions.values()].map(session => session.close(isClean)))
     // After a machine failure, leaders keep the sessions until they detect the dead connection.
     const noticedMs = isClean ? 0 : client.random.pick([0, 1_500])
@@ -76,7 +83,7 @@ export class ShareMember implements Life, Heartbeater {
     while (!isOver()) {
       await client.sleep(client.random.between(10, client.shared.isDraining ? 40 : 250))
       if (client.nowUs < this.#heartbeats.pausedUntilUs) continue
-      if (slips(client, 80)) {
+      if (misbehaves(client, 80)) {
         this.#names = drawTopics(client, this.#scene.topics)
         this.#heartbeats.sendAll()
       }

@@ -4,13 +4,13 @@ import { acknowledgeTypes, type Holder } from '../../../checkers/groups/deliveri
 import { partitionName, type PartitionName, partitionOf } from '../../../checkers/groups/records.ts'
 import type { Participant } from '../../../checkers/groups/told-members.ts'
 import { violated } from '../../../checkers/violation.ts'
-import { answerTo, type KafkaClient } from '../kafka-client.ts'
+import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
 import { numberOf } from '../values.ts'
-import { type GroupScene, slips } from './scene.ts'
+import { type GroupContext, misbehaves } from './scene.ts'
 
 /** The type of acknowledgement of each offset. */
-type Verdicts = Map<Offset, number>
-type Acknowledgements = ReadonlyMap<PartitionName, Verdicts>
+type AcknowledgeTypes = Map<Offset, number>
+type Acknowledgements = ReadonlyMap<PartitionName, AcknowledgeTypes>
 
 interface Acquired {
   readonly records: Uint8Array | null
@@ -51,16 +51,16 @@ export class ShareSession implements Holder {
   readonly nodeId: NodeId
   isOpen = true
   readonly #client: KafkaClient
-  readonly #scene: GroupScene
+  readonly #scene: GroupContext
   readonly #of: { readonly groupId: string; readonly memberId: string }
   readonly #version: number
   #epoch = 0
   #partitions = new Set<PartitionName>()
-  readonly #pending = new Map<PartitionName, Verdicts>()
+  readonly #pending = new Map<PartitionName, AcknowledgeTypes>()
   /** The application is busy and sends nothing until this time. */
   #busyUntilUs = 0
 
-  constructor(client: KafkaClient, scene: GroupScene, member: Participant, nodeId: NodeId) {
+  constructor(client: KafkaClient, scene: GroupContext, member: Participant, nodeId: NodeId) {
     this.name = `${client.name} (${member.memberId})`
     this.nodeId = nodeId
     this.#client = client
@@ -75,13 +75,15 @@ export class ShareSession implements Holder {
     if (!this.isOpen || client.nowUs < this.#busyUntilUs) return true
     if (wanted.length === 0) return this.close(true)
     if (this.#pending.size === 0) return this.#fetch(wanted)
-    if (slips(client, 25)) {
+    if (misbehaves(client, 25)) {
       this.#busyUntilUs =
         client.nowUs + client.random.between(0, 1_500) * this.#scene.profile.lockMs
       return true
     }
-    if (this.#version >= 2 && slips(client, 10)) return this.#renew()
-    return slips(client, 3) ? this.#acknowledge(this.#take(), this.#next()) : this.#fetch(wanted)
+    if (this.#version >= 2 && misbehaves(client, 10)) return this.#renew()
+    return misbehaves(client, 3)
+      ? this.#acknowledge(this.#take(), this.#next())
+      : this.#fetch(wanted)
   }
 
   /** Closes the session. After an unclean close, the leader only sees the connection drop. */
@@ -93,18 +95,18 @@ export class ShareSession implements Holder {
   }
 
   #next(): number {
-    return this.#epoch++ + (this.#epoch > 1 && slips(this.#client, 150) ? 1 : 0)
+    return this.#epoch++ + (this.#epoch > 1 && misbehaves(this.#client, 150) ? 1 : 0)
   }
 
   /** Returns the acknowledgements to send now. Some are deferred, and some will be sent again. */
   #take(): Acknowledgements {
     const client = this.#client
-    const taken = new Map<PartitionName, Verdicts>()
+    const taken = new Map<PartitionName, AcknowledgeTypes>()
     for (const [name, verdicts] of this.#pending) {
-      const isPart = slips(client, 6)
+      const isPart = misbehaves(client, 6)
       const now = new Map([...verdicts].filter(() => !isPart || client.random.chance(2, 3)))
       if (now.size > 0) taken.set(name, now)
-      if (slips(client, 25)) continue
+      if (misbehaves(client, 25)) continue
       for (const offset of now.keys()) verdicts.delete(offset)
       if (verdicts.size === 0) this.#pending.delete(name)
     }
@@ -140,7 +142,7 @@ export class ShareSession implements Holder {
     const topics = requestTopics([...acknowledgements.keys()], acknowledgements)
     const body = { ...this.#of, shareSessionEpoch, isRenewAck, topics }
     const version = this.#version
-    const response = await answerTo(
+    const response = await responseOrNull(
       this.#client.call(this.nodeId, apis.shareAcknowledge, body, { version }),
     )
     if (response === null || !this.#isFine(response.errorCode)) return (this.isOpen = false)
@@ -176,7 +178,7 @@ export class ShareSession implements Holder {
         partitions: partitions.map(({ partitionIndex }) => partitionIndex),
       })),
     }
-    const response = await answerTo(
+    const response = await responseOrNull(
       client.call(this.nodeId, apis.shareFetch, body, { version: this.#version }),
     )
     if (response === null) for (const fetch of fetches.values()) fetch.lost()
@@ -198,7 +200,7 @@ export class ShareSession implements Holder {
       }
     }
     // Simulate a lost response: the member starts a new session on the same connection.
-    if (slips(client, 40)) this.isOpen = false
+    if (misbehaves(client, 40)) this.isOpen = false
     return isFine
   }
 
@@ -228,7 +230,7 @@ export class ShareSession implements Holder {
         values.set(record.offset, isControl ? 'marker' : numberOf(record))
     })
     const verdicts = this.#pending.get(name) ?? new Map<Offset, number>()
-    const isForgotten = slips(this.#client, 30)
+    const isForgotten = misbehaves(this.#client, 30)
     for (const { firstOffset, lastOffset } of acquiredRecords) {
       if (firstOffset < from || lastOffset > to)
         violated(
@@ -252,8 +254,8 @@ export class ShareSession implements Holder {
   }
 
   #judge(value: number): number {
-    if (value % poisonEvery === 0 || slips(this.#client, 40)) return acknowledgeTypes.release
-    return slips(this.#client, 60) ? acknowledgeTypes.reject : acknowledgeTypes.accept
+    if (value % poisonEvery === 0 || misbehaves(this.#client, 40)) return acknowledgeTypes.release
+    return misbehaves(this.#client, 60) ? acknowledgeTypes.reject : acknowledgeTypes.accept
   }
 
   #isFine(errorCode: number): boolean {
@@ -282,7 +284,7 @@ function requestTopics(names: readonly PartitionName[], acknowledgements: Acknow
 /**
  * Creates one batch per contiguous offset range, with a single type if all its offsets share it.
  */
-function batchesOf(verdicts: Verdicts) {
+function batchesOf(verdicts: AcknowledgeTypes) {
   const runs: { firstOffset: Offset; lastOffset: Offset; types: number[] }[] = []
   for (const [offset, type] of [...verdicts].toSorted(([a], [b]) => a - b)) {
     const last = runs.at(-1)

@@ -2,12 +2,15 @@ import type { NodeId } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { type KafkaClient, NoResponse } from '../kafka-client.ts'
 
-export interface Told {
+export interface ErrorResponse {
   readonly errorCode: number
 }
 
 /** Sends one request. It can be retried, or replayed on another client's connection. */
-export type Request<T extends Told = Told> = (client: KafkaClient, nodeId: NodeId) => Promise<T>
+export type Request<T extends ErrorResponse = ErrorResponse> = (
+  client: KafkaClient,
+  nodeId: NodeId,
+) => Promise<T>
 
 /** Returns null if there was no response. */
 export const answered = <T>(response: Promise<T>): Promise<T | null> =>
@@ -17,18 +20,18 @@ export const answered = <T>(response: Promise<T>): Promise<T | null> =>
   })
 
 /** Returns the first meaningful error among a response's partitions. */
-export const firstError = (codes: readonly number[]): Told => ({
+export const firstError = (codes: readonly number[]): ErrorResponse => ({
   errorCode:
     codes.find(code => code !== errorCodes.NONE && code !== errorCodes.OPERATION_NOT_ATTEMPTED) ??
     errorCodes.NONE,
 })
 
 /** True if the request had no effect and should be retried on the same node. */
-export const isBusy = ({ errorCode }: Told): boolean =>
+export const isBusy = ({ errorCode }: ErrorResponse): boolean =>
   errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ||
   errorCode === errorCodes.CONCURRENT_TRANSACTIONS
 
-const isElsewhere = ({ errorCode }: Told): boolean =>
+const isElsewhere = ({ errorCode }: ErrorResponse): boolean =>
   errorCode === errorCodes.NOT_COORDINATOR || errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE
 
 const keyTypes = { group: 0, transaction: 1 }
@@ -47,7 +50,7 @@ export class Coordinator {
   }
 
   /** Retries until the response is final, so a permanently blocked coordinator fails the seed. */
-  async ask<T extends Told>(request: Request<T>): Promise<T> {
+  async ask<T extends ErrorResponse>(request: Request<T>): Promise<T> {
     const client = this.#client
     for (;;) {
       // Occasionally rediscover the coordinator, which may lead back to a deposed one.

@@ -5,7 +5,11 @@ import type { Position } from '../reader.ts'
 import { Coordinator } from './coordinators.ts'
 import type { Offsets } from './requests.ts'
 import { fetchStableOffset } from './stable-offset.ts'
-import { drawTarget, type Scene, TransactionalProducer } from './transactional-producer.ts'
+import {
+  drawTarget,
+  type TransactionContext,
+  TransactionalProducer,
+} from './transactional-producer.ts'
 
 export const copiesTopic = 'copies'
 
@@ -16,12 +20,12 @@ export const copiesTopic = 'copies'
  */
 export class Copier implements Processor {
   readonly #client: KafkaClient
-  readonly #scene: Scene
+  readonly #scene: TransactionContext
   readonly #group: Coordinator
   #producer: TransactionalProducer | null = null
   #read: Original[] = []
 
-  constructor(client: KafkaClient, scene: Scene) {
+  constructor(client: KafkaClient, scene: TransactionContext) {
     this.#client = client
     this.#scene = scene
     this.#group = new Coordinator(client, 'group', copierGroup)

@@ -2,10 +2,10 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { Identity } from '../../../checkers/transactions/records.ts'
 import { violated } from '../../../checkers/violation.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { answered, Coordinator, type Request, type Told } from './coordinators.ts'
+import { answered, Coordinator, type Request, type ErrorResponse } from './coordinators.ts'
 import { copiesTopic } from './copier.ts'
 import { Requests, type Target } from './requests.ts'
-import { drawTarget, type Scene } from './transactional-producer.ts'
+import { drawTarget, type TransactionContext } from './transactional-producer.ts'
 
 const transactionalId = 'stray'
 const missing = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
@@ -16,11 +16,11 @@ const missing = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
  */
 export class HangingTransactions {
   readonly #client: KafkaClient
-  readonly #scene: Scene
+  readonly #scene: TransactionContext
   readonly #coordinator: Coordinator
   readonly #requests: Requests
 
-  constructor(client: KafkaClient, scene: Scene) {
+  constructor(client: KafkaClient, scene: TransactionContext) {
     this.#client = client
     this.#scene = scene
     this.#coordinator = new Coordinator(client, 'transaction', transactionalId)
@@ -89,12 +89,15 @@ export class HangingTransactions {
     return { producerId, producerEpoch }
   }
 
-  #askLeader<T extends Told>({ topic, partition }: Target, request: Request<T>): Promise<T | null> {
+  #askLeader<T extends ErrorResponse>(
+    { topic, partition }: Target,
+    request: Request<T>,
+  ): Promise<T | null> {
     const leader = this.#client.topics.get(topic)?.partitions[partition]?.leader ?? -1
     return answered(request(this.#client, leader))
   }
 
-  async #untilDone<T extends Told>(target: Target, request: Request<T>): Promise<T> {
+  async #untilDone<T extends ErrorResponse>(target: Target, request: Request<T>): Promise<T> {
     for (;;) {
       const told = await this.#askLeader(target, request)
       if (told?.errorCode === errorCodes.NONE) return told

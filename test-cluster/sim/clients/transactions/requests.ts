@@ -3,7 +3,7 @@ import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { signatureText } from '../../../checkers/groups/records.ts'
 import type { Identity } from '../../../checkers/transactions/records.ts'
 import type { Values } from '../values.ts'
-import { firstError, type Request, type Told } from './coordinators.ts'
+import { firstError, type Request, type ErrorResponse } from './coordinators.ts'
 
 export interface Target {
   readonly topic: string
@@ -41,9 +41,9 @@ export const offsetTopics = ({ topic, topicId, memberId, generationId, positions
   },
 ]
 
-export interface Produced extends Told {
+export interface Produced extends ErrorResponse {
   /** The results in the order of the batches. */
-  readonly results: readonly (Told & { readonly baseOffset: number })[]
+  readonly results: readonly (ErrorResponse & { readonly baseOffset: number })[]
 }
 
 /**
@@ -60,7 +60,7 @@ export class Requests {
     this.#random = random
   }
 
-  init(former: Identity | null, transactionTimeoutMs: number): Request<Told & Identity> {
+  init(former: Identity | null, transactionTimeoutMs: number): Request<ErrorResponse & Identity> {
     const body = {
       ...this.#of(former ?? { producerId: -1, producerEpoch: -1 }),
       transactionTimeoutMs,
@@ -149,7 +149,7 @@ export class Requests {
     }
   }
 
-  end(identity: Identity, committed: boolean): Request<Told & Identity> {
+  end(identity: Identity, committed: boolean): Request<ErrorResponse & Identity> {
     const body = { ...this.#of(identity), committed }
     const version = this.#isNew ? 5 : this.#random.between(0, 4)
     return (client, nodeId) => client.call(nodeId, apis.endTxn, body, { version })

@@ -7,11 +7,11 @@ import { violated } from '../../../checkers/violation.ts'
 import { churnTopic } from '../admin.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { Values } from '../values.ts'
-import { answered, Coordinator, isBusy, type Request, type Told } from './coordinators.ts'
+import { answered, Coordinator, isBusy, type Request, type ErrorResponse } from './coordinators.ts'
 import { type Batch, type Offsets, Requests, type Target } from './requests.ts'
 
 /** State shared by all transactional clients in a run. */
-export interface Scene {
+export interface TransactionContext {
   readonly checker: TransactionChecker
   readonly values: Values
   /** The client that replays old requests, or null in a seed without replays. */
@@ -48,7 +48,7 @@ const abortable: ReadonlySet<number> = new Set([
 export class TransactionalProducer {
   isFenced = false
   readonly #client: KafkaClient
-  readonly #scene: Scene
+  readonly #scene: TransactionContext
   readonly #instance: string
   readonly #version: 1 | 2
   readonly #isCareful: boolean
@@ -65,7 +65,7 @@ export class TransactionalProducer {
 
   constructor(
     client: KafkaClient,
-    scene: Scene,
+    scene: TransactionContext,
     transactionalId: string,
     { isCareless = false } = {},
   ) {
@@ -241,7 +241,7 @@ export class TransactionalProducer {
   }
 
   /** Sometimes retries a successful request, as if its response had been lost. */
-  async #askPerhapsTwice<T extends Told>(
+  async #askPerhapsTwice<T extends ErrorResponse>(
     api: string,
     request: Request<T>,
     check: (told: T) => void,
@@ -263,7 +263,7 @@ export class TransactionalProducer {
   }
 
   /** Wraps a request so that each attempt may be replayed later and each response is checked. */
-  #watched<T extends Told>(api: string, request: Request<T>): Request<T> {
+  #watched<T extends ErrorResponse>(api: string, request: Request<T>): Request<T> {
     return async (client, nodeId) => {
       if (client.random.chance(1, api === 'Produce' ? 2 * replayOneIn : replayOneIn))
         void this.#replay(api, request, nodeId)

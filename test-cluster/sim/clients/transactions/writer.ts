@@ -5,7 +5,7 @@ import { type Offsets, offsetTopics, type Target } from './requests.ts'
 import { fetchStableOffset } from './stable-offset.ts'
 import {
   drawTarget,
-  type Scene,
+  type TransactionContext,
   TransactionalProducer,
   type Write,
 } from './transactional-producer.ts'
@@ -25,13 +25,13 @@ export interface WriterProfile {
  */
 export class Writer {
   readonly #client: KafkaClient
-  readonly #scene: Scene
+  readonly #scene: TransactionContext
   readonly #profile: WriterProfile
   readonly #group: Coordinator
   readonly #offsetsTopic: string
   #lastTarget: Target | null = null
 
-  constructor(client: KafkaClient, scene: Scene, profile: WriterProfile) {
+  constructor(client: KafkaClient, scene: TransactionContext, profile: WriterProfile) {
     this.#client = client
     this.#scene = scene
     this.#profile = profile
