@@ -13,8 +13,8 @@ import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Starts the image that it is given with each class that testcontainers has for Kafka, and prints what it read back of a
- * record.
+ * Starts the image that it is given with each class that testcontainers has for Kafka, and prints
+ * what it read back of a record.
  */
 public final class Modules {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);

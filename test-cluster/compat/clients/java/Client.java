@@ -33,13 +33,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
- * Does with Apache's own client what an application does in its life with a cluster. It compiles with every version from
- * 2.8 on. The README beside this folder says how the programs talk to the test.
+ * Runs the common sequence of application operations with Apache's own client. It compiles with
+ * every version from 2.8 on. The README of the clients describes how the programs report to the
+ * test.
  */
 public final class Client {
   private static final long STEP_TIMEOUT_S = 90;
   private static final long POLL_INTERVAL_MS = 50;
-  /** How long records are written around the death of a broker. */
+  /** How long records are written before and after a broker is killed. */
   private static final long WRITING_MS = 8_000;
   private static final long WRITE_INTERVAL_MS = 5;
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -62,7 +63,7 @@ public final class Client {
     void run() throws Exception;
   }
 
-  /** Returns null if all is well, else what is wrong. */
+  /** Returns an error message, or null on success. */
   private interface Check {
     String problem() throws Exception;
   }
@@ -141,7 +142,8 @@ public final class Client {
   }
 
   private void untilPartitions(String topic, int expected) throws Exception {
-    // This asks through a consumer, because the admin client has no call for it that all versions share.
+    // This asks through a consumer, because the admin client has no call for it that all versions
+    // share.
     try (KafkaConsumer<String, String> consumer = consumer(Map.of("allow.auto.create.topics", "false"))) {
       until(
           () -> {
@@ -228,7 +230,7 @@ public final class Client {
     expect(byTime.offset() == first, "time " + target.timestamp() + " gave " + byTime + ", not offset " + first);
   }
 
-  /** Reads as a member of a group, and commits what it took. */
+  /** Reads as a member of a group, and commits what it consumed. */
   private final class Member {
     final List<String> keys = new ArrayList<>();
     private volatile boolean isLeaving;
@@ -269,7 +271,7 @@ public final class Client {
     }
   }
 
-  /** Waits until so many members share all three partitions, each with at least one. */
+  /** Waits until the given number of members share all three partitions, each with at least one. */
   private void untilShared(String group, int members) throws Exception {
     until(
         () -> {
@@ -319,7 +321,7 @@ public final class Client {
     second.leave();
   }
 
-  /** Joins the group anew: it must go on where the last member stopped. */
+  /** Rejoins the group, which must resume where the last member stopped. */
   private void commits() throws Exception {
     String name = prefix + "-group";
     List<ProducerRecord<String, String>> later = records(name, "later", 12, 3);

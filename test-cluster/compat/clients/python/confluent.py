@@ -37,7 +37,7 @@ class GroupMember(Member):
 
     def poll(self):
         messages = self._consumer.consume(100, 0.2)
-        # A broker that cannot be reached is told, too; the client goes on by itself.
+        # Unreachable brokers are reported too, but the client recovers by itself.
         return [record_of(message) for message in messages if not message.error()]
 
     def commit(self):

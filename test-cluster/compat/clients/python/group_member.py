@@ -56,7 +56,7 @@ def consume():
         on_lost=saying("partitions_lost"),
     )
     while not stopping.is_set():
-        # A call for many messages may return some of a partition that it has given up meanwhile.
+        # A batch may include messages from a partition that has since been revoked.
         message = consumer.poll(0.1)
         if message is not None:
             report([message])

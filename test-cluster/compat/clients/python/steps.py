@@ -12,7 +12,7 @@ from importlib.metadata import version
 
 STEP_TIMEOUT_S = 90
 POLL_INTERVAL_S = 0.05
-# How long records are written around the death of a broker.
+# How long records are written before and after a broker is killed.
 WRITING_S = 8
 WRITE_INTERVAL_S = 0.005
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]

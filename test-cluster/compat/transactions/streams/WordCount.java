@@ -7,8 +7,9 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 
 /**
- * Counts words with exactly_once_v2 until its standard input ends. The arguments are the bootstrap servers, the topic of
- * lines, the topic of counts, which also names the application, and a directory for its state.
+ * Counts words with exactly_once_v2 until its standard input ends. The arguments are the bootstrap
+ * servers, the topic of lines, the topic of counts, which also names the application, and a
+ * directory for its state.
  */
 public final class WordCount {
   private static final long PAUSE_NS = 10_000_000;
@@ -42,7 +43,7 @@ public final class WordCount {
         .to(arguments[2]);
 
     try (KafkaStreams streams = new KafkaStreams(builder.build(), settings)) {
-      // A thread that dies is not replaced, because no answer of the cluster may be fatal.
+      // A thread that dies is not replaced, because no broker response should be fatal.
       streams.setStateListener(
           (state, before) -> {
             if (state == KafkaStreams.State.ERROR) Runtime.getRuntime().halt(1);

@@ -1,5 +1,6 @@
-// Command awaited-load runs clients of franz-go that each await one record after the other, as services do. It prints
-// "counting" when all of them are connected, and at the end a JSON document. It ends with 1 if a record fails.
+// Command awaited-load runs synchronous franz-go producers, which await each record before the
+// next. It prints "counting" when all of them are connected, and at the end a JSON document. It
+// exits with 1 if a record fails.
 package main
 
 import (
@@ -67,7 +68,7 @@ func check(err error) {
 	}
 }
 
-// inEach runs the work for all clients at once, and waits for them.
+// inEach runs the work for all clients concurrently, and waits for them.
 func inEach(work func(at int)) {
 	var running sync.WaitGroup
 	for at := range *clientCount {

@@ -168,7 +168,8 @@ func (c *client) Join(group, topic string, take func(steps.Record)) (func() erro
 			for _, record := range records {
 				take(recordOf(record))
 			}
-			// If the commit fails because a partition has moved, its new owner reads these records again.
+			// If the commit fails because a partition has moved, its new owner reads these records
+			// again.
 			_ = consumer.CommitRecords(background, records...)
 			select {
 			case <-stop:

@@ -1,5 +1,5 @@
-// Command group-load runs consumer groups (KIP-848) and share groups (KIP-932) with franz-go, and prints what it has
-// measured as a JSON document. It ends with 1 if something fails.
+// Command group-load runs consumer groups (KIP-848) and share groups (KIP-932) with franz-go, and
+// prints what it has measured as a JSON document. It exits with 1 if something fails.
 package main
 
 import (
@@ -93,7 +93,8 @@ func fill() {
 	check(client.Flush(background))
 }
 
-// Members never commit, so each new owner of a partition shows that it reads by getting the first record again.
+// Members never commit, so each new owner of a partition shows that it reads by getting the first
+// record again.
 type consumerGroup struct {
 	sync.Mutex
 	clients []*kgo.Client
@@ -121,7 +122,8 @@ func (g *consumerGroup) add() {
 		kgo.ConsumeTopics(*topic),
 		kgo.ServerSideBalancer(),
 		kgo.DisableAutoCommit(),
-		// A new partition is read only when the member's waiting fetch ends. Apache's consumer waits this long.
+		// A new partition is read only when the member's waiting fetch ends. Apache's consumer
+		// waits this long.
 		kgo.FetchMaxWait(500*time.Millisecond),
 		kgo.OnPartitionsAssigned(each(func(partition int32) { owned[partition] = false })),
 		kgo.OnPartitionsRevoked(each(func(partition int32) { delete(owned, partition); g.moved++ })),
@@ -146,7 +148,7 @@ func (g *consumerGroup) read(client *kgo.Client, owned map[int32]bool) {
 	}
 }
 
-// isSettled tells whether every member has its share, and every partition is read.
+// isSettled reports whether every member has its share, and every partition is read.
 func (g *consumerGroup) isSettled() bool {
 	g.Lock()
 	defer g.Unlock()
@@ -191,8 +193,8 @@ func consume(isJoined bool) report {
 	return g.grow(1)
 }
 
-// share returns the time from the first poll until every record is read. The last acknowledgements do not count: they
-// wait behind fetches that find nothing.
+// share returns the time from the first poll until every record is read. The last acknowledgements
+// do not count: they wait behind fetches that find nothing.
 func share() report {
 	var clients []*kgo.Client
 	for range *memberCount {

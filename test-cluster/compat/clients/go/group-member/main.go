@@ -1,5 +1,6 @@
-// Command group-member is one member of a group until it gets SIGTERM. Its arguments are the bootstrap servers, the
-// name of topic and group, and the protocol. It prints the events of Apache's verifiable consumers.
+// Command group-member is one member of a group until it gets SIGTERM. Its arguments are the
+// bootstrap servers, the name of topic and group, and the protocol. It prints the events of
+// Apache's verifiable consumers.
 package main
 
 import (

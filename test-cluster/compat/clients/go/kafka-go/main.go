@@ -154,7 +154,8 @@ func (c *client) Join(group, topic string, take func(steps.Record)) (func() erro
 				return
 			}
 			take(recordOf(message))
-			// If the commit fails because the partition has moved, its new owner reads the record again.
+			// If the commit fails because the partition has moved, its new owner reads the record
+			// again.
 			_ = reader.CommitMessages(background, message)
 		}
 	}()

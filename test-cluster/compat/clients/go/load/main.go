@@ -1,5 +1,5 @@
-// Command load produces records of 1 KiB by three clients of franz-go, as fast as they are acknowledged, and prints a JSON
-// document every second.
+// Command load produces records of 1 KiB by three clients of franz-go, as fast as they are
+// acknowledged, and prints a JSON document every second.
 package main
 
 import (

@@ -166,7 +166,8 @@ func (m member) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.C
 func (c *client) Join(group, topic string, take func(steps.Record)) (func() error, error) {
 	config := newConfig()
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
-	// A commit waits for a fetch on the same connection, whatever the broker is. So there is none after each record.
+	// A commit waits for a fetch on the same connection, whatever the broker is. So there is none
+	// after each record.
 	config.Consumer.Offsets.AutoCommit.Interval = 100 * time.Millisecond
 	config.Consumer.Group.Heartbeat.Interval = 500 * time.Millisecond
 	joined, err := sarama.NewConsumerGroup(c.servers, group, config)

@@ -1,5 +1,5 @@
-// Package steps does the same with every Go client: what an application does in its life with a cluster. The README
-// beside this folder says how the programs talk to the test.
+// Package steps runs the same sequence of application operations with every Go client. The README
+// of the clients describes how the programs report to the test.
 package steps
 
 import (
@@ -39,11 +39,11 @@ type Client interface {
 	Partitions(topic string) (int, error)
 	Setting(topic, name string) (string, error)
 	DeleteTopic(topic string) error
-	// Write returns when all replicas in sync have every record.
+	// Write returns when all in-sync replicas have every record.
 	Write(topic, codec string, records []Record) error
 	Read(topic string, partition int, from Position, count int) ([]Record, error)
-	// Join reads as a member of a group, commits each record after `take`, and returns a function that leaves the
-	// group.
+	// Join reads as a member of a group, commits each record after `take`, and returns a function
+	// that leaves the group.
 	Join(group, topic string, take func(Record)) (func() error, error)
 	// Assigned lists the partitions of each member.
 	Assigned(group, topic string) ([][]int, error)
@@ -52,7 +52,7 @@ type Client interface {
 const (
 	stepTimeout  = 90 * time.Second
 	pollInterval = 50 * time.Millisecond
-	// How long records are written around the death of a broker.
+	// How long records are written before and after a broker is killed.
 	writingTime   = 8 * time.Second
 	writeInterval = 5 * time.Millisecond
 )
@@ -120,7 +120,7 @@ func Main(name, module string, connect func(servers []string) (Client, error)) {
 	step("failover", func() error { return failover(client, survivor) })
 }
 
-// until tries again while `check` fails, and returns its last failure when the time is over.
+// until retries while `check` fails, and returns the last failure on timeout.
 func until(check func() error) error {
 	deadline := time.Now().Add(stepTimeout / 3)
 	for {
@@ -216,7 +216,7 @@ func seek(client Client, topic string, written []Record) error {
 	return nil
 }
 
-// seen collects the keys that members of a group took.
+// seen collects the keys that members of a group consumed.
 type seen struct {
 	mutex sync.Mutex
 	keys  map[string]int
@@ -259,7 +259,8 @@ func untilAll(sent []Record, readers ...*seen) error {
 	})
 }
 
-// shared waits until so many members share all three partitions, each with at least one.
+// shared waits until the given number of members share all three partitions, each with at least
+// one.
 func shared(client Client, name string, members int) error {
 	return until(func() error {
 		assigned, err := client.Assigned(name, name)
@@ -322,7 +323,7 @@ func group(client Client, name string) error {
 	return leaveSecond()
 }
 
-// commits joins the group anew: it must go on where the last member stopped.
+// commits rejoins the group, which must resume where the last member stopped.
 func commits(client Client, name string) error {
 	later := records("later", 12, 3)
 	if err := client.Write(name, "none", later); err != nil {

@@ -1,5 +1,5 @@
-// Command transaction-load runs transactions with franz-go, one after another, and prints as a JSON document how long
-// each took. It ends with 1 if one of them fails.
+// Command transaction-load runs transactions with franz-go, one after another, and prints as a JSON
+// document how long each took. It exits with 1 if one of them fails.
 package main
 
 import (
@@ -30,7 +30,8 @@ var (
 	background  = context.Background()
 )
 
-// The first transactions find coordinators, open connections and join the group, so they are not counted.
+// The first transactions find coordinators, open connections and join the group, so they are not
+// counted.
 const uncounted = 10
 
 type report struct {
@@ -133,7 +134,8 @@ func copySource() report {
 	})
 }
 
-// measure repeats a transaction, which returns the number of its records, until the time is over or it has none.
+// measure repeats a transaction, which returns the number of its records, until the time is over or
+// it has none.
 func measure(transaction func() int) (result report) {
 	for range uncounted {
 		transaction()

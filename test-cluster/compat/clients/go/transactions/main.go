@@ -1,4 +1,5 @@
-// Command transactions carries out the commands of a test with franz-go. The README of the clients lists them.
+// Command transactions carries out the commands of a test with franz-go. The README of the clients
+// lists them.
 package main
 
 import (
