@@ -16,7 +16,7 @@ const refusal = (status: number, words: string) => ({
   error: expect.stringContaining(words),
 })
 
-test('looking at groups and transactions creates no topic', async () => {
+test('listing groups and transactions creates no topic', async () => {
   await api.ask('groups')
   await api.ask('transactions')
   expect(await api.ask('group?id=billing')).toEqual(refusal(404, 'no group billing'))
@@ -34,7 +34,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     (await client.topic('orders')).partitions.find(each => each.partitionIndex === partition)!
       .replicaNodes
 
-  test('a consumer group shows its hand-over, and a share group its lag', async () => {
+  test('a consumer group shows its pending assignments, and a share group its lag', async () => {
     await fill(client, 'orders', { count: 100, firstMs: Date.now() })
     await alterShareOffsets(
       client,
@@ -57,7 +57,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect((await api.ask('group?id=idle')).group.lag).toBe(25)
   })
 
-  test('a group is behind by its unread records, and by the age of the first', async () => {
+  test('a group has lag in records, and time lag from its first unread record', async () => {
     await fill(client, 'orders', { count: 100, firstMs: Date.now() - 600_000 })
     await commit(client, 'billing', 'orders', 60, 0)
     await commit(client, 'mailer', 'orders', 100, 0)
@@ -76,7 +76,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
       },
       { id: 'mailer', members: 0, lag: 0, behindMs: 0, outlook: { kind: 'idle' } },
     ])
-    // The record at offset 60 lies within a batch, and is 60 s younger than its first.
+    // The record at offset 60 is inside a batch, and is 60 s newer than the batch's first record.
     expect(rows[0].behindMs).toBeGreaterThanOrEqual(540_000)
     expect(rows[0].behindMs).toBeLessThan(570_000)
     expect(await api.ask('group?id=billing')).toMatchObject({
@@ -87,7 +87,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect((await api.ask('groups?topic=other')).total).toBe(0)
   })
 
-  test('a group whose leader has assigned nonsense is listed', async () => {
+  test('a group with a malformed assignment is listed', async () => {
     const coordinator = await client.coordinator('odd')
     const protocols = [{ name: 'range', metadata: Buffer.of(1) }]
     const terms = {
@@ -113,7 +113,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     ])
   })
 
-  test('the marker of a transaction is no unread record', async () => {
+  test('a transaction marker does not count as an unread record', async () => {
     await (await begin(client, 'shop', 'orders')).commit()
     await commit(client, 'ledger', 'orders', 1, 0)
     await join(cluster.bootstrapServers, 'ledger', 'orders')
@@ -135,7 +135,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect(cluster.lagOf('slow')).toBe(3)
   })
 
-  test('a reset says what is read again or skipped, and waits for the members to leave', async () => {
+  test('a reset previews reprocessed and skipped records, and requires an empty group', async () => {
     await fill(client, 'orders')
     await commit(client, 'billing', 'orders', 4, 0)
     const reset = (input: object) => api.preview('reset-group', { group: 'billing', ...input })
@@ -160,7 +160,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     })
   })
 
-  test('a hanging transaction is told from a live one, and only it is aborted in its partition', async () => {
+  test('a hanging transaction is distinguished from an active one, and only it can be aborted per partition', async () => {
     await hang(client, 'orders')
     await begin(client, 'shop', 'orders')
     const { rows, holds } = await api.ask('transactions')
@@ -185,7 +185,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect((await api.ask('transactions')).holds).toMatchObject([{ transactionalId: 'shop' }])
   })
 
-  test('a move shows its bytes before, and its progress and throttle meanwhile', async () => {
+  test('a reassignment previews its size, and reports its progress and throttle', async () => {
     await fill(client, 'orders', { count: 30, valueBytes: 100_000 })
     const from = await replicasOf(0)
     const target = cluster.nodeIds.find(id => !from.includes(id))
@@ -217,7 +217,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
       })
   })
 
-  test('an election gives a partition to its first replica, and is then told as the last', async () => {
+  test('an election moves leadership to the preferred leader, and is reported as the last election', async () => {
     const replicas = (await replicasOf(0)).toReversed()
     await api.run('move-partitions', { moves: [{ topic: 'orders', partition: 0, replicas }] })
     await expect.poll(async () => (await api.ask('moves')).leaders.electableCount).toBe(1)
@@ -228,7 +228,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect((await api.ask('moves/last-election')).election.sentence).toContain('orders')
   })
 
-  test('a plan that cannot work is refused, and one with fewer replicas warns', async () => {
+  test('an invalid plan is rejected, and one with fewer replicas warns', async () => {
     const move = (replicas: number[], partition = 0, topic = 'orders') =>
       api.preview('move-partitions', { moves: [{ topic, partition, replicas }] })
     expect(await move([1, 1])).toEqual(refusal(400, 'names a node twice'))
@@ -283,7 +283,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect(await api.run('delete-acl', row)).toEqual({ sentence: 'Deleted 1 ACL.' })
   })
 
-  test('no answer has the password of a user', async () => {
+  test("no response contains a user's password", async () => {
     const input = { name: 'ann', password: 'open-sesame' }
     const answers = [
       await api.preview('set-user', input),
@@ -295,7 +295,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect(await api.run('set-user', { name: 'bob' })).toEqual(refusal(400, 'password is empty'))
   })
 
-  test("CMAK's ten status paths answer with its fields", async () => {
+  test("CMAK's ten status endpoints respond with CMAK's fields", async () => {
     await fill(client, 'orders')
     await commit(client, 'a/b', 'orders', 4)
     const ask = (path: string) => stranger.ask(`/api/status/${path}`)
@@ -337,7 +337,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     ])
   })
 
-  test('a paused node is named, and its partitions have no lag of zero', async () => {
+  test('a paused node is reported, and its partitions do not show zero lag', async () => {
     await commit(client, 'billing', 'orders', 0, 0)
     const paused = [0, 1]
       .map(each => cluster.leaderOf('orders', each)!)

@@ -1,6 +1,12 @@
-/** Turns the page that a browser shows into an SVG of boxes and texts, so that the README has a picture and git no binary. */
+/**
+ * Converts the rendered page into an SVG of boxes and text, so that the README's screenshot is not
+ * a binary file.
+ */
 
-/** This runs in the browser, so it uses nothing from outside itself. Colours are written as the page's variables. */
+/**
+ * This runs in the browser, so it uses nothing from outside itself. Colours are written as the
+ * page's variables.
+ */
 export function drawPage(): string {
   const root = document.documentElement
   const probe = document.body.appendChild(document.createElement('i'))
@@ -55,7 +61,7 @@ export function drawPage(): string {
       )
   }
 
-  /** Each line gets its length, so that a reader without the font sees the same layout. */
+  /** Sets each line's length, so that the layout is the same without the font. */
   function drawText(node: Text, style: CSSStyleDeclaration): void {
     const range = document.createRange()
     const lines = new Map<number, { text: string; left: number; right: number }>()

@@ -35,14 +35,14 @@ const pictureOf = (highWatermark: number, ...logs) => ({
 
 test.for([
   ['is behind', log({ 4: 0 }, 90), null],
-  ['was asked a moment later', log({ 4: 0, 6: 100 }, 125), null],
-  ['went on in an old epoch', log({ 4: 0 }, 104), 100],
+  ['was sampled a moment later', log({ 4: 0, 6: 100 }, 125), null],
+  ['kept writing in an old epoch', log({ 4: 0 }, 104), 100],
   ['has an epoch that the leader never saw', log({ 4: 0, 5: 95 }, 98), 95],
-])('the divergence of a copy that %s', ([, copy, offset]) => {
+])('the divergence of a replica that %s', ([, copy, offset]) => {
   expect(divergenceOf(copy, log({ 4: 0, 6: 100 }, 120))).toBe(offset)
 })
 
-test('a former leader that is cut off has records that will be dropped', () => {
+test('an isolated previous leader has records that will be truncated', () => {
   const deaf = log({ 4: 0 }, 4111, { role: 'leader', highWatermark: 4107 })
   const picture = pictureOf(4116, log({ 4: 0, 5: 4107 }, 4119), log({ 4: 0, 5: 4107 }, 4116), deaf)
   const spans = spansOf(picture, 19)
@@ -53,13 +53,13 @@ test('a former leader that is cut off has records that will be dropped', () => {
   )
   expect(rows).toEqual(['ooooooolllllllllppp', 'ooooooolllllllll   ', 'ooooooodddd        '])
   expect(sentencesOf(picture).join(' ')).toBe(
-    'Node 1 leads now, but node 3 has not heard of it. Node 3 has 4 records that the leader has not. None was acknowledged with acks=all.',
+    'Node 1 is the new leader, but node 3 still acts as leader. Node 3 has 4 records that the leader does not have. None was acknowledged with acks=all.',
   )
   deaf.highWatermark = 4110
   expect(sentencesOf(picture)[1]).toContain('3 of them were committed, and are lost.')
 })
 
-test('however far the copies are apart, the cells are few, have no gaps, and end where each log does', () => {
+test('however far apart the replicas are, the cells are few, contiguous, and aligned with each log end', () => {
   const offset = fc.oneof(fc.nat(40), fc.nat(1e9), fc.maxSafeNat())
   const property = fc.property(
     fc.array(offset, { minLength: 2, maxLength: 6 }),

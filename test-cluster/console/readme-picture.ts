@@ -1,5 +1,5 @@
 /**
- * Draws docs/console.svg from the real page: the sample cluster takes records for a minute, and then loses a node.
+ * Generates docs/console.svg from the real page, after a minute of traffic and a node failure.
  *
  *   node test-cluster/console/readme-picture.ts
  */
@@ -12,7 +12,7 @@ import { startCluster } from 'trimaran'
 import { drawPage } from './drawing.ts'
 import { launch, Viewer } from './viewer.ts'
 
-/** Each topic has its partitions, its records per second, and a group that takes so long for a batch. */
+/** Each topic has a partition count, a produce rate, and a group that takes `batchMs` per batch. */
 const topics = [
   { name: 'clicks', partitions: 36, perSecond: 240, group: 'click-rollup', batchMs: 900 },
   { name: 'orders', partitions: 24, perSecond: 40, group: 'billing', batchMs: 0 },
@@ -34,7 +34,7 @@ for (const { name, partitions, group, batchMs } of topics) {
 const producer = kafka.producer({ retry: { retries: 0 } })
 await producer.connect()
 
-// The README's reader has started the cluster with `cluster up`, and the page's commands are for that.
+// The README starts the cluster with `cluster up`, so the page should suggest matching commands.
 const settings = { startedBy: 'cluster up', bootstrapServers: 'localhost:9092' } as const
 const served = await serveConsole({ bootstrapServers: cluster.bootstrapServers, assets, settings })
 stack.defer(() => served.close())

@@ -74,7 +74,7 @@ for (const partition of [0, 1, 2]) {
   await store('orders', partition, encodeBatch({ records, compression: 'zstd' }))
 }
 
-test('a topic opens on its newest records, goes on from a cursor, and joins no group', async () => {
+test('a topic opens on its newest records, resumes from a cursor, and joins no group', async () => {
   const first = await read('records', { topic: 'orders', limit: 2 })
   expect(valuesOf(first)).toEqual([299, 298].map(orderOf))
   const next = await read('records', { topic: 'orders', limit: 500, cursor: first.end.cursor })
@@ -95,7 +95,7 @@ test('a topic opens on its newest records, goes on from a cursor, and joins no g
   expect(cluster.groupIds()).toEqual([])
 })
 
-test('what cannot be read is a sentence', async () => {
+test('an unreadable range or record returns an error message', async () => {
   await cluster.createTopic({ name: 'empty', partitions: 2 })
   expect((await read('records', { topic: 'empty' })).begin.whyEmpty).toBe(
     'empty has no records yet.',
@@ -113,7 +113,7 @@ test('what cannot be read is a sentence', async () => {
   expect(cluster.topicNames()).not.toContain('nothing')
 })
 
-test('an export holds what a search has found, whole and in the order of each partition', async () => {
+test('an export contains the complete records that a search found, in partition order', async () => {
   const query = { topic: 'orders', filter: 'value.id > 7314510714175488293' }
   const found = await read('records/search', { ...query, limit: 4 })
   expect(found.rows.map(row => row.cells[0].slice(-5))).toEqual([
@@ -163,7 +163,7 @@ test('aborted and open records are marked, or left out as for read_committed', a
 })
 
 test(
-  'a record of 50 MB and a batch that unpacks to gigabytes each give a sentence, and their neighbours are read',
+  'a 50 MB record and a decompression bomb are each reported, and their neighbors are read',
   { timeout: 60_000 },
   async () => {
     const configs = [{ name: 'max.message.bytes', value: '60000000' }]
@@ -229,7 +229,7 @@ async function following(input: object) {
   }
 }
 
-test('following sends 200 records and reads 4 MB in a second, counts what it skips, and goes on at the end', async () => {
+test('following is limited to 200 records and 4 MB per second, counts skipped records, and continues at the end', async () => {
   await cluster.createTopic({
     name: 'live',
     partitions: 1,
@@ -261,7 +261,7 @@ const shell = (command: string) =>
   })
 
 test(
-  'a record is produced and produced again byte for byte, and the equal commands do the same',
+  'a record is produced and copied byte for byte, and the equivalent commands do the same',
   { timeout: 60_000 },
   async () => {
     await cluster.createTopic({ name: 'typed', partitions: 2 })
@@ -308,7 +308,7 @@ test(
 )
 
 test(
-  'deleting records asks for the name, and an empty partition says what is gone',
+  'deleting records requires confirmation, and an empty partition explains what was removed',
   { timeout: 60_000 },
   async () => {
     await cluster.createTopic({
@@ -336,7 +336,7 @@ test(
   },
 )
 
-test('a user who may describe a topic and not read it gets no record, and is told the ACL', async () => {
+test('a user with DESCRIBE but not READ on a topic gets no records, and sees the missing ACL', async () => {
   const acls = [{ allow: ['describe', 'write'], topic: '*' }]
   const security = {
     protocol: 'SASL_PLAINTEXT',
@@ -367,7 +367,7 @@ test('a user who may describe a topic and not read it gets no record, and is tol
   )
 })
 
-test('a paused leader is named instead of awaited, its partition is read from the cursor afterwards, and a third search is refused meanwhile', async () => {
+test('a paused leader is reported without waiting, its partition resumes from the cursor, and a third search is rejected meanwhile', async () => {
   const { host, port } = await client.anyBroker()
   const paused = cluster.nodeIds.find(
     id => id !== cluster.controller() && cluster.brokers[id - 1] !== `${host}:${port}`,

@@ -1,10 +1,12 @@
-/** The cluster that the browser's tests and the screenshots show: a small shop. */
+/** The sample cluster for browser tests and screenshots: a small online shop. */
 import { ClusterClient } from '@trimaran/client'
 import type { LocalCluster } from 'trimaran'
 import { apis } from '@trimaran/protocol'
 import { until } from '../support/run.ts'
 
-/** Markup, a formula, a terminal's escape sequence, a turn of direction, and what an address gives a meaning. */
+/**
+ * Markup, a formula, a terminal escape sequence, a bidirectional override, and URL metacharacters.
+ */
 export const hostileText = '=1+1<img src=x onerror=alert(1)>\x1b[31m\u202e/..?a=%25#'
 
 /** Every fifth order is declined. The ids need all their 64 bits. */
@@ -38,7 +40,9 @@ export async function fillWithSample(cluster: LocalCluster): Promise<void> {
   await commit(cluster, hostileText, 'hostile', 0)
 }
 
-/** Makes a group without members that has read so many records of each partition, or all that there are. */
+/**
+ * Creates a group without members, with offsets committed at the given position or at the log end.
+ */
 export async function commit(
   cluster: LocalCluster,
   groupId: string,

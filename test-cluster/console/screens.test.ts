@@ -1,4 +1,7 @@
-/** Runs every file of `walks/` in one browser on one cluster. TRIMARAN_SCREENSHOTS names a folder for pictures. */
+/**
+ * Runs every file in `walks/` with one browser and one cluster. Set TRIMARAN_SCREENSHOTS to a
+ * directory to save screenshots.
+ */
 import { readdirSync } from 'node:fs'
 import { afterAll, describe } from 'vitest'
 import { clearStage } from './walk.ts'

@@ -1,7 +1,7 @@
 /**
- * Takes pictures of screens in light, in dark and at 390 px, of the sample cluster or of a console that runs.
+ * Takes screenshots (light, dark and 390 px) of the sample cluster or of a running console.
  *
- *   node test-cluster/console/shot.ts FOLDER [--link LINK] [--kill NODE] '#/topics' '#/topics/orders/replicas'
+ *   node test-cluster/console/shot.ts FOLDER [--link LINK] [--kill NODE] '#/topics' '#/groups'
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'

@@ -1,4 +1,7 @@
-/** One cluster and one browser for all files in `walks/`. Tests leave the sample's topics and groups, and make their own. */
+/**
+ * One cluster and one browser, shared by all files in `walks/`. Tests must not change the sample
+ * topics and groups; they create their own.
+ */
 import { type LocalCluster, startCluster } from 'trimaran'
 import type { Browser } from 'playwright-core'
 import { fillWithSample } from './sample.ts'
@@ -7,7 +10,7 @@ import { launch, Viewer } from './viewer.ts'
 export interface Stage extends AsyncDisposable {
   readonly cluster: LocalCluster
   readonly browser: Browser
-  /** It is logged in at node 1, and may do everything. */
+  /** Logged in at node 1, with full access. */
   readonly viewer: Viewer
 }
 

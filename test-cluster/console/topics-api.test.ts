@@ -67,7 +67,7 @@ test('topics are listed with their sizes, and can be filtered, sorted and paged'
   expect(await api.ask('topic/replicas?topic=orders&partition=3')).toMatchObject({ status: 404 })
 })
 
-test('the tree of the metadata has the paths that ZooKeeper had', async () => {
+test("the metadata tree uses Kafka's ZooKeeper paths", async () => {
   const { api } = await open()
   const at = (path: string) => api.ask('metadata', { path })
   expect((await at('/brokers/ids')).rows.map(each => each.name)).toEqual(['1', '2', '3'])
@@ -110,7 +110,7 @@ test('a topic is created, grown and deleted, and no preview changes anything', a
   })
 })
 
-test('a setting shows its source and its way back, and one that deletes records asks for the name', async () => {
+test('a setting shows its source and rollback command, and one that deletes records requires confirmation', async () => {
   const { api } = await open()
   const orders = { of: 'topic', name: 'orders' }
   const shorter = { ...orders, settings: { 'retention.ms': '3600000' } }
@@ -144,7 +144,7 @@ test('a setting shows its source and its way back, and one that deletes records 
 })
 
 test('brokers without DescribeNode still give sizes, offsets and the quorum', async () => {
-  // A client of another name is not told of the private apis, as with Apache Kafka.
+  // Private APIs are not advertised to a client with another name, which mimics Apache Kafka.
   async function dial({ host, port }) {
     const socket = connect(port, host)
     const write = socket.write.bind(socket)
@@ -208,7 +208,7 @@ test('a secret setting is in no preview', async () => {
   expect(preview.command).toContain('--set ssl.keystore.password=SECRET')
 })
 
-test('a paused node is named instead of awaited, also if it is the first that the console knows', async () => {
+test('a paused node is reported without waiting, even if it is the first bootstrap server', async () => {
   const { api } = await open()
   cluster.pause(1)
   try {
@@ -221,7 +221,7 @@ test('a paused node is named instead of awaited, also if it is the first that th
     .toEqual(['good', 'good'])
 })
 
-test('a node that is cut off does not give the picture, although it answers first', async () => {
+test("an isolated node's stale metadata is not used, although it responds first", async () => {
   await cluster.createTopic({ name: 'split', partitions: 3 })
   const { api } = await testConsole({ bootstrapServers: cluster.brokers[0] })
   const partition = [0, 1, 2].find(each => cluster.leaderOf('split', each) === 1)
@@ -248,7 +248,7 @@ test('a node that is cut off does not give the picture, although it answers firs
     .toEqual(['good', 'good'])
 }, 60_000)
 
-test('a node that is down is named, with what it lacks and what waits for it', async () => {
+test('a node that is down is reported, with its replica lag and pending deletions', async () => {
   const { api } = await open()
   await cluster.createTopic({ name: 'doomed' })
   const victim = cluster.leaderOf('orders', 0)

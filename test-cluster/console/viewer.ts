@@ -1,4 +1,6 @@
-/** Debian's Chromium on the console's page. It notes whatever a page must never do. */
+/**
+ * Drives the web console in Debian's Chromium, and records script errors and security violations.
+ */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { execFileSync } from 'node:child_process'
@@ -22,12 +24,12 @@ export const looks = {
 
 export type Look = keyof typeof looks
 
-/** The dark look differs from the light one only in its colours. */
+/** The dark theme differs from the light one only in its colors. */
 const colourRules = ['color-contrast', 'link-in-text-block']
 
 export class Viewer {
   readonly page: Page
-  /** Errors of scripts, violations of the CSP, dialogs of the browser, and requests to other hosts. */
+  /** Script errors, CSP violations, browser dialogs, and requests to other hosts. */
   readonly problems: string[] = []
 
   private constructor(page: Page) {
@@ -48,7 +50,7 @@ export class Viewer {
       void dialog.dismiss()
     })
     page.on('console', message => {
-      // The browser also reports each refusal of the API, which the page tells in a sentence.
+      // The browser also logs every API error response, which the page handles itself.
       if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
         problems.push(message.text())
     })
@@ -64,7 +66,7 @@ export class Viewer {
     return this.page.context().close()
   }
 
-  /** Goes to an address such as `#/topics/orders`, and waits for its first answers. */
+  /** Navigates to a URL such as `#/topics/orders`, and waits for it to load. */
   async open(hash: string): Promise<void> {
     await this.page.keyboard.press('Escape')
     await this.page.evaluate(
@@ -89,7 +91,9 @@ export class Viewer {
     await within.getByRole('button', options).or(within.getByRole('link', options)).first().click()
   }
 
-  /** Presses the button of an action's dialog once its preview is there, and waits until it is done. */
+  /**
+   * Presses the button of an action's dialog once its preview is there, and waits until it is done.
+   */
   async confirm(): Promise<void> {
     const dialog = this.page.locator('dialog[open]')
     await dialog.locator('button.main').click()
@@ -98,7 +102,7 @@ export class Viewer {
     })
   }
 
-  /** Returns what was noted, and the text of the page. */
+  /** Returns the recorded problems and the text of the page. */
   async account(): Promise<string> {
     const shown = await this.page.locator('body').innerText()
     return [
@@ -127,7 +131,10 @@ export class Viewer {
     await this.page.screenshot({ path, fullPage: true, caret: 'initial' })
   }
 
-  /** Returns what is wrong with the present screen in light, in dark and at 390 px, and whatever was noted before. */
+  /**
+   * Checks the current screen in the light theme, the dark theme and at 390 px. Returns the faults,
+   * including previously recorded problems.
+   */
   async faults(name: string): Promise<string[]> {
     const faults: string[] = []
     for (const look of Object.keys(looks) as Look[]) {

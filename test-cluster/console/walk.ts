@@ -8,12 +8,12 @@ let stage: Promise<Stage> | undefined
 
 export const clearStage = async (): Promise<void> => (await stage)?.[Symbol.asyncDispose]()
 
-/** A test on the shared stage. It also fails if the page has done what it must never do. */
+/** Defines a browser test on the shared cluster. It also fails if the viewer recorded a problem. */
 export function walk(name: string, steps: (stage: Stage) => Promise<void>): void {
   test.runIf(chromiumIsThere)(name, { timeout: 120_000 }, async () => {
     const set = await (stage ??= setStage())
     await steps(set).catch(async (error: Error) => {
-      // A failed assertion shows its own difference. A wait that has ended needs the page beside it.
+      // A failed assertion shows its own diff, but a timeout needs the page text for diagnosis.
       if (error.name === 'TimeoutError') error.message += `\n${await set.viewer.account()}`
       throw error
     })

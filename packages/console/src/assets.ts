@@ -1,4 +1,7 @@
-/** The files of the page. The package has them in `generated/web/`; a run from the sources builds them when first asked. */
+/**
+ * The web console's static files. The npm package ships them in `generated/web/`; when running from
+ * source, they are built on first request.
+ */
 import { readdir, readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import type { Assets } from './host.ts'
@@ -33,7 +36,7 @@ const assetsOf = (files: Files): Assets =>
 
 let loading: Promise<Assets> | undefined
 
-/** Returns `index.html`, and all other files as `assets/NAME`. A failure is not kept. */
+/** Returns `index.html`, and all other files as `assets/NAME`. A failed load is not cached. */
 export function assets(): Promise<Assets> {
   loading ??= pageFiles().then(assetsOf, (error: unknown) => {
     loading = undefined

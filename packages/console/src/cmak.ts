@@ -1,6 +1,6 @@
 /**
- * CMAK's ten status paths, with its names of fields, for the monitoring scripts that were written against it. There is
- * one cluster, so any name stands for it.
+ * CMAK's ten status endpoints, with the same field names, for existing monitoring scripts. The
+ * console serves a single cluster, so any cluster name is accepted.
  */
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
 import { NodeRound } from '@trimaran/admin/node-round'
@@ -18,7 +18,10 @@ import { get } from './route.ts'
 
 const ofCluster = { cluster: text() }
 const ofTopic = { ...ofCluster, topic: text() }
-/** KF is CMAK's word for groups whose offsets are in Kafka. Those in ZooKeeper, ZK, do not exist here. */
+/**
+ * KF is CMAK's type for groups with offsets in Kafka. ZooKeeper-based groups (ZK) do not exist
+ * here.
+ */
 const ofGroup = { ...ofCluster, group: text(), type: oneOf('KF') }
 
 const percentOf = (part: number, whole: number): number =>
@@ -28,7 +31,10 @@ const numbersOf = (partitions: readonly PlacedPartition[]): number[] =>
 const isUnderReplicated = ({ isr, replicas }: PlacedPartition): boolean =>
   isr.length < replicas.length
 
-/** CMAK counts a broker's replicas that are in sync, and calls it skewed if it has more than its share, rounded up. */
+/**
+ * CMAK counts a broker's in-sync replicas, and considers it skewed if it has more than an even
+ * share, rounded up.
+ */
 function partitionsByBroker(partitions: readonly PlacedPartition[], replicationFactor: number) {
   const ids = [...new Set(partitions.flatMap(each => each.isr))].toSorted((a, b) => a - b)
   return ids.map(id => {
@@ -88,7 +94,7 @@ async function topicIdentities(client: ClusterClient) {
     .map(topic => identityOf(topic, brokers.length, ends))
 }
 
-/** The three lists have an entry for each partition, by its number; an offset that is not known is −1. */
+/** The three lists are indexed by partition. An unknown offset is −1. */
 function topicSummary(
   group: SurveyedGroup,
   topic: string,
@@ -183,7 +189,10 @@ export const cmakRoutes = {
     async answer(visit, { group, topic }) {
       const summary = (await summariesOf(...(await lookAtGroup(visit, group)), [topic])).get(topic)
       if (summary !== undefined) return summary
-      throw new Refusal(404, `There is no topic ${topic}, or you may not describe it.`)
+      throw new Refusal(
+        404,
+        `There is no topic ${topic}, or you are not authorized to describe it.`,
+      )
     },
   }),
   '/api/status/:cluster/:group/:type/groupSummary': get({

@@ -1,18 +1,22 @@
-/** A curve has one value for every five seconds of the last hour, which takes 2.9 kB. */
+/**
+ * A curve is a time series with one value per five seconds for the last hour, which uses 2.9 kB.
+ */
 export const curveStepMs = 5000
 const slotCount = 720
 
-/** The last hour of a number, oldest first. A point is null where nothing was sampled. */
+/** The values of a time series, oldest first. A point is null where nothing was sampled. */
 export type Points = readonly (number | null)[]
 
 export class Curve {
   readonly #slots = new Float32Array(slotCount).fill(Number.NaN)
   #firstStep = -1
   #lastStep = -1
-  /** The number of values that the newest slot averages. */
+  /** The number of values averaged into the newest slot. */
   #count = 0
 
-  /** Says that the value was 0 from `fromMs` until `toMs`, for a curve that was not worth keeping until then. */
+  /**
+   * Backfills zeros from `fromMs` to `toMs`, for a series that was not tracked while it was idle.
+   */
   beginIdle(fromMs: number, toMs: number): this {
     for (
       let timeMs = Math.max(fromMs, toMs - slotCount * curveStepMs);
@@ -36,7 +40,10 @@ export class Curve {
     this.#slots[step % slotCount] = mean + (value - mean) / ++this.#count
   }
 
-  /** Averages the last `spanMs` into at most `countMax` points. A young curve has fewer, and covers only its age. */
+  /**
+   * Averages the last `spanMs` into at most `countMax` points. A curve with less history returns
+   * fewer.
+   */
   points(spanMs: number, countMax: number): Points {
     if (this.#firstStep < 0) return []
     const stepCount = Math.min(

@@ -1,14 +1,18 @@
 import { printableWord } from '@trimaran/common/printable'
 import type { Scope } from './route.ts'
 
-/** An option that is undefined or false is left out, and one that is true has no value. A list repeats its option. */
+/**
+ * Undefined and false omit the option, true produces a flag without a value, and a list repeats the
+ * option.
+ */
 export type CommandOptions = Readonly<
   Record<string, string | number | boolean | undefined | readonly string[]>
 >
 
 /**
- * Returns `trimaran VERB OPERANDS… OPTIONS… -b ADDRESS` for names that clients have chosen. Such a name may begin with
- * a dash, or hold characters that a terminal obeys when the command is pasted.
+ * Builds the CLI command equivalent to an action: `trimaran COMMAND OPERANDS… OPTIONS… -b ADDRESS`.
+ * Names are untrusted: they may start with a dash, or contain control characters that a terminal
+ * would interpret when the command is pasted.
  */
 export function equalCommand(
   { settings }: Pick<Scope, 'settings'>,

@@ -1,4 +1,6 @@
-/** An HTTP request and its answer as plain data, so that they can pass between a node's threads. */
+/**
+ * HTTP requests and responses as plain data, so that they can be passed between a node's threads.
+ */
 
 export interface Question {
   readonly method: string
@@ -8,15 +10,18 @@ export interface Question {
   readonly acceptsGzip: boolean
   readonly ifNoneMatch: string
   readonly body: string
-  /** The address that the ACLs see, and by which failed logins are slowed. */
+  /** The peer address, used for ACL checks and login throttling. */
   readonly address: string
-  /** The client according to forwarding headers, or empty. It grants nothing. */
+  /** The client address from forwarding headers, or empty. It is never used for authorization. */
   readonly forwardedFor: string
-  /** The server listens on loopback only, and no proxy stands before it. */
+  /** True if the server listens only on loopback and the request did not pass through a proxy. */
   readonly isLocal: boolean
   /** Unlike `isLocal`, this also holds through a published container port. */
   readonly isAddressedToLocalhost: boolean
-  /** The browser speaks HTTPS or to its own machine, so a password does not cross a network in the clear. */
+  /**
+   * True if the browser uses HTTPS or localhost, so a password does not cross the network in
+   * cleartext.
+   */
   readonly isPrivate: boolean
 }
 
@@ -26,10 +31,10 @@ export interface Reply {
   readonly body: string | Uint8Array | AsyncIterable<string>
 }
 
-/** `signal` is aborted when the answer is complete or the page has gone. It never rejects. */
+/** Never rejects. `signal` is aborted when the response is complete or the client disconnects. */
 export type Answerer = (question: Question, signal: AbortSignal) => Promise<Reply>
 
-/** Each chunk of such a body is whole lines, and an empty line means nothing. */
+/** Each chunk of such a body consists of complete lines. Empty lines are keep-alives. */
 export const linesType = 'application/x-ndjson'
 
 export const jsonText = (value: unknown): string =>

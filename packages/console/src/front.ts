@@ -1,4 +1,7 @@
-/** The console's side of an HTTP server. A node runs it on its main thread, so it parses nothing and imports little. */
+/**
+ * Adapts Node's HTTP server to the console's router. A node runs this on its main thread, so it
+ * does no parsing and has few imports.
+ */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/sites'
@@ -11,15 +14,15 @@ import {
   type Reply,
 } from './exchange.ts'
 
-/** Half of a node's HTTP connections stay for probes and monitors. */
+/** Leaves half of a node's HTTP connections for probes and monitoring. */
 const requestsMax = 128
-/** A record of 1 MB in base64 fits, and so does a plan for 10,000 partitions. */
+/** Fits a 1 MB record in base64, or a reassignment plan for 10,000 partitions. */
 const bodyBytesMax = 4 << 20
 const strangersBodyBytesMax = 64 << 10
 const allBodiesBytesMax = 16 << 20
-/** A page that takes nothing for this long loses its place. */
+/** A client that reads nothing for this long is disconnected. */
 const stalledMs = 60_000
-/** Proxies close a connection that is silent for 30 or 60 s. */
+/** The keep-alive interval. Proxies typically close connections that are idle for 30 or 60 s. */
 const emptyLineMs = 20_000
 
 export const contentSecurityPolicy =
@@ -78,18 +81,24 @@ export class Front {
     const mayWrite = headers.authorization !== undefined || this.#hasAnonymousWrite
     const bytesMax = mayWrite ? bodyBytesMax : strangersBodyBytesMax
     if (headers['transfer-encoding'] !== undefined)
-      return failedReply(411, 'A request with a body needs the header Content-Length.')
+      return failedReply(411, 'A request with a body requires a Content-Length header.')
     if (sizeBytes > bytesMax)
-      return failedReply(413, `The request has ${sizeBytes} bytes; the console takes ${bytesMax}.`)
+      return failedReply(
+        413,
+        `The request body is ${sizeBytes} bytes, which exceeds the limit of ${bytesMax}.`,
+      )
     if (this.#requests >= requestsMax || this.#bodyBytes + sizeBytes > allBodiesBytesMax)
-      return failedReply(503, 'The console has too many requests at once. Try again in a moment.')
+      return failedReply(
+        503,
+        'The console has too many concurrent requests. Try again in a moment.',
+      )
     return null
   }
 }
 
 function isPrivate(request: IncomingMessage): boolean {
   const { headers } = request
-  // A client that forges these headers gives away only its own password.
+  // A client that forges these headers exposes only its own password.
   const isHttps =
     headers.origin?.startsWith('https:') ||
     headers['x-forwarded-proto'] === 'https' ||
@@ -126,7 +135,7 @@ export async function send(
   if (response.destroyed) return
   response.writeHead(status, {
     ...everyAnswersHeaders,
-    // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
+    // After a Basic challenge, a browser would also send the password with cross-site requests.
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
     ...headers,
   })

@@ -3,12 +3,15 @@ import type { ClusterEvent } from '@trimaran/common'
 import type { Ceiling } from './rights.ts'
 import type { ConsoleSettings, RouteTable } from './route.ts'
 
-/** A client acts under this. */
+/** The identity under which a Kafka client acts. */
 export interface Identity {
   readonly principal: string
   readonly address: string
   readonly ceiling: Ceiling
-  /** A console apart from the nodes logs in with this on each connection. A node needs no password after the login. */
+  /**
+   * A standalone console authenticates every connection with this. The embedded console needs no
+   * password after login.
+   */
   readonly security?: ClientSecurity | undefined
 }
 
@@ -21,27 +24,29 @@ export interface Account {
   readonly password: string
 }
 
-/** Says who gets in. With neither `key`, `account` nor `hasSasl`, nobody can log in. */
+/**
+ * The console's authentication policy. Without `key`, `account` or `hasSasl`, login is impossible.
+ */
 export interface Policy {
-  /** The visitors that may look without a login. */
+  /** Who has guest access without logging in. */
   readonly admits: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
   readonly hasAnonymousWrite?: boolean
-  /** The principal of whoever is admitted, has the key or knows the account. */
+  /** The principal of guests, and of users who authenticate with the key or the account. */
   readonly principal: string
   readonly key: string | null
   readonly account: Account | null
-  /** The cluster checks the password. */
+  /** True if the cluster verifies passwords, using SASL. */
   readonly hasSasl: boolean
 }
 
-/** What outlives a node's worker. It is plain data. */
+/** Session state that survives a restart of a node's console worker. It is plain data. */
 export interface Memory {
-  /** Codes that are older were for an earlier process, which may have seen them used. */
+  /** Older login codes are rejected, since a previous process may already have redeemed them. */
   readonly sinceMs: number
-  /** The sessions by the digest of their token, the oldest first. */
+  /** Sessions by token digest, oldest first. */
   readonly sessions: Map<string, Login>
-  /** When each used code would have ended. */
+  /** The expiry time of each redeemed login code. */
   readonly usedCodes: Map<string, number>
 }
 
@@ -56,23 +61,28 @@ export interface Asset {
   readonly body: string | Uint8Array
 }
 
-/** The files of the page by their relative path; `index.html` is the page itself. */
+/** The web console's files by relative path, including `index.html`. */
 export type Assets = ReadonlyMap<string, Asset>
 
-/** What differs between the console in a node's worker and one that stands apart. */
+/** The environment of the console: embedded in a node's worker, or standalone. */
 export interface Host {
   readonly settings: ConsoleSettings
   readonly policy: Policy
   readonly memory: Memory
-  /** This is called after each change of `memory`. */
+  /** Called after each change to `memory`. */
   remember?(): void
   assets(): Promise<Assets>
-  /** The identity of the scope that all visitors share; null if the console has no login of its own. */
+  /**
+   * The identity of the scope shared by all users; null if the console has no credentials of its
+   * own.
+   */
   readonly observer: Identity | null
   optionsOf(identity: Identity): ClientOptions
-  /** Asks the cluster, if the policy has SASL. Returns null if the cluster refuses the password. */
+  /**
+   * Verifies a password with the cluster, if the policy uses SASL. Returns null if it is rejected.
+   */
   logIn(account: Account, address: string): Promise<Login | null>
-  /** Hears of a mistake of the console itself. */
+  /** Reports an internal error, which indicates a bug in the console. */
   onMistake(path: string, error: unknown): void
   readonly moreRoutes?: RouteTable | undefined
   readonly moreEvents?: (() => readonly ClusterEvent[]) | undefined

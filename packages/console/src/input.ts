@@ -1,14 +1,18 @@
 /**
- * The fields that a route takes. The same declaration reads a query and a JSON body, and gives the types of both the
- * handler and the page. In a query, a list is a repeated parameter or JSON, and a shape is JSON.
+ * Input validation for routes. One declaration parses both a query and a JSON body, and types both
+ * the handler and the web client. In a query, a list is a repeated parameter or JSON, and an object
+ * is JSON.
  */
 import { Refusal } from './refusal.ts'
 
-/** The handler gets a `T` where the page sends an `S`. */
+/** A field that the client sends as `S` and the handler receives as `T`. */
 export interface Field<T, S = T> {
-  /** `name` is for the sentence. @throws Refusal */
+  /**
+   * `name` is used in the error message.
+   * @throws HttpError
+   */
   read(value: unknown, name: string): T
-  /** Only types use this. */
+  /** Used only for type inference. */
   readonly sent?: (value: S) => void
 }
 
@@ -20,7 +24,7 @@ export type Sent<F extends Fields> = {
   readonly [K in keyof F as undefined extends SentOf<F[K]> ? never : K]: SentOf<F[K]>
 } & { readonly [K in keyof F as undefined extends SentOf<F[K]> ? K : never]?: SentOf<F[K]> }
 
-/** Kafka's strings have a length of 16 bits. */
+/** Kafka strings have a 16-bit length. */
 const textBytesMax = 32_767
 const itemsMax = 100_000
 
@@ -36,16 +40,16 @@ export const text = ({ bytesMax = textBytesMax, mayBeEmpty = false } = {}): Fiel
     (mayBeEmpty || value !== '') &&
     Buffer.byteLength(value) <= bytesMax
       ? value
-      : refuse(name, `a text of ${mayBeEmpty ? 0 : 1} to ${bytesMax} bytes`, value),
+      : refuse(name, `a string of ${mayBeEmpty ? 0 : 1} to ${bytesMax} bytes`, value),
 })
 
-/** Takes 0 to 2^31 − 1 unless told otherwise. Offsets and times need `long`. */
+/** Accepts 0 to 2^31 − 1 by default. Use `long` for offsets and timestamps. */
 export const integer = ({ min = 0, max = 0x7fffffff } = {}): Field<number> => ({
   read(value, name) {
     const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
     return typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max
       ? number
-      : refuse(name, `a whole number from ${min} to ${max}`, value)
+      : refuse(name, `an integer from ${min} to ${max}`, value)
   },
 })
 
@@ -61,7 +65,7 @@ export const decimal = ({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): Field<
   },
 })
 
-/** A flag that is left out is false. */
+/** An omitted flag is false. */
 export const flag = (): Field<boolean, boolean | undefined> => ({
   read(value, name) {
     if (value === true || value === 'true') return true
@@ -114,7 +118,7 @@ function entriesOf(value: unknown, name: string): [string, unknown][] {
     : refuse(name, 'a JSON object', value)
 }
 
-/** An object whose keys the user chooses, such as settings. */
+/** An object with arbitrary keys, such as configs. */
 export const mapOf = <T, S>(
   field: Field<T, S>,
 ): Field<ReadonlyMap<string, T>, Readonly<Record<string, S>>> => ({
@@ -127,7 +131,7 @@ export const mapOf = <T, S>(
     ),
 })
 
-/** `name` is empty for the fields of the route itself. */
+/** An object with fixed fields. `name` is empty for a route's top-level input. */
 export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => ({
   read(value, name) {
     const given = new Map(entriesOf(value, name || 'The input'))
@@ -135,7 +139,10 @@ export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => 
     const stranger = [...given.keys()].find(key => !Object.hasOwn(fields, key))
     if (stranger !== undefined) {
       const known = Object.keys(fields).join(', ') || 'none'
-      throw new Refusal(400, `${nameOf(stranger.slice(0, 100))} is no field here. Known: ${known}.`)
+      throw new Refusal(
+        400,
+        `Unknown field ${nameOf(stranger.slice(0, 100))}. Valid fields: ${known}.`,
+      )
     }
     const read = Object.entries(fields).map(([key, field]) => [
       key,
@@ -147,7 +154,7 @@ export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => 
 
 export const rowsMax = 500
 
-/** A route with a list spreads these into its fields, and answers with `pageOf`. */
+/** Pagination fields. A list route spreads these into its input and responds with `pageOf`. */
 export const paging = {
   offset: optional(integer(), 0),
   limit: optional(integer({ min: 1, max: rowsMax }), 100),

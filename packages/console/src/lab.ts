@@ -1,4 +1,7 @@
-/** The routes of `trimaran lab`. No node serves them: the lab is a program of its own, with a cluster of its own. */
+/**
+ * The routes of `trimaran lab`. Nodes never serve them: the lab is a separate program with its own
+ * cluster.
+ */
 import { type Fields, type Input, integer, oneOf } from './input.ts'
 import { action, get } from './route.ts'
 
@@ -32,17 +35,17 @@ export interface LessonState {
   readonly title: string
   readonly step: number
   readonly steps: number
-  /** What the student reads: the next step, or at the end what happened. */
+  /** The instructions for the next step, or the summary at the end of the lesson. */
   readonly text: string
   /** Null at the end. */
   readonly button: string | null
-  /** When it began, so that the page can show the events since then. */
+  /** When the lesson started, so that the page can show the events since then. */
   readonly sinceMs: number
 }
 
 export interface LabState {
   readonly topic: string
-  /** `can` lists what makes sense for the node now. */
+  /** `can` lists the actions that are valid in the node's current state. */
   readonly nodes: readonly {
     readonly id: number
     readonly faults: readonly string[]
@@ -52,37 +55,40 @@ export interface LabState {
   readonly tally: Tally
   readonly lessons: readonly string[]
   readonly lesson: LessonState | null
-  /** What the lab is busy with. It does one thing at a time. */
+  /** The operation in progress. The lab runs one at a time. */
   readonly busyWith: string | null
-  /** Why the last thing that it did has failed. */
+  /** The error of the last operation, if it failed. */
   readonly failure: string | null
 }
 
-/** The calls return at once; `state` shows how the work goes. They throw what makes no sense now. */
+/**
+ * The methods return immediately, and `state` reports progress. They throw if the operation is
+ * invalid in the current state.
+ */
 export interface LabControls {
   readonly state: LabState
   act(action: LabAction, node: number): void
   setPace(pace: Pace): void
   beginLesson(number: number): void
   nextStep(): void
-  /** Ends the lesson and every fault. */
+  /** Ends the lesson and clears all faults. */
   mend(): void
 }
 
 export const recordsPerSecondMax = 5000
 
-/** The lab's buttons act at once, since its cluster is there to be broken. */
+/** Lab actions need no permissions or confirmation, since the cluster is disposable. */
 const button = <F extends Fields>(input: F, press: (input: Input<F>) => void) =>
   action({
     input,
     needs: () => [],
     preview: async () => ({
-      sentences: ["This changes the lab's throw-away cluster."],
+      sentences: ["This changes the lab's temporary cluster."],
       command: '',
     }),
     run: async (_, given) => {
       press(given)
-      return { sentence: 'The lab has begun with it.' }
+      return { sentence: 'The lab has started the operation.' }
     },
   })
 

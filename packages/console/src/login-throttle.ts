@@ -87,7 +87,7 @@ export class LoginThrottle {
     )
     if (waitMs > 0) {
       const seconds = Math.ceil(waitMs / 1000)
-      throw new Refusal(429, `Too many logins have failed. Try again in ${seconds} s.`)
+      throw new Refusal(429, `Too many failed logins. Try again in ${seconds} s.`)
     }
     const delayMs = this.#byAddress.waitMs(address, nowMs) > 0 ? sprayingDelayMs : 0
     setBounded(this.#byClient, clientKey, { count: count + 1, lastMs: nowMs })

@@ -1,4 +1,7 @@
-/** One look at one broker. Trimaran's nodes tell all by DescribeNode; other brokers tell a part by Kafka's requests. */
+/**
+ * Samples one broker. Trimaran nodes report everything through DescribeNode; other brokers report a
+ * subset through standard Kafka requests.
+ */
 import { ResponseError } from '@trimaran/admin/client'
 import { describeLogDirs, type LogDir } from '@trimaran/admin/log-dirs'
 import {
@@ -12,7 +15,7 @@ import type { KafkaConnection, TopicMetadata } from '@trimaran/client'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { apis, errorCodes } from '@trimaran/protocol'
 
-/** A number that the broker does not tell is −1. */
+/** Values that the broker does not report are −1. */
 export interface TopicSample extends Pick<
   NodeTopic,
   | 'topicId'
@@ -23,7 +26,10 @@ export interface TopicSample extends Pick<
   | 'leaderRecords'
   | 'traffic'
 > {
-  /** Without DescribeNode, the growth of the high watermarks of the partitions that it leads stands for the traffic. */
+  /**
+   * Without DescribeNode, traffic is estimated from the growth of the high watermarks of the
+   * partitions that the broker leads.
+   */
   readonly highWatermarks?: ReadonlyMap<number, number>
 }
 
@@ -40,14 +46,14 @@ const timeoutMs = 5000
 const latest = -1
 const earliest = -2
 
-/** Returns null if the broker does not have DescribeNode. */
+/** Returns null if the broker does not support DescribeNode. */
 export async function sampleNode(connection: KafkaConnection): Promise<NodeSample | null> {
   const told = await describeNode(connection, { topics: null, includeRates: true })
   if (told === null) return null
   const { node: facts, traffic, deletions } = told
   return {
     timeMs: Date.now(),
-    // All visitors share the sample, including those who may not describe the affected topics.
+    // All users share the sample, including those who may not describe the affected topics.
     facts: facts && { ...facts, replicaProblems: [] },
     disk: facts === null || facts.disk.totalBytes < 0 ? null : facts.disk,
     traffic,
@@ -125,7 +131,7 @@ async function permittedLogDirs(connection: KafkaConnection): Promise<LogDir[] |
   }
 }
 
-/** Asks one leader for offsets by topic and partition. A partition with an error is left out. */
+/** Requests offsets from one leader, by topic and partition. Partitions with errors are omitted. */
 export async function offsetsAt(
   leader: KafkaConnection,
   wanted: readonly { readonly name: string; readonly partitions: readonly number[] }[],

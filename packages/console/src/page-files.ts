@@ -5,12 +5,12 @@ import type { Asset, Assets } from './host.ts'
 
 const prepared = new WeakMap<Asset, { readonly etag: string; readonly gzipped: Uint8Array }>()
 
-/** A path is only looked up among the page's files, so none leads anywhere else. */
+/** Serves a static file. The path is only a key into `assets`, so path traversal is impossible. */
 export function pageFileReply(assets: Assets, path: string, question: Question): Reply {
   const asset = assets.get(path === '/' ? 'index.html' : path.slice(1))
   if (asset === undefined) return failedReply(404, 'There is no such file. The console is at /.')
   if (question.method !== 'GET' && question.method !== 'HEAD')
-    return failedReply(405, 'The files of the page take only GET.')
+    return failedReply(405, 'Static files accept only GET.')
   const { etag, gzipped } = prepared.get(asset) ?? {
     etag: `W/"${createHash('sha256').update(asset.body).digest('base64url').slice(0, 16)}"`,
     gzipped: gzipSync(asset.body),

@@ -6,19 +6,19 @@ import { clientId } from './scopes.ts'
 
 type Mechanism = PasswordLogin['mechanism']
 
-/** These come first that do not show the password to the broker. */
+/** Mechanisms that do not reveal the password to the broker come first. */
 export const passwordMechanisms: readonly Mechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN']
 
 /**
- * Lets a broker check a password. A user may have one for only some mechanisms, so each is tried. Returns the security
- * with which the login has succeeded, or null.
+ * Verifies a password by authenticating to a broker. A user may have credentials for only some
+ * mechanisms, so each is tried. Returns the security settings that succeeded, or null.
  */
 export async function logInOver(
   options: ClientOptions,
   mechanisms: readonly Mechanism[],
   { user, password }: Account,
 ): Promise<ClientSecurity | null> {
-  // PLAIN separates its parts with this character.
+  // PLAIN uses NUL as its field separator.
   if (user === '' || `${user}${password}`.includes('\0')) return null
   for (const mechanism of mechanisms) {
     const security = { ...options.security, sasl: { mechanism, username: user, password } }

@@ -2,7 +2,7 @@
 import type { Traffic } from '@trimaran/admin/nodes'
 import { sum, type NodeSample, type TopicSample } from './node-sample.ts'
 
-/** Per second. A rate is null if the broker does not tell it, or only one sample has been taken. */
+/** Per-second rates. A rate is null if the broker does not report it, or only one sample exists. */
 export interface Rates {
   readonly records: number | null
   readonly bytesIn: number | null
@@ -48,7 +48,7 @@ export function ratesOf(now: NodeSample, before: NodeSample | undefined): NodeRa
   return { all, topics }
 }
 
-/** Until there are two samples, the node's own average of a minute stands in. */
+/** Until there are two samples, falls back to the node's own one-minute average. */
 function between(now: Traffic | null, before: Traffic | null | undefined, seconds: number): Rates {
   if (now === null) return idle
   const rate = (key: keyof Traffic): number | null => {
@@ -59,7 +59,7 @@ function between(now: Traffic | null, before: Traffic | null | undefined, second
   return { records: rate('messagesIn'), bytesIn: rate('bytesIn'), bytesOut: rate('bytesOut') }
 }
 
-/** A partition whose leader has moved here counts from the next sample on. */
+/** A partition whose leadership has just moved to this node is counted from the next sample. */
 function growthOf(now: TopicSample, before: TopicSample | undefined, seconds: number): Rates {
   if (seconds <= 0) return unknownRates
   const grown = [...(now.highWatermarks ?? [])].map(([partition, end]) =>

@@ -5,16 +5,19 @@ import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { type Need, needText, type ResourceType } from './rights.ts'
 
-/** The body of every answer that is no success, and the last line of a stream that has failed. */
+/** The body of every error response, and the last line of a failed stream. */
 export interface Failure {
-  /** A sentence for the user. */
+  /** A message for the user. */
   readonly error: string
   readonly status: number
   /** The ACL that would allow it, as in `READ on topic orders`. */
   readonly missing?: string
 }
 
-/** A route throws this to answer with a sentence. It may also let the errors of `client` and `admin` pass. */
+/**
+ * An error with an HTTP status and a message for the user. Routes may also let errors from `client`
+ * and `admin` propagate.
+ */
 export class Refusal extends Error {
   override readonly name = 'Refusal'
   readonly status: number
@@ -28,7 +31,7 @@ export class Refusal extends Error {
 }
 
 export const denied = (need: Need): Refusal =>
-  new Refusal(403, `You may not do this: it needs ${needText(need)}.`, needText(need))
+  new Refusal(403, `Not authorized: this requires ${needText(need)}.`, needText(need))
 
 const deniedTypes: ReadonlyMap<number, ResourceType> = new Map([
   [errorCodes.TOPIC_AUTHORIZATION_FAILED, 'topic'],
@@ -51,7 +54,10 @@ function statusOf(error: Error): number {
   return error.problem.kind === 'noTopic' ? 404 : error.problem.kind === 'unreachable' ? 503 : 400
 }
 
-/** Returns null for an error that is a mistake of the console. `needs` are those of the route. */
+/**
+ * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `needs` are
+ * the route's required permissions.
+ */
 export function refusalOf(error: unknown, needs: readonly Need[] = []): Refusal | null {
   if (error instanceof Refusal) return error
   const isExpected =
@@ -64,7 +70,7 @@ export function refusalOf(error: unknown, needs: readonly Need[] = []): Refusal 
   const named = candidates.filter(([, , name]) => type === 'topic' && name && name === topic)
   const missing = (named.length > 0 ? named : candidates).slice(0, 3).map(needText).join(' and ')
   if (missing === '') return new Refusal(403, error.message)
-  return new Refusal(403, `You may not do this: it needs ${missing}.`, missing)
+  return new Refusal(403, `Not authorized: this requires ${missing}.`, missing)
 }
 
 export const failureOf = ({ message, status, missing }: Refusal): Failure => ({

@@ -1,4 +1,4 @@
-/** Finds the route of a request, and what was sent to it. */
+/** Matches a request to its route and extracts its input. */
 import type { Question } from './exchange.ts'
 import { Refusal } from './refusal.ts'
 import type { Route, RouteTable } from './route.ts'
@@ -11,7 +11,7 @@ function decoded(segment: string): string {
   try {
     return decodeURIComponent(segment)
   } catch {
-    throw new Refusal(400, 'The path has a % that begins no character.')
+    throw new Refusal(400, 'The path contains invalid percent-encoding.')
   }
 }
 
@@ -36,26 +36,29 @@ export function routeOf(table: RouteTable, path: string): [route: Route, segment
   throw new Refusal(404, 'The API has no such path.')
 }
 
-/** A foreign page can post a form without asking, but no JSON. */
+/**
+ * Requiring JSON prevents CSRF: another site can post a form without a CORS preflight, but not
+ * JSON.
+ */
 export function bodyOf({ method, contentType, body }: Question): object {
-  if (method !== 'POST') throw new Refusal(405, 'This path takes only POST.')
+  if (method !== 'POST') throw new Refusal(405, 'This path accepts only POST.')
   if (!/^application\/json\s*(?:;|$)/i.test(contentType))
-    throw new Refusal(415, 'A POST needs the header Content-Type: application/json.')
+    throw new Refusal(415, 'A POST requires the header Content-Type: application/json.')
   let value: unknown
   try {
     value = JSON.parse(body || '{}')
   } catch {
-    // The parser's message quotes the text, which may have a password.
+    // Discard the parser's message: it quotes the body, which may contain a password.
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value
   throw new Refusal(400, 'The body must be a JSON object.')
 }
 
-/** Returns what was sent to a route that only reads. */
+/** Returns the input of a read-only route, merged from the query, the body and the path. */
 export function givenOf(question: Question, segments: Segments): object {
   const { method, url } = question
   if (method !== 'GET' && method !== 'HEAD' && method !== 'POST')
-    throw new Refusal(405, 'This path takes only GET and POST.')
+    throw new Refusal(405, 'This path accepts only GET and POST.')
   const query = new URLSearchParams(/\?(.*)$/s.exec(url)?.[1])
   const parameters = [...new Set(query.keys())].map(name => {
     const values = query.getAll(name)

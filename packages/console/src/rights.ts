@@ -4,16 +4,21 @@ import { aclCodeName, aclOperations, apis, type resourceTypes } from '@trimaran/
 export type Operation = Exclude<keyof typeof aclOperations, 'any' | 'all'>
 export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
 
-/** An ACL that something needs. The cluster has no name, and a list may leave it out. */
+/**
+ * A required permission. The name is omitted for the cluster, and may be omitted by list routes.
+ */
 export type Need = readonly [operation: Operation, type: ResourceType, name?: string]
 
-/** The most that a visitor may do, whatever the ACLs say: operations on everything, or on one type. Null is no limit. */
+/**
+ * An upper bound on a user's permissions, regardless of ACLs. Each entry allows an operation on all
+ * resources or on one type. Null means no limit.
+ */
 export type Ceiling = readonly (Operation | `${Operation} ${ResourceType}`)[] | null
 
 export const ceilings = {
-  /** A stranger at an open cluster sees names and numbers. */
+  /** A remote guest on an unsecured cluster sees only names and metrics. */
   stranger: ['describe'],
-  /** READ on groups is left out, since it allows commits. */
+  /** Excludes READ on groups, which would allow offset commits. */
   reader: ['describe', 'describeConfigs', 'read topic'],
 } as const satisfies Record<string, Ceiling>
 
@@ -28,12 +33,13 @@ export function needText([operation, type, name]: Need): string {
   return `${aclCodeName(aclOperations, aclOperations[operation])} on ${resource}`
 }
 
-/** Brokers answer with this where they do not tell the operations (KIP-430). */
+/** The value that brokers return when authorized operations are not reported (KIP-430). */
 const notTold = -2_147_483_648
 
 /**
- * Returns the first need that the broker says is not met. It asks only about topics that exist and about the cluster:
- * a question about a group could create the topic of the offsets. The request itself decides the rest.
+ * Returns the first permission that the broker reports as missing. It checks only existing topics
+ * and the cluster, since querying a group could create the offsets topic. Anything else is
+ * authorized when the actual request is made.
  */
 export async function firstDenied(
   client: ClusterClient,
@@ -45,7 +51,7 @@ export async function firstDenied(
     needs.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notTold,
   ])
   const isDenied = ([operation, type, name = '']: Need): boolean => {
-    // CREATE on the cluster also allows to create a topic.
+    // CREATE on the cluster also allows creating a topic.
     if (operation === 'create') return false
     const bits = type === 'cluster' ? cluster : type === 'topic' ? topics?.get(name) : undefined
     return bits !== undefined && bits !== notTold && (bits & (1 << aclOperations[operation])) === 0
@@ -70,6 +76,6 @@ async function clusterOperations(client: ClusterClient): Promise<number> {
     endpointType: 1,
     includeFencedBrokers: false,
   })
-  // A user who may not describe the cluster is told 0, and may still have other rights on it.
+  // A user without DESCRIBE on the cluster gets 0, but may still have other permissions on it.
   return bits === 0 ? notTold : bits
 }

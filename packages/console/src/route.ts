@@ -1,15 +1,16 @@
 /**
- * How an area declares its routes. It exports one object, and `routes.ts` lists that:
+ * Route declarations. Each area of the API exports one object, which `routes.ts` lists:
  *
  *     export const topicRoutes = {
- *       topics: get({ input: paging, answer: async (visit, page) => pageOf(await topicRows(visit), page) }),
- *       'records/follow': stream({ input: { topic: text() }, async *lines(visit, { topic }) {} }),
+ *       topics: get({ input: paging, answer: listTopics }),
+ *       'records/follow': stream({ input: { topic: text() }, async *lines(context, { topic }) {} }),
  *       'actions/delete-topic': action({ input: { topic: text() }, needs, preview, run }),
  *     }
  *
- * A key is a path under `/api/v1/`. Names travel in the query, since a group may be called `..`. A key that begins
- * with `/` is a whole path, whose segments like `:topic` are fields too. What only reads also takes its fields as the
- * JSON body of a POST. Answers are plain JSON: no Map, no bytes; a bigint is sent as a string.
+ * A key is a path under `/api/v1/`. Resource names are passed in the query, since a group may be
+ * called `..`. A key that starts with `/` is an absolute path, whose segments like `:topic` are
+ * also fields. Read-only routes also accept their fields as the JSON body of a POST. Responses are
+ * plain JSON, without maps or bytes; a bigint is sent as a string.
  */
 import type { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
@@ -17,11 +18,11 @@ import type { Fields, Input, Sent } from './input.ts'
 import type { Ceiling, Need } from './rights.ts'
 
 export interface ConsoleSettings {
-  /** The node that serves the page; null for a console apart from the nodes. */
+  /** The node that serves the page; null for a standalone console. */
   readonly nodeId: number | null
-  /** The address at which the user's commands reach the cluster. */
+  /** The bootstrap address used in the commands shown to the user. */
   readonly bootstrapServers: string
-  /** What runs the nodes, so that advice can name the right command. */
+  /** How the nodes were started, so that suggested fixes use the right command. */
   readonly startedBy: 'cluster up' | 'container' | 'unknown'
   readonly isReadOnly: boolean
   readonly isAlwaysOn: boolean
@@ -29,42 +30,53 @@ export interface ConsoleSettings {
   readonly schemaDir: string | null
 }
 
-/** What lives longer than a request, such as the sampler, gets this. */
+/** The context of components that outlive a request, such as the sampler. */
 export interface Scope {
   /**
-   * It may describe everything and read no record, so **filter what it has learned for each visitor**. A console that
-   * has no login of its own has a scope for each user instead, with that user's client.
+   * This client can describe everything and read no records, so **its results must be filtered for
+   * each user**. A console without its own credentials instead has one scope per user, with that
+   * user's client.
    */
   readonly client: ClusterClient
-  /** It is aborted when the scope ends. */
+  /** Aborted when the scope is closed. */
   readonly signal: AbortSignal
   readonly settings: ConsoleSettings
-  /** False for another Kafka, which has neither DescribeEvents nor DescribeNode. */
+  /** False for other Kafka implementations, which lack DescribeEvents and DescribeNode. */
   isTrimaran(): Promise<boolean>
-  /** Events that no node knows, such as the faults of the lab. */
+  /** Events from outside the nodes, such as faults injected by the lab. */
   moreEvents(): readonly ClusterEvent[]
 }
 
-/** One request of one user. */
+/** The context of one request by one user. */
 export interface Visit extends Scope {
   /**
-   * The user's client; the router closes it. It retries for 3 s, or 30 s in an action. The `get`s of a user share one,
-   * so they must send nothing that waits, such as a fetch at the end of a log. All else has a client of its own.
+   * The user's client, which the router closes. It retries for 3 s, or 30 s in an action. All `get`
+   * routes of a user share one client, so they must not send blocking requests such as a fetch at
+   * the log end. Other requests get their own.
    */
   readonly client: ClusterClient
-  /** It is aborted when the page has gone, or the answer is complete. */
+  /** Aborted when the client disconnects or the response is complete. */
   readonly signal: AbortSignal
   readonly principal: string
   readonly ceiling: Ceiling
-  /** Returns the sentence for a button that this user may not press; null if nothing is known to be missing. */
+  /**
+   * Returns the message for a disabled button if the user lacks a permission; null if none is known
+   * to be missing.
+   */
   whyNot(needs: readonly Need[]): Promise<string | null>
-  /** Returns what `make` has made when it was first given here, so `make` must be the same function each time. */
+  /**
+   * Returns the scope's single instance created by `make`. The function is the cache key, so pass
+   * the same one each time.
+   */
   shared<T>(make: (scope: Scope) => T): T
 }
 
 interface Declared<F extends Fields> {
   readonly input: F
-  /** The router refuses what is above the ceiling, and names one of these if the cluster denies a request. */
+  /**
+   * The required permissions. The router rejects any above the user's ceiling, and reports the
+   * missing one if the cluster denies a request.
+   */
   needs?(input: Input<F>): readonly Need[]
 }
 
@@ -73,10 +85,10 @@ export interface Get<F extends Fields, Answer> extends Declared<F> {
   answer(visit: Visit, input: Input<F>): Promise<Answer>
 }
 
-/** Routes that name the same object share its places. */
+/** A concurrency limit, shared by all routes that reference the same object. */
 export interface AtOnce {
   readonly max: number
-  /** What they are called in the refusal, as in `searches`. */
+  /** The plural noun for the error message, such as `searches`. */
   readonly name: string
 }
 
@@ -84,8 +96,8 @@ export interface Stream<F extends Fields, Line> extends Declared<F> {
   readonly kind: 'stream'
   readonly atOnce?: AtOnce
   /**
-   * Each value is a line of JSON, and the next is asked for when the page has taken it. No line may have the key
-   * `error`: what is thrown before the first line is an HTTP status, and later a last line that is a `Failure`.
+   * Yields one value per JSON line, with backpressure. No line may have the key `error`: an error
+   * before the first line becomes an HTTP status, and a later one becomes a final `Failure` line.
    */
   lines(visit: Visit, input: Input<F>): AsyncIterable<Line>
 }
@@ -107,9 +119,12 @@ export interface Preview {
   /** What will happen. */
   readonly sentences: readonly string[]
   readonly warnings?: readonly string[]
-  /** The command that does the same, as `equalCommand` makes it. It never has a password. */
+  /** The equivalent CLI command, built with `equivalentCommand`. It never contains a password. */
   readonly command: string
-  /** What loses records asks the user to type this name. The router does not run the action without it. */
+  /**
+   * For destructive actions, the name that the user must type. The router does not run the action
+   * without it.
+   */
   readonly confirm?: string
 }
 
@@ -119,19 +134,20 @@ export interface Outcome {
 }
 
 /**
- * `POST actions/NAME` takes `{input, preview: true}` and answers with a `Previewed`, or `{input, confirm}` and answers
- * with the outcome. The router makes a preview before each run, so what `preview` refuses is never run.
+ * `POST actions/NAME` accepts `{input, preview: true}` and responds with a `Previewed`, or accepts
+ * `{input, confirm}` and responds with the result. The router runs `preview` before every `run`, so
+ * input that `preview` rejects is never run.
  */
 export interface Action<F extends Fields, P extends Preview, O extends Outcome> {
   readonly kind: 'action'
   readonly input: F
   needs(input: Input<F>): readonly Need[]
-  /** It changes nothing. */
+  /** Must have no side effects. */
   preview(visit: Visit, input: Input<F>): Promise<P>
   run(visit: Visit, input: Input<F>, preview: P): Promise<O>
 }
 
-/** `refusal` says why this user cannot run the action. */
+/** `refusal` is the reason, if any, why this user cannot run the action. */
 export type Previewed<P extends Preview = Preview> = P & { readonly refusal: string | null }
 
 export type Route =
@@ -166,7 +182,7 @@ export type PathOf<Table, Kind extends Route['kind']> = {
 /** What the page sends to a route. */
 export type SentTo<R> = R extends { readonly input: infer F extends Fields } ? Sent<F> : never
 
-/** The answer of a `get`, a line of a `stream`, or the outcome of an `action`. */
+/** The response of a `get`, a line of a `stream`, or the result of an `action`. */
 export type AnswerFrom<R> = R extends { answer(...given: never): Promise<infer Answer> }
   ? Answer
   : R extends { lines(...given: never): AsyncIterable<infer Line> }

@@ -1,4 +1,7 @@
-/** Answers the console's requests. It knows no socket, so a node's worker and `serveConsole` run the same one. */
+/**
+ * Handles the console's requests. It does not depend on sockets, so a node's worker and
+ * `serveConsole` use the same router.
+ */
 import type { ClusterClient } from '@trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
 import { jsonReply, jsonText, linesType, type Question, type Reply } from './exchange.ts'
@@ -23,12 +26,12 @@ const actionBody = shape({
 const credential = optional(text({ bytesMax: 4096, mayBeEmpty: true }))
 const loginBody = shape({ code: credential, user: credential, password: credential })
 
-/** One request on its way through the router. */
+/** The state of one request in the router. */
 interface Call {
   readonly path: string
   readonly question: Question
   readonly signal: AbortSignal
-  /** These are known once the input is read. */
+  /** Set once the input has been parsed. */
   needs: readonly Need[]
 }
 
@@ -65,7 +68,7 @@ export class Router {
     const refusal = refusalOf(error, needs)
     if (refusal !== null) return failureOf(refusal)
     if (!signal.aborted) this.#host.onMistake(path, error)
-    return { status: 500, error: 'The console has failed at this request. Its log says where.' }
+    return { status: 500, error: 'Internal error in the console. See its log for details.' }
   }
 
   async #answer(call: Call): Promise<Reply> {
@@ -103,7 +106,7 @@ export class Router {
   async #sessionOf(question: Question): Promise<Session> {
     const { settings, policy, isLab = false } = this.#host
     const sessions = this.#sessions
-    // A page whose session has ended may still be admitted as a stranger.
+    // A user whose session has expired may still have guest access.
     const visitor = await sessions
       .visitorOf(question)
       .catch(() => sessions.visitorOf({ ...question, authorization: '' }))
@@ -131,15 +134,20 @@ export class Router {
     return { token, ...(await this.#sessionOf({ ...question, authorization: `Bearer ${token}` })) }
   }
 
-  /** Over TCP no broker knows the ceiling. So no change is run under one, whatever it says that it needs. */
+  /**
+   * Enforces the ceiling, which brokers cannot do over TCP. Users with a ceiling can run no action,
+   * whatever permissions it declares.
+   */
   #aboveCeiling(visitor: Visitor, needs: readonly Need[], isChange = false): Refusal | null {
     const need = needs.find(each => !isBelowCeiling(visitor.ceiling, each))
     if (visitor.ceiling === null || (need === undefined && !isChange)) return null
     const missing = need && needText(need)
     if (this.#host.settings.isReadOnly && (isChange || visitor.isLoggedIn))
-      return new Refusal(403, 'This console only reads (console.read.only).', missing)
+      return new Refusal(403, 'This console is read-only (console.read.only).', missing)
     const lack =
-      missing === undefined ? 'This needs a login.' : `This needs ${missing}, and so a login.`
+      missing === undefined
+        ? 'You must log in to do this.'
+        : `You must log in, because this requires ${missing}.`
     return new Refusal(403, `${lack} ${this.#sessions.howToLogIn}`, missing)
   }
 
@@ -170,7 +178,7 @@ export class Router {
     const above = this.#aboveCeiling(visitor, call.needs, true)
     if (above !== null && !body.preview) throw above
     const client = clientOf(this.#host, visitor, !body.preview)
-    // A change that has begun goes on when its page is closed: half of one would be worse.
+    // A started action continues after the client disconnects, to avoid a partial change.
     const signal = body.preview ? call.signal : new AbortController().signal
     const visit = this.#visitOf(visitor, client, signal)
     try {
@@ -195,7 +203,7 @@ export class Router {
     }
     const full = limits.find(limit => (this.#running.get(limit) ?? 0) >= limit.max)
     if (full !== undefined) {
-      const sentence = `This console already runs ${full.max} ${full.name}. Try again when one has ended.`
+      const sentence = `This console is already running ${full.max} ${full.name}. Try again when one has finished.`
       throw new Refusal(429, sentence)
     }
     count(1)
@@ -204,7 +212,7 @@ export class Router {
 
   async #stream(call: Call, visitor: Visitor, lines: AsyncIterable<unknown>): Promise<Reply> {
     const iterator = lines[Symbol.asyncIterator]()
-    // The route's `finally` must run also if nobody ever reads the body.
+    // The route's `finally` must run even if the body is never read.
     call.signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))
     const first = await iterator.next()
     const failed = (error: unknown): Failure => this.#failureOf(call, error)
@@ -218,12 +226,12 @@ export class Router {
         yield `${jsonText(failed(error))}\n`
       }
     }
-    // Without the second header, nginx holds the lines back.
+    // Without the second header, nginx buffers the stream.
     const headers = { 'content-type': linesType, 'x-accel-buffering': 'no' }
     return { status: 200, headers, body: body() }
   }
 
-  /** A failure breaks the connection, so that half a file is not taken for the whole. */
+  /** An error aborts the connection, so that a partial file is not mistaken for a complete one. */
   async *#chunksOf(call: Call, chunks: AsyncIterable<string> | Iterable<string>) {
     try {
       yield* chunks

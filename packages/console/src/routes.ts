@@ -14,7 +14,7 @@ import { samplerOf } from './sampler.ts'
 import { settingRoutes } from './settings/routes.ts'
 import { topicRoutes } from './topics/routes.ts'
 
-/** Each area has one line here. */
+/** All API routes, by area. */
 export const routes = {
   ...overviewRoutes,
   ...whyRoutes,
@@ -29,7 +29,7 @@ export const routes = {
   ...settingRoutes,
 } satisfies RouteTable
 
-/** With `console.always.on`, these are given to `shared` before the first visit. */
+/** With `console.always.on`, these start sampling before the first request. */
 export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [watchGroups, samplerOf]
 
 export type Routes = typeof routes & ReturnType<typeof labRoutes>

@@ -1,6 +1,7 @@
 /**
- * All viewers share one look at the nodes: each second while a page asks, and otherwise every five seconds, for the
- * curves. It knows more than a viewer may, so routes read it only through `sightOf`.
+ * Samples all nodes on behalf of all users: every second while a page is open, and otherwise every
+ * five seconds for the charts. The sample is unfiltered, so routes must read it only through
+ * `authorizedViewOf`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { askEveryNode, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
@@ -15,17 +16,23 @@ import type { Scope } from './route.ts'
 
 const watchedEveryMs = 1000
 const watchedForMs = 10_000
-/** A request takes a sample of this age as it is. So a node that hangs, and delays each sample by a second, delays no list. */
+/**
+ * Requests accept a sample up to this age, so a hung node that delays each sample by a second does
+ * not delay them.
+ */
 const freshMs = 2500
-/** Sizes and offsets cost another Kafka's brokers more than DescribeNode costs a node. */
+/**
+ * Brokers without DescribeNode are sampled less often, since querying sizes and offsets is more
+ * expensive.
+ */
 const brokerEveryMs = 4500
 const rateSpanMs = 5500
 const quorumPatienceMs = 400
-/** Topics with traffic that have curves; three curves each make 17 MB. */
+/** The maximum number of topics with traffic history. At three curves each, this uses 17 MB. */
 const topicCurvesMax = 2000
 
 export interface SampledNode extends NodeSample {
-  /** The rest is then what the node last said. */
+  /** True if the node did not respond. The other fields then hold its last response. */
   readonly isSilent: boolean
   readonly rates: NodeRates
 }
@@ -33,12 +40,12 @@ export interface SampledNode extends NodeSample {
 export interface Sample {
   readonly timeMs: number
   readonly brokers: readonly RegisteredBroker[]
-  /** A broker that has not answered since the first sample is missing. */
+  /** Omits brokers that have never responded. */
   readonly nodes: ReadonlyMap<NodeId, SampledNode>
   readonly silent: readonly NodeId[]
-  /** The nodes that answer, but lack metadata that another node has applied. */
+  /** Nodes that respond, but lack metadata that another node has applied. */
   readonly stale: readonly NodeId[]
-  /** The quorum is asked for only if its leader is none of the nodes that have described themselves. */
+  /** Requested only if the quorum leader is not among the nodes that responded to DescribeNode. */
   readonly quorum: Quorum | null
 }
 
@@ -47,7 +54,7 @@ export type Curves = Readonly<Record<keyof Rates, Curve>>
 export const samplerOf = (scope: Scope): Sampler => new Sampler(scope)
 
 export class Sampler {
-  /** The curves begin at this time. */
+  /** When sampling started. */
   readonly sinceMs = Date.now()
   readonly #scope: Scope
   readonly #nodeCurves = new Map<NodeId, Curves>()
@@ -87,7 +94,8 @@ export class Sampler {
       const isWatched = performance.now() - this.#askedMs < watchedForMs
       const isDue =
         performance.now() - this.#startedMs >= (isWatched ? watchedEveryMs : curveStepMs - 500)
-      // A cluster that cannot be reached leaves a gap in the curves. The request that finds no fresh sample gets the error.
+      // An unreachable cluster leaves a gap in the curves. A request that finds no fresh sample
+      // reports the error.
       if (isDue) await this.#next().catch(() => {})
       await sleep(250, undefined, { ref: false })
     }
@@ -140,7 +148,10 @@ export class Sampler {
     return (this.#last = sample)
   }
 
-  /** Returns the sample against which rates are taken. Producers send in bursts, so one second is too short. */
+  /**
+   * Returns the baseline sample for computing rates. Producers send in bursts, so one second is too
+   * short a window.
+   */
   #baseFor(nodeId: NodeId, now: NodeSample): NodeSample | undefined {
     const recent = this.#recent.get(nodeId) ?? []
     const young = recent.filter(each => now.timeMs - each.timeMs < rateSpanMs)
@@ -148,7 +159,10 @@ export class Sampler {
     return young[0] ?? recent.at(-1)
   }
 
-  /** Without a quorum the request waits, so it has a connection of its own and the sample soon gives it up. */
+  /**
+   * DescribeQuorum blocks while there is no quorum, so it uses a separate connection and a short
+   * timeout.
+   */
   async #quorumBeside(answers: ReadonlyMap<NodeId, SampledNode>): Promise<Quorum | null> {
     const [nodeId] = answers.keys()
     const views = [...answers.values()].flatMap(({ facts }) => facts?.quorum ?? [])
@@ -202,7 +216,10 @@ export class Sampler {
   }
 }
 
-/** Nodes are asked at slightly different moments, so each is held only to what another had applied a sample earlier. */
+/**
+ * Nodes are sampled at slightly different times, so each is compared with the offsets of the
+ * previous sample.
+ */
 function staleOf(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
   const appliedOffset = Math.max(
     ...[...before.values()].map(node => (node.isSilent ? 0 : (node.facts?.metadataOffset ?? 0))),
@@ -212,7 +229,10 @@ function staleOf(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
   )
 }
 
-/** Leads a client's questions to the nodes that answer and are up to date. One that is cut off answers fast, and wrongly. */
+/**
+ * Steers a client toward responsive, up-to-date nodes. An isolated node responds quickly, but with
+ * stale metadata.
+ */
 export function steer(client: ClusterClient, { brokers, silent, stale }: Sample): void {
   client.learn(brokers.filter(({ isFenced }) => !isFenced))
   for (const nodeId of [...stale, ...silent]) {

@@ -1,15 +1,15 @@
-/** The clients that outlive a request, and what the routes share beside them. */
+/** Long-lived clients, and the state that routes share through them. */
 import { ClusterClient } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/greeting'
 import { apis, ownSoftwareName } from '@trimaran/protocol'
 import type { Host, Identity } from './host.ts'
 import type { Scope } from './route.ts'
 
-/** Each has up to two connections to every node. */
+/** Each scope has up to two connections to every node. */
 const scopesMax = 64
 const idleMs = 5 * 60_000
 export const clientId = 'trimaran-console'
-/** A page asks again soon, and would rather hear what is wrong than wait. */
+/** Short timeouts: the page polls, so a quick error is better than a long wait. */
 const readingTimes = { retryTimeoutMs: 3000, queryTimeoutMs: 1000, requestTimeoutMs: 10_000 }
 
 export const clientOf = (host: Host, identity: Identity, isForChange = false): ClusterClient =>

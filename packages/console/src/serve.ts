@@ -1,4 +1,4 @@
-/** The console apart from the nodes: an HTTP server of its own, and TCP to any Kafka cluster. */
+/** The standalone console: its own HTTP server, connected over TCP to any Kafka cluster. */
 import { once } from 'node:events'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -20,27 +20,29 @@ export interface ConsoleOptions extends Pick<Host, 'moreRoutes' | 'moreEvents' |
   readonly bootstrapServers: string
   /** The default is 127.0.0.1. */
   readonly host?: string | undefined
-  /** The default is a free one. */
+  /** The default is any free port. */
   readonly port?: number | undefined
-  /** TLS, and the login under which all visitors act. */
+  /** TLS settings, and the credentials used on behalf of all users. */
   readonly security?: ClientSecurity | undefined
-  /** Each visitor logs in as a Kafka user instead. */
+  /** If true, each user logs in with their own Kafka credentials instead. */
   readonly hasSasl?: boolean | undefined
   readonly account?: Account | undefined
   readonly allowedHosts?: readonly string[] | undefined
   readonly settings?: Partial<Omit<ConsoleSettings, 'nodeId'>>
   readonly dial?: Dial
-  /** Without them there is only the API. */
+  /** If omitted, only the API is served. */
   readonly assets?: () => Promise<Assets>
   readonly onMistake?: Host['onMistake']
 }
 
 export interface ServedConsole {
-  /** It has no slash at its end. */
+  /** The base URL, without a trailing slash. */
   readonly url: string
-  /** Scripts send it as `Authorization: Bearer KEY`. It is null where visitors log in as Kafka users. */
+  /**
+   * Scripts send it as `Authorization: Bearer KEY`. Null if users log in with Kafka credentials.
+   */
   readonly key: string | null
-  /** Returns an address that logs one browser in, if there is a key. */
+  /** Returns a single-use login link, if there is a key. */
   link(): string
   close(): Promise<void>
 }
@@ -50,7 +52,8 @@ const requestTimeoutMs = 10_000
 
 function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOptions): Policy {
   const { sasl, tls } = security
-  // A visitor acts with this console's login or certificate. And only a broker could hold a stranger's ceiling.
+  // Guests would act with this console's credentials or certificate, and only a broker could
+  // enforce their ceiling.
   const isOpen = !hasSasl && !isLab && (account ?? sasl ?? tls) === undefined
   return {
     admits: isOpen ? 'this machine' : 'nobody',
@@ -101,7 +104,10 @@ function hostOf(options: ConsoleOptions): Host {
   }
 }
 
-/** Returns the answer to what the router is not to see; null for the rest. */
+/**
+ * Handles health checks and rejects disallowed hosts and origins. Returns null for requests that go
+ * to the router.
+ */
 function ownReplyOf(request: IncomingMessage, sites: Sites): Reply | null {
   const path = request.url?.split('?', 1)[0] ?? ''
   if (path === '/api/health' || path === '/healthz' || path === '/livez') {
@@ -109,16 +115,16 @@ function ownReplyOf(request: IncomingMessage, sites: Sites): Reply | null {
     return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body }
   }
   if (!isOwnHost(request.headers.host, sites))
-    return failedReply(
-      421,
-      'This console does not know that host name. Add it with --allowed-host.',
-    )
+    return failedReply(421, 'This host name is not allowed. Add it with --allowed-host.')
   if (isFromForeignSite(request, sites, !path.startsWith('/api/')))
-    return failedReply(403, 'Pages of other sites may not ask. Name the site with --allowed-host.')
+    return failedReply(
+      403,
+      'Cross-site requests are not allowed. Add the site with --allowed-host.',
+    )
   return null
 }
 
-/** The cluster need not run yet. */
+/** Starts a standalone console. The cluster does not have to be running yet. */
 export async function serveConsole(options: ConsoleOptions): Promise<ServedConsole> {
   parseBootstrap(options.bootstrapServers)
   const { host: name = '127.0.0.1', port: wantedPort = 0, allowedHosts = [] } = options

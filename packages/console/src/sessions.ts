@@ -1,4 +1,4 @@
-/** Finds the user of a request: logins, their sessions, and the ceiling of those who have none. */
+/** Authenticates requests: logins, sessions, and the permission ceiling of guests. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Question } from './exchange.ts'
@@ -10,21 +10,27 @@ import { type Ceiling, ceilings } from './rights.ts'
 
 const sessionsMax = 100
 const sessionMs = 12 * 3_600_000
-/** A script that sends Basic with each request logs in this often. */
+/** Basic credentials are re-verified after this time. */
 const basicSessionMs = 60_000
 const codeMs = 12 * 3_600_000
 
-/** The answer of `GET session`, which is never refused. */
+/** The response of `GET session`, which requires no authentication. */
 export interface Session {
-  /** Null if the visitor must log in first. */
+  /** Null if the user must log in first. */
   readonly principal: string | null
   readonly isLoggedIn: boolean
   readonly ceiling: Ceiling
-  /** `link`: only by the link that `trimaran console` prints. `none`: not at this address. */
+  /**
+   * `link`: only with the link that `trimaran console` prints. `none`: login is unavailable at this
+   * address.
+   */
   readonly login: 'link' | 'password' | 'none'
-  /** A sentence that says how to log in. */
+  /** Login instructions for the user. */
   readonly howToLogIn: string
-  /** The form must not send a password unless the page came by HTTPS or from the browser's own machine. */
+  /**
+   * If true, the form must not send a password unless the page was loaded over HTTPS or from
+   * localhost.
+   */
   readonly needsPrivacy: boolean
   readonly isReadOnly: boolean
   readonly nodeId: number | null
@@ -34,7 +40,7 @@ export interface Session {
 
 export interface Visitor extends Identity {
   readonly isLoggedIn: boolean
-  /** A stream asks before each line. */
+  /** Streams check this before each line. */
   hasEnded(): boolean
 }
 
@@ -54,7 +60,7 @@ export class Sessions {
   readonly #host: Host
   readonly #now: () => number
   readonly #throttle = new LoginThrottle()
-  /** Requests of a script that come together share one login. */
+  /** Concurrent requests with the same Basic credentials share one login. */
   readonly #basicLogins = new Map<string, Promise<void>>()
 
   constructor(host: Host, now: () => number = Date.now) {
@@ -68,13 +74,13 @@ export class Sessions {
   }
 
   get howToLogIn(): string {
-    if (this.#host.policy.hasSasl) return 'Log in with the name and the password of a Kafka user.'
-    if (this.login === 'password') return 'Log in with the name and the password of this console.'
+    if (this.#host.policy.hasSasl) return 'Log in with the username and password of a Kafka user.'
+    if (this.login === 'password') return 'Log in with the username and password of this console.'
     if (this.login === 'none')
-      return 'This node has no listener that takes a password. Run "trimaran console" with --bootstrap-server and --command-config instead.'
+      return 'This node has no listener that accepts passwords. Run "trimaran console" with --bootstrap-server and --command-config instead.'
     return this.#host.settings.nodeId === null
-      ? 'Open the link that this console has printed at its start.'
-      : 'Run "trimaran console" on the machine of this node, or in its container, and open the link that it prints.'
+      ? 'Open the link that this console printed at startup.'
+      : 'Run "trimaran console" on the host of this node, or in its container, and open the link that it prints.'
   }
 
   get #userCeiling(): Ceiling {
@@ -94,7 +100,7 @@ export class Sessions {
     }
     if (scheme === 'bearer' && policy.key !== null && isEqual(value, policy.key))
       return { ...user, principal: policy.principal, hasEnded: () => false }
-    // A proxy with a login of its own passes its header on, which means nothing here.
+    // An authenticating proxy may forward its own Authorization header, which is ignored here.
     if (scheme !== 'bearer' && (scheme !== 'basic' || this.login !== 'password'))
       return this.#strangerOf(question)
     const id = digestOf(`${scheme} ${value}`)
@@ -104,7 +110,7 @@ export class Sessions {
     if (login === undefined || hasEnded()) throw sessionHasEnded()
     const { principal, security } = login
     if (scheme === 'bearer') return { ...user, principal, security, hasEnded }
-    // A script's stream may last longer than the minute after which its next request logs in anew.
+    // A stream may outlast the one-minute Basic session, so it gets the full session lifetime.
     const endsMs = this.#now() + sessionMs
     return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
   }
@@ -141,11 +147,14 @@ export class Sessions {
     const nowMs = this.#now()
     const madeMs = policy.key === null ? null : madeMsOf(code, policy.key)
     if (madeMs === null)
-      throw new Refusal(401, `This link is not for this console. ${this.howToLogIn}`)
+      throw new Refusal(401, `This login link is not valid for this console. ${this.howToLogIn}`)
     for (const [used, endsMs] of memory.usedCodes)
       if (endsMs <= nowMs) memory.usedCodes.delete(used)
     if (madeMs < memory.sinceMs || madeMs + codeMs <= nowMs || memory.usedCodes.has(code))
-      throw new Refusal(401, `This link was used, or is too old. ${this.howToLogIn}`)
+      throw new Refusal(
+        401,
+        `This login link has already been used or has expired. ${this.howToLogIn}`,
+      )
     memory.usedCodes.set(code, madeMs + codeMs)
     return this.#open({ principal: policy.principal, endsMs: Infinity })
   }
@@ -159,11 +168,11 @@ export class Sessions {
     const { address, isPrivate } = question
     const { account, hasSasl, principal } = this.#host.policy
     if (this.login !== 'password')
-      throw new Refusal(401, `This console takes no password. ${this.howToLogIn}`)
+      throw new Refusal(401, `This console does not accept passwords. ${this.howToLogIn}`)
     if (hasSasl && !isPrivate) {
       throw new Refusal(
         403,
-        'The password of a Kafka user needs HTTPS or loopback. Use a node with http.ssl.enable=true, a proxy with TLS, or a tunnel to localhost.',
+        'Logging in as a Kafka user requires HTTPS or loopback. Use a node with http.ssl.enable=true, a TLS proxy, or a tunnel to localhost.',
       )
     }
     const attempt = this.#throttle.begin(given.user, question, this.#now())
@@ -174,7 +183,7 @@ export class Sessions {
       : isAccount
         ? { principal, endsMs: Infinity }
         : null
-    if (login === null) throw new Refusal(401, 'The name or the password is wrong.')
+    if (login === null) throw new Refusal(401, 'Incorrect username or password.')
     attempt.succeeded()
     return login
   }
@@ -191,7 +200,8 @@ export class Sessions {
     for (const [each, { endsMs }] of sessions) if (endsMs <= nowMs) sessions.delete(each)
     sessions.set(id, { ...login, endsMs: Math.min(login.endsMs, nowMs + lifetimeMs) })
     if (sessions.size > sessionsMax) {
-      // The user with the most sessions loses the oldest, so nobody can log the others out.
+      // Evict the oldest session of the user with the most sessions, so that no user can force the
+      // others out.
       const byUser = [...Map.groupBy(sessions, ([, { principal }]) => principal).values()]
       const [most = []] = byUser.toSorted((a, b) => b.length - a.length)
       sessions.delete(most[0]?.[0] ?? id)

@@ -1,4 +1,7 @@
-/** The shared sample as one visitor may see it. The visitor's own requests say what that is. */
+/**
+ * A view of the shared sample, filtered to what one user may see. The user's own Metadata and
+ * DescribeCluster responses determine the permissions.
+ */
 import { ResponseError } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
@@ -21,15 +24,21 @@ import {
   type Sampler,
 } from './sampler.ts'
 
-/** What the nodes say of a topic. A number is null if none of them tells it, or the visitor may not know it. */
+/**
+ * A topic's statistics. A value is null if no node reports it, or the user is not authorized to see
+ * it.
+ */
 export interface TopicFigures {
   readonly minInSyncReplicas: number | null
-  /** The partitions whose leader refuses `acks=all`, since too few replicas are in sync. */
+  /** The partitions under min ISR, whose leader rejects writes with `acks=all`. */
   readonly refusing: ReadonlySet<number>
-  /** The bytes of all replicas, and those of one copy. */
+  /** The total size of all replicas; `leaderBytes` counts only the leaders. */
   readonly sizeBytes: number | null
   readonly leaderBytes: number | null
-  /** The offsets between start and high watermark. Compaction and markers make that more than there are records. */
+  /**
+   * The offsets between log start and high watermark. This overcounts because of compaction and
+   * transaction markers.
+   */
   readonly records: number | null
   readonly rates: Rates
   readonly traffic: readonly NonNullable<TopicSample['traffic']>[]
@@ -44,7 +53,9 @@ const queryTimeoutMs = 3000
 
 const sights = new WeakMap<Visit, Promise<Sight>>()
 
-/** Returns the sight of all topics, which a visit makes once, or that of the named ones. */
+/**
+ * Returns the user's view of the named topics, or of all topics. The latter is cached per request.
+ */
 export function sightOf(visit: Visit, names: readonly string[] | null = null): Promise<Sight> {
   if (names !== null) return look(visit, names)
   const sight = sights.get(visit) ?? look(visit, null)
@@ -66,7 +77,10 @@ async function look(visit: Visit, names: readonly string[] | null): Promise<Sigh
   return new Sight(sampler, sample, own, minimums)
 }
 
-/** Other brokers tell min.insync.replicas only as a setting. A list needs it for the topics that lack a replica. */
+/**
+ * Brokers without DescribeNode report min.insync.replicas only as a config. Lists need it only for
+ * under-replicated topics.
+ */
 async function minimumsOf(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
@@ -118,7 +132,7 @@ async function ownView(client: ClusterClient, names: readonly string[] | null) {
 }
 
 export class Sight {
-  /** The topics that the visitor may describe. */
+  /** The topics that the user is authorized to describe. */
   readonly topics: readonly TopicMetadata[]
   /** True with DESCRIBE on the cluster. */
   readonly seesCluster: boolean
@@ -145,7 +159,7 @@ export class Sight {
     this.clusterId = metadata.clusterId
   }
 
-  /** Any client may list the brokers, and find out which of them answer. */
+  /** Not filtered: any client can list the brokers and find out which of them respond. */
   get brokers(): Sample['brokers'] {
     return this.#sample.brokers
   }
@@ -155,8 +169,9 @@ export class Sight {
   }
 
   /**
-   * The silent nodes that the quorum does not hear either. The others serve clients, and only the console cannot ask them:
-   * a node of an earlier release takes no request from a peer's console.
+   * The unresponsive nodes that are also out of contact with the quorum. The other unresponsive
+   * nodes still serve clients; only the console cannot query them, since older versions do not
+   * accept requests from a peer's console.
    */
   get missing(): readonly NodeId[] {
     const { nodes, silent, quorum, timeMs } = this.#sample
@@ -182,14 +197,16 @@ export class Sight {
     return this.seesCluster ? this.#sample.quorum : null
   }
 
-  /** Returns the replicas of deleted topics that nodes have yet to remove. `client` is the visitor's. */
+  /**
+   * Returns the replicas of deleted topics that nodes have yet to remove. `client` is the user's.
+   */
   async deletions(client: ClusterClient): Promise<SampledNode['deletions']> {
     const live = [...this.#sample.nodes.values()].filter(node => !node.isSilent)
     const [newest] = live.toSorted(
       (a, b) => (b.facts?.metadataOffset ?? 0) - (a.facts?.metadataOffset ?? 0),
     )
     if (newest === undefined || newest.deletions.length === 0) return []
-    // A broker denies a name that the user may not describe, whether or not the topic exists.
+    // A broker denies a name that the user cannot describe, whether or not the topic exists.
     const { topics } = await client.metadata([
       ...new Set(newest.deletions.map(each => each.topicName)),
     ])
@@ -197,7 +214,9 @@ export class Sight {
     return newest.deletions.filter(each => seen.has(each.topicName))
   }
 
-  /** @throws ResponseError if the topic does not exist, or the visitor may not describe it */
+  /**
+   * @throws ResponseError if the topic does not exist, or the user is not authorized to describe it
+   */
   topic(name: string): TopicMetadata {
     const topic = this.#asked.find(each => each.name === name)
     const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
@@ -245,7 +264,8 @@ export class Sight {
     const seesMinimum = minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
     const refusing = new Set<number>()
     for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
-      // Only the leader counts, since a node that is cut off believes that it still leads. The ISR is newer than the sample.
+      // Trust only the current leader's report, since an isolated node may still act as leader. The
+      // ISR is newer than the sample.
       const isBelowMinimum =
         !seesMinimum &&
         parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))

@@ -6,19 +6,19 @@ import type { Sight, Spans } from './sight.ts'
 export const chartSpanMs = 3_600_000
 export const chartPointCount = 180
 
-/** Returns curves with the times of their ends. */
+/** Returns the curves with their time range. */
 export const chartsOf = ({ sampledMs, curvesSinceMs }: Sight, curves: Spans) => ({
   curves,
   curvesFromMs: Math.max(curvesSinceMs, sampledMs - chartSpanMs + curveStepMs),
   sampledMs,
 })
 
-/** One of Kafka's meters, over some nodes. */
+/** One of Kafka's meters, summed over nodes. */
 export interface MeterRow {
   readonly name: keyof Traffic
-  /** The count since each node's start. */
+  /** The count since each node started. */
   readonly count: number
-  /** The averages per second over 1, 5 and 15 minutes; null if a node keeps none. */
+  /** The per-second averages over 1, 5 and 15 minutes; null if a node does not report them. */
   readonly rates: readonly (number | null)[]
 }
 

@@ -36,7 +36,7 @@ async function clientOf(user?: string): Promise<ClusterClient> {
   return client
 }
 
-test("only Trimaran's own client hears of the private apis", async () => {
+test("private APIs are advertised only to Trimaran's own client", async () => {
   const broker = await (await clientOf()).anyBroker()
   const own = await broker.request(apis.apiVersions, softwareOf('trimaran'))
   const foreign = await broker.request(apis.apiVersions, softwareOf('librdkafka'))
@@ -45,7 +45,7 @@ test("only Trimaran's own client hears of the private apis", async () => {
   expect(own.apiKeys.filter(each => each.apiKey >= 32_000)).toEqual([])
 })
 
-test('a node tells of itself, its clients and its replicas', async () => {
+test('a node reports its state, its clients and its replicas', async () => {
   const question = {
     topics: null,
     includeReplicas: true,
@@ -71,7 +71,7 @@ test('a node tells of itself, its clients and its replicas', async () => {
   )
 })
 
-test('a user gets only what it may describe', async () => {
+test('a user gets only what they are authorized to describe', async () => {
   const broker = await (await clientOf('shop')).anyBroker()
   const told = await describeNode(broker, {
     topics: null,
@@ -88,7 +88,7 @@ test('a user gets only what it may describe', async () => {
   })
 })
 
-test('the shared sample is filtered for each viewer', async () => {
+test('the shared sample is filtered for each user', async () => {
   const ended = new AbortController()
   onTestFinished(() => ended.abort())
   const sampler = samplerOf({ client: await clientOf(), signal: ended.signal })
@@ -109,7 +109,7 @@ test('the shared sample is filtered for each viewer', async () => {
   ])
 })
 
-test('a node that is not ready yet is shown so, with what it waits for', async () => {
+test('a node that is not ready is shown with what it is waiting for', async () => {
   const ended = new AbortController()
   onTestFinished(() => ended.abort())
   const client = await clientOf()
@@ -147,7 +147,7 @@ test('the warning for an overridden setting names it only with DESCRIBE_CONFIGS'
   expect(await nodeRows({ client: monitor, shared })).toMatchObject([{ warnings: redacted }])
 })
 
-test('an answer in pages has every replica once', async () => {
+test('a paginated response contains every replica once', async () => {
   await cluster.createTopic({ name: 'many', partitions: 2003 })
   const broker = await (await clientOf()).anyBroker()
   const request = {
@@ -170,7 +170,7 @@ test('an answer in pages has every replica once', async () => {
   ])
 })
 
-test('a node lists its 2,000 busiest clients, with their ids cut', () => {
+test('a node lists its 2,000 busiest clients, with truncated IDs', () => {
   const connections = Array.from({ length: 2005 }, (_, bytesIn) => ({
     context: { principal: 'User:a', remoteAddress: '::1', clientId: `${bytesIn}`.padEnd(32_000) },
     openedMs: 0,

@@ -26,7 +26,7 @@ const groupOf = (partitions: object[], more = {}) => ({
   ...more,
 })
 
-/** Watches a group every 3 s, and returns its outlook at the end. */
+/** Samples a group every 3 s, and returns its final outlook. */
 function outlookAfter(seconds: number, placesAt: (second: number) => object[], more = {}) {
   const watch = new GroupWatch()
   for (let second = 0; second <= seconds; second += 3)
@@ -51,7 +51,7 @@ test('a group that commits only every 30 s keeps up at every moment', () => {
     expect([seconds, outlookAfter(seconds, placesAt).kind]).toEqual([seconds, 'keepsUp'])
 })
 
-test('one partition that stands still is found beside those that move', () => {
+test('one stalled partition is detected while the others advance', () => {
   const placesAt = (second: number) => [
     place(second * 99, second * 99),
     place(7, 9, { partition: 1 }),
@@ -66,13 +66,13 @@ test('one partition that stands still is found beside those that move', () => {
   })
 })
 
-test('a group is not stuck without members, after a quiet time, or at an open transaction', () => {
+test('a group is not stuck without members, after an idle period, or at an open transaction', () => {
   expect(outlookAfter(120, () => [place(0, 50)], { members: [], state: 'Empty' }).kind).toBe('idle')
   expect(outlookAfter(300, second => [place(5, second < 297 ? 5 : 50)]).kind).toBe('behind')
   expect(outlookAfter(120, () => [place(5, 50, { stable: 5 })]).kind).toBe('held')
 })
 
-test('a curve has only the topics that its viewer names', () => {
+test('a lag curve includes only the requested topics', () => {
   const history = new LagHistory()
   history.record([groupOf([place(0, 5), place(0, 700, { topic: 'secret' })])], 0)
   expect(history.curve('billing', ['orders'], 0, historyMs, 30).points).toMatchObject([
@@ -81,7 +81,7 @@ test('a curve has only the topics that its viewer names', () => {
   ])
 })
 
-test('the history reaches back an hour, and its size has a limit', () => {
+test('the lag history covers an hour and has a bounded size', () => {
   const history = new LagHistory({ pointsMax: 2000, seriesMax: 300 })
   for (let second = 0; second <= 7200; second += 3)
     history.record([groupOf([place(0, second)])], second * 1000)
@@ -97,7 +97,10 @@ test('the history reaches back an hour, and its size has a limit', () => {
   expect(history.pointCount).toBeLessThanOrEqual(2000)
 })
 
-/** Returns a round whose leader answers each fetch with one batch of two records, from the times 1,000 and 2,000. */
+/**
+ * Returns a round whose leader responds to each fetch with one batch of two records, with
+ * timestamps 1,000 and 2,000.
+ */
 function leaderWith(valueBytes: number, compression: string) {
   const value = Buffer.alloc(valueBytes / 2)
   const records = encodeBatch({
@@ -114,7 +117,7 @@ function leaderWith(valueBytes: number, compression: string) {
   return round
 }
 
-test('of large batches, one answer reads one for the ages, and the next answer another', async () => {
+test('with large batches, each request fetches only one to compute time lag', async () => {
   const round = leaderWith(3_000_000, 'none')
   const ages = new UnreadAges()
   const places = ['a', 'b', 'c'].map(groupId => ({ ...place(0, 2), groupId }))
@@ -125,7 +128,7 @@ test('of large batches, one answer reads one for the ages, and the next answer a
   expect([round.fetches, known()]).toEqual([2, [8000, 8000, 'unknown']])
 })
 
-test('a batch that unpacks to too much is dated by its first record', async () => {
+test('a batch over the decompression limit uses the timestamp of its first record', async () => {
   const ageIn = async (valueBytes: number) => {
     const ages = new UnreadAges()
     await ages.lookUp(leaderWith(valueBytes, 'gzip'), [{ ...place(1, 2), groupId: 'a' }], 9000)
@@ -142,10 +145,10 @@ test('offsets in a topic that the members no longer read raise no alarm', () => 
   expect(outlookAfter(120, placesAt).kind).toBe('keepsUp')
 })
 
-test('members that have never committed are not said to keep up', () => {
+test('members that have never committed are not reported as keeping up', () => {
   expect(outlookAfter(120, () => [place(null, 50, { member: {} })]).kind).toBe('noCommits')
 })
 
-test('a marker that retention has removed is no lost record', () => {
+test('a marker removed by retention does not count as a lost record', () => {
   expect(outlookAfter(12, () => [place(9, 10, { start: 10 })]).kind).toBe('keepsUp')
 })

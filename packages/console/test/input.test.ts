@@ -38,7 +38,7 @@ test('a query and a body give the same input', () => {
   fc.assert(fc.property(inputs, isSame), { seed: 38, numRuns: 50 })
 })
 
-test('any JSON in a field is read or refused with a sentence that names the field', () => {
+test('any JSON in a field is accepted, or rejected with a message that names the field', () => {
   const keys = fc.constantFrom('name', 'offset', 'isAll', 'order', 'topics', 'settings', 'toString')
   const isTold = (key: string, value: unknown) => {
     try {
@@ -57,6 +57,6 @@ test('any JSON in a field is read or refused with a sentence that names the fiel
   )
 })
 
-test('a number that would lose digits is refused', () => {
+test('a number that would lose precision is rejected', () => {
   expect(() => long().read('9007199254740993', 'offset')).toThrow(/^offset must be a whole number/)
 })

@@ -47,12 +47,12 @@ test('scripts get the events by kind, subject and time, in pages', async () => {
 test.each([
   ['why?topic=a&node=1', 'Name only one of topic, group and node.'],
   ['events?partition=1', 'A partition needs its topic.'],
-])('%s is refused', async (path, error) => {
+])('%s is rejected', async (path, error) => {
   const { api } = await open()
   expect(await api.ask(path)).toEqual({ status: 400, error })
 })
 
-test('after a kill, Overview has the worst topic first, and Why opens on the incident of the verdict', async () => {
+test('after a kill, Overview lists the least healthy topic first, and Why opens on the current incident', async () => {
   const { api } = await open()
   await cluster.kill(3)
   await expect
@@ -73,7 +73,7 @@ test('after a kill, Overview has the worst topic first, and Why opens on the inc
     silent: [3],
     isEventMissing: false,
   })
-  // The death is not about this topic, but its lane shows it and can be clicked.
+  // The node failure is not about this topic, but its lane shows it and it can be selected.
   const clicked = await api.ask('why', { topic: 'later', event: verdict.incidentId })
   expect(clicked).toMatchObject({ incident: { id: verdict.incidentId }, incidentCount: 1 })
   expect(await api.ask('why?event=m0.99')).toMatchObject({ isEventMissing: true })

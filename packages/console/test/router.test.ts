@@ -94,7 +94,7 @@ test('a list comes in pages of at most 500 rows, and 64-bit numbers keep their d
   expect((await api.ask('constructor')).status).toBe(404)
 })
 
-test('a failure is a sentence: it names the missing ACL, and hides a mistake of the console', async () => {
+test('an error message names the missing ACL, and hides the details of internal errors', async () => {
   const { api, seen } = await start()
   expect(await api.ask('denied')).toEqual({
     status: 403,
@@ -114,7 +114,7 @@ test('a failure is a sentence: it names the missing ACL, and hides a mistake of 
   ])
 })
 
-test('an action runs only with a login, as a POST of JSON, and with the name that it asks for', async () => {
+test('an action requires a login, a JSON POST, and the confirmation name', async () => {
   const { api, stranger, seen } = await start()
   const input = { name: "it's" }
   expect(await api.preview('drop', input)).toMatchObject({
@@ -132,14 +132,14 @@ test('an action runs only with a login, as a POST of JSON, and with the name tha
   expect(await api.run('drop', input, "it's")).toEqual({ sentence: 'Gone: 1.' })
 })
 
-test('a console that only reads runs no action for the holder of the key', async () => {
+test('a read-only console runs no action, even with the console key', async () => {
   const { api } = await start({ settings: { isReadOnly: true } })
   expect((await api.run('drop', { name: 'a' }, 'a')).error).toBe(
     'This console only reads (console.read.only).',
   )
 })
 
-test('there are 16 streams and fewer of a kind, and a closed page ends its work', async () => {
+test('streams are limited to 16 in total and fewer per kind, and a disconnect cancels their work', async () => {
   const { api, seen } = await start()
   const page = new AbortController()
   const open = (path: string) => api.send(path, undefined, { signal: page.signal })
@@ -156,7 +156,7 @@ test('there are 16 streams and fewer of a kind, and a closed page ends its work'
   expect(seen.mistakes).toEqual([])
 })
 
-test('a stream that has nothing to say sends empty lines', async () => {
+test('an idle stream sends empty lines as keep-alives', async () => {
   const { api } = await start()
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())
@@ -166,7 +166,7 @@ test('a stream that has nothing to say sends empty lines', async () => {
   expect((await reader.read()).value).toBe('\n')
 })
 
-test('the console holds 128 requests, and the health check is answered beside them', async () => {
+test('the console allows 128 concurrent requests, and still responds to the health check', async () => {
   const { api, seen } = await start()
   const pages = new AbortController()
   for (let count = 0; count < 128; count++)
@@ -195,7 +195,7 @@ async function statusOf(url: string, headers: object, method = 'GET') {
   return response.statusCode
 }
 
-test('a foreign site and a foreign host name get nothing but the health', async () => {
+test('a foreign origin or host name can reach only the health check', async () => {
   const { url, key } = await start({ allowedHosts: ['.Example.org'] })
   const numbers = `${url}/api/v1/numbers`
   const link = { 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'document' }
@@ -219,7 +219,7 @@ test('a body has 64 KiB at most, or 4 MiB with a login', async () => {
   expect(await post({ 'transfer-encoding': 'chunked' })).toBe(411)
 })
 
-test('the page comes with its policy and without a cookie, packed, and only once', async () => {
+test('the page is served gzipped, with a CSP and an ETag, and without cookies', async () => {
   const { stranger } = await start({ account: { user: 'a', password: 'b' } })
   const page = await stranger.send('/')
   expect(await page.text()).toBe('<p>page')

@@ -23,7 +23,7 @@ test('a curve averages each step, shows gaps, and forgets what is older than an 
   expect(curve.points(hourMs, 2)).toEqual([null, 7])
 })
 
-test('a node that has restarted gives no rate from the counts of its former process', () => {
+test("a restarted node's rates do not use the counters of its previous process", () => {
   const sample = (timeMs: number, uptimeMs: number, count: number) => {
     const meter = { count, rates: [] }
     const traffic = { messagesIn: meter, bytesIn: meter, bytesOut: meter }
@@ -33,7 +33,7 @@ test('a node that has restarted gives no rate from the counts of its former proc
   expect(ratesOf(sample(2000, 500, 30), sample(0, 7000, 10)).all.records).toBeNull()
 })
 
-test('a leader of an old epoch does not lead in the picture of the quorum', () => {
+test('the leader of an old epoch is not shown as the quorum leader', () => {
   const voters = [1, 2, 3].map(nodeId => ({ nodeId }))
   const facts = (role: string, epoch: number, leaderId: number, followers = []) => ({
     unreachable: [],

@@ -48,7 +48,7 @@ test.each([
   ['this machine', reader, 401],
   ['nobody', 401, 401],
 ])(
-  'a console that admits %s gives each stranger its ceiling, and the key none',
+  'a console that admits %s applies a ceiling to guests, but not to the key',
   async (admits, near, far) => {
     const { ceilingOf } = start({ admits })
     expect(await ceilingOf(local)).toEqual(near)
@@ -74,7 +74,7 @@ test('console.anonymous.write applies to localhost only, and yields to console.r
   expect(await start(policy, { isReadOnly: true }).ceilingOf(published)).toEqual(reader)
 })
 
-test('a code logs in once, within 12 hours, to the process that ran when it was made', async () => {
+test('a login code works once, for 12 hours, and only for the process that was running when it was issued', async () => {
   const { world, sessions, ceilingOf } = start()
   const [code, late] = [newCode(key, world.nowMs), newCode(key, world.nowMs)]
   expect(() => sessions.logInByCode(newCode('another key', world.nowMs))).toThrow(
@@ -102,7 +102,7 @@ test('a session ends after 12 hours or with its SASL session, and no token is ke
   expect(await ceilingOf(bearer(long))).toBe(401)
 })
 
-test('there are 100 sessions, and a user who opens many ends only its own', async () => {
+test('sessions are limited to 100, and a user who opens many evicts only their own', async () => {
   const { host, logIn, ceilingOf } = start(sasl)
   const [ofAlice, first] = [await logIn('alice'), await logIn('bob')]
   for (let count = 0; count < 120; count++) await logIn('bob')

@@ -1,4 +1,4 @@
-/** Typed requests to the routes of the package `console`, and the hooks that keep a screen up to date. */
+/** Typed requests to the console API, and hooks that keep a screen up to date. */
 import { signal } from '@preact/signals'
 import type {
   ActionPath,
@@ -26,7 +26,7 @@ export const preview = async <P extends ActionPath>(
 
 const changes = signal(0)
 
-/** Makes every `useApi` ask again at once. */
+/** Makes every `useApi` hook refetch immediately. */
 export const refresh = (): void => void changes.value++
 
 export async function run<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
@@ -37,7 +37,7 @@ export async function run<P extends ActionPath>(path: P, input: InputOf<P>, conf
   }
 }
 
-/** Lets the browser save a file. */
+/** Starts a browser download. */
 export function download(name: string, ...parts: BlobPart[]): void {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }))
@@ -46,14 +46,17 @@ export function download(name: string, ...parts: BlobPart[]): void {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
 }
 
-/** Saves the file of a route. A plain link cannot, since it would not carry the token. */
+/** Downloads a file from a route. A plain link would not send the session token. */
 export async function save<P extends DownloadPath>(path: P, input: InputOf<P>, stop?: AbortSignal) {
   const response = await read(path, input, stop)
   const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1]
   download(name ?? 'trimaran', await response.blob())
 }
 
-/** Gives the lines of a stream to `onLines` until it ends. @throws ApiError */
+/**
+ * Passes the lines of a streamed response to `onLines` until the stream ends.
+ * @throws ApiError
+ */
 export async function follow<P extends StreamPath>(
   path: P,
   input: InputOf<P>,
@@ -73,7 +76,10 @@ document.addEventListener('visibilitychange', () => {
   isVisible.value = document.visibilityState === 'visible'
 })
 
-/** Runs `turn` until the returned function is called, with a pause after each. Null runs it once. */
+/**
+ * Runs `poll` repeatedly, waiting `pauseMs` after each run, until the returned function is called.
+ * A null `pauseMs` runs it once.
+ */
 function repeat(turn: (stop: AbortSignal) => Promise<void>, pauseMs: number | null): () => void {
   const stop = new AbortController()
   let timer: ReturnType<typeof setTimeout> | undefined
@@ -89,28 +95,34 @@ function repeat(turn: (stop: AbortSignal) => Promise<void>, pauseMs: number | nu
 }
 
 export interface Answer<T> {
-  /** The last good answer; undefined before the first. */
+  /** The last successful response; undefined until the first one arrives. */
   readonly data: T | undefined
-  /** Set while the last request has failed. */
+  /** Set if the last request failed. */
   readonly error: ApiError | undefined
 }
 
 const nothing: Answer<never> = { data: undefined, error: undefined }
 
-/** What is gone or forbidden is no longer shown. After other failures the last picture stays. */
+/** Drops the data after a 403 or 404. After any other failure, the last data stays visible. */
 const afterFailure = <T>(data: T | undefined, error: ApiError): Answer<T> => ({
   data: error.status === 403 || error.status === 404 ? undefined : data,
   error,
 })
 
 interface ApiOptions {
-  /** The pause between an answer and the next request; null asks once. A hidden tab does not ask. */
+  /**
+   * The delay between a response and the next request; null fetches once. A hidden tab does not
+   * poll.
+   */
   readonly everyMs?: number | null
-  /** Keeps the answer to the former input until the next is there, as for a list that is being filtered. */
+  /**
+   * Keeps the response for the previous input until the next arrives, so a list does not flicker
+   * while it is filtered.
+   */
   readonly keepsData?: boolean
 }
 
-/** Asks a route every 2 s, and at once after an action. A null input asks nothing. */
+/** Polls a route every 2 s, and immediately after an action. A null input disables the request. */
 export function useApi<P extends GetPath>(
   path: P,
   input: InputOf<P> | null,
@@ -143,13 +155,19 @@ export interface Streamed<Line> extends Answer<Line> {
 }
 
 interface StreamOptions<Line> {
-  /** Gets every line. `data` is only the last. */
+  /** Receives every line, whereas `data` holds only the last. */
   readonly onLines?: (lines: readonly Line[]) => void
-  /** For a live picture: the stream rests while the tab is hidden, and starts again 2 s after it has ended or failed. */
+  /**
+   * For live views: pauses the stream while the tab is hidden, and reconnects 2 s after it ends or
+   * fails.
+   */
   readonly restarts?: boolean
 }
 
-/** Reads a stream until it ends, the input changes or the screen goes. A null input stops it, and keeps its last line. */
+/**
+ * Reads a stream until it ends, the input changes or the component unmounts. A null input stops the
+ * stream and keeps its last line.
+ */
 export function useStream<P extends StreamPath>(
   path: P,
   input: InputOf<P> | null,
@@ -183,7 +201,7 @@ export function useStream<P extends StreamPath>(
   return held.key === key ? held : { ...nothing, isRunning: true }
 }
 
-/** Returns a value once it has not changed for a while, so that typing does not send a request for each key. */
+/** Debounces a value, so that typing does not send a request per keystroke. */
 export function useSettled<T>(value: T, ms = 200): T {
   const [settled, settle] = useState(value)
   useEffect(() => {

@@ -8,14 +8,18 @@ import { LostBanner } from './lost-banner.tsx'
 import { Dock, screenAt } from './screens.ts'
 import { lost, session } from './session.ts'
 
-/** A mistake in one screen leaves the bar, and so the way to the others. */
+/** An error boundary: if one screen throws, the navigation bar remains usable. */
 function Guarded({ children }: { readonly children: ComponentChildren }): VNode {
   const [error, retry] = useErrorBoundary(reportError) as [unknown, () => void]
   useEffect(() => retry(), [place.value])
   if (error === undefined) return <>{children}</>
   return (
-    <Empty title="This screen has failed" action={<button onClick={retry}>Try again</button>}>
-      That is a mistake of the page, not of the cluster. The browser’s console has the details.
+    <Empty
+      title="This screen has failed to render"
+      action={<button onClick={retry}>Try again</button>}
+    >
+      This is a bug in the web console, not a cluster problem. See the browser’s developer console
+      for details.
     </Empty>
   )
 }
@@ -23,14 +27,14 @@ function Guarded({ children }: { readonly children: ComponentChildren }): VNode 
 function CurrentScreen(): VNode {
   const { path } = place.value
   const found = screenAt(path)
-  // The tabs of one topic or group share their state; another name starts afresh.
+  // The tabs of one topic or group share state; a different name remounts the screen.
   const key = JSON.stringify(path.slice(0, 2))
   useEffect(() => scrollTo(0, 0), [key])
   if (found !== null) return <found.Screen key={key} {...found.params} />
   return (
     <>
-      <Title name="No such page" />
-      <Empty title="Nothing has this address" action={<a href="#/">Go to the overview</a>} />
+      <Title name="Page not found" />
+      <Empty title="No page exists at this URL" action={<a href="#/">Go to the overview</a>} />
     </>
   )
 }
@@ -52,7 +56,7 @@ export function App(): VNode {
         {lost.value === null ? (
           <Loading />
         ) : (
-          <Empty title={lost.value.sentence}>The page keeps trying.</Empty>
+          <Empty title={lost.value.sentence}>Retrying automatically.</Empty>
         )}
       </Bare>
     )

@@ -24,7 +24,7 @@ export const Brand = ({ isLab = false }): VNode => (
 function Sections(): VNode {
   const [section = ''] = place.value.path
   const nav = useRef<HTMLElement>(null)
-  // On a phone the later entries are out of sight.
+  // On a phone the later entries are off screen, so scroll the current one into view.
   useEffect(() => {
     const current = nav.current?.querySelector<HTMLElement>('[aria-current]')
     nav.current?.scrollTo({ left: (current?.offsetLeft ?? 0) - 140 })
@@ -50,7 +50,7 @@ function ClusterState(): VNode {
     if (data !== undefined) shownVerdict.value = data
   }, [data])
   const verdict = shownVerdict.value
-  // An old "All is well" must not outlive the answers.
+  // Do not keep showing a stale healthy status once the server stops responding.
   const isUnknown = lost.value !== null || error !== undefined || verdict === undefined
   const tone = isUnknown ? 'plain' : verdict.severity
   return (
@@ -63,16 +63,16 @@ function ClusterState(): VNode {
 
 function nameOf({ principal, isLoggedIn, lab }: Session): string {
   if (!isLoggedIn) return 'guest'
-  if (lab) return 'throw-away cluster'
+  if (lab) return 'temporary cluster'
   return principal === 'User:ANONYMOUS' ? 'operator' : (principal ?? '').replace(/^User:/, '')
 }
 
 function rightsOf({ isLoggedIn, isReadOnly, ceiling, principal }: Session): string {
-  if (isLoggedIn) return isReadOnly ? 'This console only reads.' : `You act as ${principal}.`
+  if (isLoggedIn) return isReadOnly ? 'This console is read-only.' : `Logged in as ${principal}.`
   if (ceiling === null) return 'Guests have full access (console.anonymous.write).'
   return ceiling.length === 1
-    ? 'Guests see names and numbers, but no records.'
-    : 'Guests may read, and change nothing.'
+    ? 'Guests can see names and metrics, but not records.'
+    : 'Guests have read-only access.'
 }
 
 function Who({ session }: { readonly session: Session }): VNode {
@@ -112,7 +112,7 @@ function Who({ session }: { readonly session: Session }): VNode {
           </div>
           <div class="foot row">
             <button class="end" onClick={close}>
-              Go on as a guest
+              Continue as guest
             </button>
           </div>
         </Dialog>

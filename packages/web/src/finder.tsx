@@ -1,4 +1,4 @@
-/** Ctrl-K: goes to a screen, a topic, a group or a node by a part of its name. */
+/** The Ctrl-K dialog, which jumps to a screen, topic, group or node by partial name. */
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { useApi, useSettled } from './api.ts'
@@ -22,9 +22,9 @@ function usePlaces(wanted: string) {
   ].filter(({ label }) => label.toLowerCase().includes(wanted))
   const isCurrent = data?.search === wanted || error !== undefined
   const more = isCurrent && data !== undefined ? data.total - data.names.length : 0
-  let note = '↑ ↓ select, Enter goes there'
-  if (more > 0) note = `${count(more)} more. Type to narrow them.`
-  if (places.length === 0 && isCurrent) note = 'Nothing that you may see has this name.'
+  let note = '↑ ↓ to select, Enter to open'
+  if (more > 0) note = `${count(more)} more. Keep typing to narrow the results.`
+  if (places.length === 0 && isCurrent) note = 'No matches among the resources visible to you.'
   return { places, isCurrent, note: error?.message ?? note }
 }
 
@@ -41,7 +41,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
     onClose()
     go(found.to)
   }
-  // Fast fingers press Enter before the answer is there.
+  // Enter may be pressed before the results arrive, so navigate once they are current.
   useEffect(() => {
     if (!isEntered || !(isCurrent || places[chosen]?.kind === 'screen')) return
     setEntered(false)
@@ -62,8 +62,8 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
     <Dialog title="Go to anything" class="finder" hidesTitle onClose={onClose}>
       <input
         role="combobox"
-        aria-label="A topic, a group, a node or a screen"
-        placeholder="A topic, a group, a node or a screen"
+        aria-label="Topic, group, node or screen"
+        placeholder="Topic, group, node or screen"
         aria-expanded={places.length > 0}
         aria-controls="places"
         aria-activedescendant={chosen < 0 ? undefined : `place-${chosen}`}
@@ -77,7 +77,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
           setAt(0)
         }}
       />
-      <ul id="places" role="listbox" aria-label="Places" hidden={places.length === 0}>
+      <ul id="places" role="listbox" aria-label="Results" hidden={places.length === 0}>
         {places.map(({ label, kind }, index) => (
           <li
             id={`place-${index}`}

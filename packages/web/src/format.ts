@@ -1,10 +1,13 @@
-/** Numbers and times as every screen writes them. Times are in the browser's zone, which the bar names. */
+/**
+ * Number and time formatting shared by all screens. Times use the browser's time zone, which the
+ * navigation bar shows.
+ */
 import { formatBytes } from '@trimaran/common/format'
 import { duration as durationText } from '@trimaran/diagnostics/words'
 
 type Maybe<T> = T | null | undefined
 
-/** The sign of a value that is not known. */
+/** The placeholder for an unknown value. */
 export const unknown = '–'
 
 /** `1,048,210`. A string of digits or a bigint keeps every digit. */
@@ -16,7 +19,7 @@ export function count(value: Maybe<number | bigint | string>): string {
 
 export { counted, listed } from '@trimaran/diagnostics/words'
 
-/** Records or requests in a second: `0.3`, `4`, `7,940`. */
+/** Formats a per-second rate: `0.3`, `4`, `7,940`. */
 export function rate(value: Maybe<number>): string {
   if (value === null || value === undefined) return unknown
   if (value > 0 && value < 0.05) return '< 0.1'
@@ -29,7 +32,7 @@ export const bytes = (value: Maybe<number>): string =>
 export const bytesPerSecond = (value: Maybe<number>): string =>
   value === null || value === undefined ? unknown : `${bytes(value)}/s`
 
-/** `61 %` of a share between 0 and 1. */
+/** Formats a fraction between 0 and 1: `61 %`. */
 export const percent = (share: Maybe<number>): string =>
   share === null || share === undefined || !Number.isFinite(share)
     ? unknown
@@ -41,7 +44,7 @@ export function duration(ms: Maybe<number>): string {
   return ms <= 0 ? '0 s' : durationText(ms)
 }
 
-/** The largest unit alone, for a text that should not change every second: `3 min`. */
+/** Formats only the largest unit (`3 min`), for text that should not change every second. */
 export const roughly = (ms: number): string =>
   ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : duration(ms).split(' ', 2).join(' ')
 
@@ -55,7 +58,10 @@ export function day(timeMs: number): string {
 
 export type Precision = 'min' | 's' | 'ms'
 
-/** `02:50:56`, after its day unless that is today. A record's timestamp may be no date at all; it then stays a number. */
+/**
+ * Formats a time as `02:50:56`, prefixed with the date unless it is today. A record timestamp
+ * outside the range of `Date` is shown as a number.
+ */
 export function clock(timeMs: Maybe<number>, precision: Precision = 's'): string {
   if (timeMs === null || timeMs === undefined) return unknown
   const date = new Date(timeMs)

@@ -1,10 +1,13 @@
-/** The page's only way to its server. Paths are relative, so a proxy may put any prefix before them. */
+/**
+ * The HTTP client for all API requests. Paths are relative, so the console works behind a proxy
+ * with any path prefix.
+ */
 import { signal } from '@preact/signals'
 import type { Failure } from '@trimaran/console/refusal'
 
-/** The message is a sentence for the user. */
+/** An API failure, with a message that can be shown to the user. */
 export class ApiError extends Error {
-  /** 0 if the server did not answer. */
+  /** The HTTP status, or 0 if the server did not respond. */
   readonly status: number
   /** The ACL that would allow the request. */
   readonly missing: string | undefined
@@ -19,11 +22,14 @@ export class ApiError extends Error {
 export const asApiError = (error: unknown): ApiError =>
   error instanceof ApiError
     ? error
-    : new ApiError({ error: 'The server of this page does not answer.', status: 0 })
+    : new ApiError({ error: 'The console server is not responding.', status: 0 })
 
 const tokenKey = 'trimaran.token'
 
-/** A browser that blocks site data throws here. The token then lasts as long as the page. */
+/**
+ * `localStorage` throws if the browser blocks site data. The token is then kept in memory until the
+ * page is closed.
+ */
 function withStorage<T>(use: (storage: Storage) => T): T | null {
   try {
     return use(localStorage)
@@ -34,7 +40,7 @@ function withStorage<T>(use: (storage: Storage) => T): T | null {
 
 let unstored: string | null = null
 
-/** The storage is read each time, since another tab may have logged in or out. */
+/** Reads the storage on every call, since another tab may have logged in or out. */
 const storedToken = (): string | null =>
   withStorage(storage => storage.getItem(tokenKey)) ?? unstored
 
@@ -47,13 +53,15 @@ export function setToken(given: string | null): void {
 
 export const hasToken = (): boolean => storedToken() !== null
 
-/** Counts the answers that say something about the session: a 401, or none at all. */
+/** Counts 401 responses and network failures. Each one triggers an immediate session check. */
 export const doubts = signal(0)
 
 export const isFailure = (body: unknown): body is Failure =>
   typeof body === 'object' && body !== null && 'error' in body && typeof body.error === 'string'
 
-/** The gate and proxies refuse with plain text or a page of their own. */
+/**
+ * The node's HTTP access checks and proxies return errors as plain text or HTML instead of JSON.
+ */
 async function failureOf(response: Response): Promise<Failure> {
   const { status } = response
   const type = response.headers.get('content-type') ?? ''
@@ -61,7 +69,7 @@ async function failureOf(response: Response): Promise<Failure> {
   const body: unknown = type.includes('json') ? JSON.parse(text) : null
   if (isFailure(body)) return { ...body, status }
   const isSentence = type.startsWith('text/plain') && text !== ''
-  return { error: isSentence ? text.trim() : `The server answered with status ${status}.`, status }
+  return { error: isSentence ? text.trim() : `The server responded with status ${status}.`, status }
 }
 
 /** Sends a GET, or a POST if there is a body. @throws ApiError */
@@ -87,10 +95,10 @@ export async function send(path: string, body?: unknown, stop?: AbortSignal): Pr
   }
 }
 
-/** Proxies refuse longer addresses. */
+/** Proxies reject longer URLs. */
 const queryCharactersMax = 2000
 
-/** Asks a route that only reads. What a query cannot carry goes as the body of a POST. */
+/** Requests a read-only route. Input that does not fit in a query string is sent as a POST body. */
 export function read(path: string, input: object, stop?: AbortSignal): Promise<Response> {
   const given = Object.entries(input).filter(([, value]) => value !== undefined)
   const query = new URLSearchParams(given.map(([key, value]) => [key, String(value)])).toString()
@@ -99,7 +107,10 @@ export function read(path: string, input: object, stop?: AbortSignal): Promise<R
   return send(query === '' ? path : `${path}?${query}`, undefined, stop)
 }
 
-/** Yields the values of a body of JSON lines, as many at a time as have arrived. An empty line only keeps it open. */
+/**
+ * Parses a JSON Lines body, yielding the values in batches as they arrive. Empty lines are
+ * keep-alives.
+ */
 export async function* linesOf(response: Response): AsyncGenerator<unknown[]> {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
   if (reader === undefined) return

@@ -53,7 +53,10 @@ export function ListField<T>({ label, value, options, onChange }: ListProps<T>):
   )
 }
 
-/** Returns undefined for an empty field. What is no number is passed on as it is, so that the API refuses it by name. */
+/**
+ * Parses a numeric field, returning undefined if it is empty. Non-numeric text is passed through,
+ * so that the API's validation error names the field.
+ */
 export function numberIn(text: string, factor = 1): number | undefined {
   if (text.trim() === '') return undefined
   const value = Number(text.replaceAll(/(?<=\d),(?=\d{3}\b)/g, '')) * factor
@@ -65,7 +68,7 @@ interface TicksProps<T> {
   readonly offered: readonly T[]
   readonly ticked: readonly T[]
   readonly onChange: (ticked: T[]) => void
-  /** Controls above the boxes. */
+  /** Controls shown above the checkboxes. */
   readonly children?: ComponentChildren
 }
 

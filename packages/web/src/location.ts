@@ -1,6 +1,7 @@
 /**
- * Every view has an address in the fragment, `#/groups/NAME?tab=members`, which works behind any proxy's prefix. A
- * group's name may hold `/`, `?` and `%`, so each part of the path is encoded, and decoded exactly once.
+ * Client-side routing. Every view has a URL fragment such as `#/groups/NAME?tab=members`, which
+ * works behind any proxy prefix. Group names may contain `/`, `?` and `%`, so each path segment is
+ * encoded separately and decoded exactly once.
  */
 import { signal } from '@preact/signals'
 
@@ -40,20 +41,20 @@ export function placeOf(hash: string): Place {
   }
 }
 
-/** A component that reads this is drawn again when the address changes. */
+/** The current location. Components that read it re-render when the URL changes. */
 export const place = signal(placeOf(globalThis.location?.hash ?? ''))
 
 export function followLocation(): void {
   addEventListener('hashchange', () => (place.value = placeOf(location.hash)))
 }
 
-/** Goes to an address that `href` has made. */
+/** Navigates to a URL built with `href`. */
 export function go(to: string, { replace = false } = {}): void {
   history[replace ? 'replaceState' : 'pushState'](null, '', to)
   place.value = placeOf(to)
 }
 
-/** The present address with some values of its query changed; null removes one. */
+/** Returns the current URL with some query parameters changed; null removes a parameter. */
 export function hrefWith(changes: Query): string {
   const { path, query } = place.value
   return href(path, { ...Object.fromEntries(query), ...changes })
@@ -62,7 +63,7 @@ export function hrefWith(changes: Query): string {
 /** Changes the query without a new entry in the browser's history. */
 export const setQuery = (changes: Query): void => go(hrefWith(changes), { replace: true })
 
-/** Like `useState`, for a value that lives in the address. */
+/** Like `useState`, for a value stored in the URL's query. */
 export const useQuery = <T extends string = string>(
   key: string,
   fallback: NoInfer<T>,
@@ -71,7 +72,10 @@ export const useQuery = <T extends string = string>(
   value => setQuery({ [key]: value === fallback ? null : value }),
 ]
 
-/** Matches `topics/:topic/:tab?` against a path; a last `*` takes whatever is left. */
+/**
+ * Matches a pattern such as `topics/:topic/:tab?` against a path. A trailing `*` matches the
+ * remainder.
+ */
 export function paramsOf(pattern: string, path: readonly string[]): Record<string, string> | null {
   const params: Record<string, string> = {}
   const wanted = pattern === '' ? [] : pattern.split('/')

@@ -25,7 +25,7 @@ function PasswordForm({ onDone }: { readonly onDone?: (() => void) | undefined }
         void submit(event.currentTarget)
       }}
     >
-      <Field label="Name">
+      <Field label="Username">
         <input name="user" autocomplete="username" autocapitalize="off" required autofocus />
       </Field>
       <Field label="Password">
@@ -45,7 +45,8 @@ interface LoginProps {
 
 export function Login({ session, onDone }: LoginProps): VNode {
   const takesPassword = session.login === 'password'
-  // The server refuses such a password too, but by then it has crossed the network.
+  // The server also rejects a password sent over plain HTTP, but only after it has crossed the
+  // network.
   const isExposed = takesPassword && session.needsPrivacy && !isSecureContext
   const notice = loginNotice.value?.replace(session.howToLogIn, '').trim()
   return (
@@ -54,8 +55,8 @@ export function Login({ session, onDone }: LoginProps): VNode {
       {notice && <Notice tone="bad">{notice}</Notice>}
       {isExposed && (
         <Notice tone="warn">
-          This page came by plain HTTP, so anybody on the way could read the password. Use a node
-          with http.ssl.enable=true, a proxy with TLS, or a tunnel to localhost.
+          This page was loaded over plain HTTP, so your password would be sent unencrypted. Use a
+          node with http.ssl.enable=true, a TLS proxy, or a tunnel to localhost.
         </Notice>
       )}
       {takesPassword && !isExposed && <PasswordForm onDone={onDone} />}

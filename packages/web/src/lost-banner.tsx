@@ -5,7 +5,10 @@ import { State } from './kit/index.ts'
 import { hrefWith } from './location.ts'
 import { lost } from './session.ts'
 
-/** Nodes know only the ports that they listen on. Behind a proxy or a container's mapping those lead nowhere. */
+/**
+ * Returns links to the other nodes' consoles. Nodes know only their own listen ports, which are
+ * unreachable behind a proxy or a container port mapping, so there are no links in that case.
+ */
 function othersOf(consoles: AnswerOf<'consoles'>, ownId: number | null) {
   const own = consoles.find(({ nodeId }) => nodeId === ownId)
   if (own === undefined || String(own.port) !== location.port) return []
@@ -27,12 +30,14 @@ export function LostBanner({ nodeId }: { readonly nodeId: number | null }): VNod
   return (
     <div class="banner row" role="alert">
       <State tone="bad">
-        <b>{server} does not answer.</b>
+        <b>{server} is not responding.</b>
       </State>
-      <span>This picture is from {clock(lost.value.sinceMs)}. The page keeps trying.</span>
+      <span>Showing data from {clock(lost.value.sinceMs)}. Retrying automatically.</span>
       {nodeId !== null && (
         <span class="row end">
-          {others.length === 0 ? 'Every other node serves this page too.' : 'See the present at'}
+          {others.length === 0
+            ? 'The console is also available on every other node.'
+            : 'Open the console on'}
           {others.map(other => (
             <a class="button small" href={other.url}>
               node {other.nodeId}

@@ -1,4 +1,4 @@
-/** What the paged lists of groups, clients, moves and access share. */
+/** Filtering and pagination for the group, client, reassignment and access lists. */
 import type { VNode } from 'preact'
 import { useSettled } from './api.ts'
 import { Filter, Pager } from './kit/index.ts'
@@ -6,7 +6,7 @@ import { setQuery, useQuery } from './location.ts'
 
 const limit = 100
 
-/** Keeps the filter and the page in the address. */
+/** Stores the filter and the page in the URL. */
 export function usePaged() {
   const [typed] = useQuery('search', '')
   const [from] = useQuery('from', '0')

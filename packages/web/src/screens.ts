@@ -3,7 +3,7 @@ import { lazy } from './kit/index.ts'
 import { paramsOf } from './location.ts'
 import { Overview } from './overview/overview.tsx'
 
-/** The bar's entries, by the first part of their path. */
+/** The navigation entries, keyed by their first path segment. */
 export const sections = [
   ['', 'Overview'],
   ['why', 'Why'],
@@ -11,13 +11,13 @@ export const sections = [
   ['groups', 'Groups'],
   ['nodes', 'Nodes'],
   ['clients', 'Clients'],
-  ['moves', 'Moves'],
+  ['moves', 'Reassignments'],
   ['access', 'Access'],
 ] as const
 
 /**
- * Each screen has one line, such as `'topics/:topic/:tab?': lazy(async () => (await import('./topics/topic.tsx')).Topic)`.
- * The parts of its path are its properties. The first line that fits wins.
+ * Maps path patterns to screens. Path parameters become the screen's props, and the first matching
+ * pattern wins.
  */
 const screens: Readonly<Record<string, ComponentType<never>>> = {
   // Overview and Why
@@ -28,7 +28,7 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
   'topics/:topic/:tab?': lazy(async () => (await import('./topics/topic.tsx')).Topic),
   nodes: lazy(async () => (await import('./nodes/nodes.tsx')).Nodes),
   'nodes/:id/:tab?': lazy(async () => (await import('./nodes/node.tsx')).Node),
-  // Groups, Clients, Moves and Access
+  // Groups, Clients, Reassignments and Access
   groups: lazy(async () => (await import('./groups/groups.tsx')).Groups),
   'groups/:id': lazy(async () => (await import('./groups/group.tsx')).Group),
   'clients/:tab?': lazy(async () => (await import('./clients/clients.tsx')).Clients),
@@ -36,7 +36,7 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
   'access/:tab?': lazy(async () => (await import('./access/access.tsx')).Access),
 }
 
-/** The lab's controls, under every screen. */
+/** The lab's controls, docked below every screen. */
 export const Dock = lazy(async () => (await import('./lab/dock.tsx')).Dock)
 
 export function screenAt(path: readonly string[]) {

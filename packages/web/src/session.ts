@@ -1,24 +1,24 @@
-/** The visitor's session, and whether the page's server still answers. */
+/** The user's session, and a heartbeat that detects when the console server stops responding. */
 import { effect, signal } from '@preact/signals'
 import type { Session } from '@trimaran/console/sessions'
 import { asApiError, doubts, hasToken, send, setToken } from './http.ts'
 import { go } from './location.ts'
 
 const heartbeatMs = 3000
-/** A paused node refuses nothing; it is only silent. */
+/** A paused node does not reject connections, so only a timeout detects it. */
 const patienceMs = 5000
 
-/** Undefined until the server has answered once. */
+/** Undefined until the first response from the server. */
 export const session = signal<Session | undefined>(undefined)
 
-/** While the server does not answer: when it last did, and what came in the place of an answer. */
+/** Set while the server is not responding: the time of its last response, and the error message. */
 export const lost = signal<{ readonly sinceMs: number; readonly sentence: string } | null>(null)
 
-/** Why the login form is shown, if not just for want of a login: a used link, or a session that has ended. */
+/** An error to show on the login form, such as an already used link or an expired session. */
 export const loginNotice = signal<string | null>(null)
 
 let heardMs = Date.now()
-/** Counts logins and logouts, so that a heartbeat from before one does not undo it. */
+/** Incremented on login, so that a heartbeat sent earlier cannot overwrite the new session. */
 let generation = 0
 let isAsking = false
 
@@ -60,14 +60,20 @@ export async function logIn(
   take(told)
 }
 
-/** The token is forgotten also if the server cannot be told. The reload leaves nothing of this user on the page. */
+/**
+ * Discards the token even if the server is unreachable. Reloading clears the user's data from the
+ * page.
+ */
 export async function logOut(): Promise<void> {
   await send('logout', {}, AbortSignal.timeout(patienceMs)).catch(() => {})
   setToken(null)
   location.reload()
 }
 
-/** The link that `cluster up` prints ends in `#code=…`. The code is taken out of the address before it is sent. */
+/**
+ * Logs in with the link that `cluster up` prints, which ends in `#code=…`. The code is removed from
+ * the URL before it is sent.
+ */
 async function useLink(): Promise<void> {
   const code = /^#code=(.+)$/.exec(location.hash)?.[1]
   if (code === undefined) return

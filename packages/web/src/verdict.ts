@@ -1,5 +1,8 @@
 import { signal } from '@preact/signals'
 import type { Verdict } from '@trimaran/diagnostics/verdict'
 
-/** What Overview has last been told. The bar shows the same, and asks by itself only on other screens. */
+/**
+ * The cluster status last received by Overview. The navigation bar shows it too, and polls for it
+ * only on other screens.
+ */
 export const shownVerdict = signal<Verdict | undefined>(undefined)

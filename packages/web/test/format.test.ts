@@ -24,7 +24,7 @@ test('rounding carries into the next unit', () => {
   expect([-5, 191_000].map(roughly)).toEqual(['0 s', '3 min'])
 })
 
-test('a trickle is not shown as nothing, and what is unknown not as zero', () => {
+test('a tiny rate and an unknown value are not shown as zero', () => {
   expect([0, 0.01, 0.25, 7940, null].map(rate)).toEqual(['0', '< 0.1', '0.3', '7,940', '–'])
   expect(percent(0 / 0)).toBe('–')
 })
@@ -35,11 +35,11 @@ test("a time has its day unless that is today, and a record's impossible timesta
   expect(clock(9e15)).toBe('9000000000000000')
 })
 
-test('control characters and turns of direction are shown by their code', () => {
+test('control characters and bidirectional overrides are shown as code points', () => {
   expect(visible('<b>\x1b[31m\u202e\u200bå👩‍👧')).toBe('<b>U+001B[31mU+202EU+200Bå👩‍👧')
 })
 
-test('a curve begins anew after a gap, and a flat zero lies at the bottom', () => {
+test('a curve restarts after a gap, and a constant zero is drawn at the bottom', () => {
   expect(curveOf([0, 2, null, 1], 30, 10)).toBe('M0.0 10.0h0L10.0 0.0M30.0 5.0h0')
   expect(curveOf([0, 0], 30, 10)).toBe('M0.0 10.0h0L30.0 10.0')
 })

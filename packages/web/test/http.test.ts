@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { linesOf } from '../src/http.ts'
 
-test('the lines of a stream are the same wherever the network cuts it', async () => {
+test('a stream yields the same lines wherever its chunks are split', async () => {
   const lines = fc.array(fc.record({ text: fc.string({ unit: 'grapheme' }) }))
   await fc.assert(
     fc.asyncProperty(lines, fc.integer({ min: 1, max: 40 }), async (sent, step) => {

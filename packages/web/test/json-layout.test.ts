@@ -11,7 +11,7 @@ test('JSON is indented with its digits, escapes and repeated keys', () => {
   )
 })
 
-test('only the spaces between the tokens change, also where the JSON is cut off', () => {
+test('only whitespace between tokens changes, even in truncated JSON', () => {
   const bare = (text: string): string => text.replaceAll(/\s/g, '')
   fc.assert(
     fc.property(fc.json(), fc.nat(60), (json, length) => {

@@ -7,7 +7,7 @@ const name = fc.oneof(
   fc.string({ unit: fc.constantFrom('/', '?', '#', '%', '2', 'F', '.', '+', ' ', '&', '=', '\n') }),
 )
 
-test('every name comes back from an address as it went in, also after the browser has read it', () => {
+test('every name round-trips through a URL, even after browser normalization', () => {
   fc.assert(
     fc.property(name, name, (group, filter) => {
       const { hash } = new URL(href(['groups', group, 'members'], { filter }), 'http://localhost/')
@@ -19,7 +19,7 @@ test('every name comes back from an address as it went in, also after the browse
   )
 })
 
-test('an address that was typed wrongly is still a place', () => {
+test('a malformed URL still parses', () => {
   expect(placeOf('#/topics/100%').path).toEqual(['topics', '100%'])
   expect(placeOf('#code=abc').path).toEqual([])
   expect(href(['groups', '\ud800'])).toBe('#/groups/%EF%BF%BD')

@@ -12,7 +12,7 @@ const steps = [
   [3, 626_000],
 ].map(([depth = 0, time = 0]) => ({ depth, event: { time } }))
 
-test('a line of the tree runs on past the effects of a step to its next sibling', () => {
+test("a guide line continues past a step's effects to its next sibling", () => {
   expect(causesOf(steps)).toEqual([-1, 0, 1, 2, 1, 4])
   expect(linesOf(steps).map(line => line.map(Number).join(''))).toEqual([
     '',
@@ -24,7 +24,7 @@ test('a line of the tree runs on past the effects of a step to its next sibling'
   ])
 })
 
-test('a close effect shows its distance, never a negative one, and a late one its time', () => {
+test('a close effect shows a non-negative relative time, and a late one an absolute time', () => {
   const time = expect.stringMatching(/:\d\d\.000$/)
   expect(timesOf(steps)).toEqual([time, time, '+38 ms', '+40 ms', '+0 ms', time])
 })
@@ -47,7 +47,7 @@ test('labels stay within their lane and off each other', () => {
   )
 })
 
-test('the label of what has just begun stands before it, and points at it', () => {
+test('the label of a span that has just started is placed before it, with an arrow', () => {
   expect(labelsOf([{ x: 895, endX: 900, label: 'down' }], 900)).toEqual([
     { x: 883, text: 'down →', isLeft: true },
   ])

@@ -1,4 +1,7 @@
-/** Each action is run twice from the same state: by the API, and as the command of its preview in a shell. */
+/**
+ * Each action is run twice from the same state: by the API, and as the command of its preview in a
+ * shell.
+ */
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -24,7 +27,7 @@ import { adminCluster, commit, fill, withAuthorizer } from '../support/admin-clu
 const { cluster, client, api } = await adminCluster(withAuthorizer)
 const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts')
 
-/** It looks like an option, and has what a shell and a terminal obey. */
+/** A name that looks like an option and contains shell and terminal metacharacters. */
 const odd = `-x 'a' "b" $HOME \\ !* \x1b[31m\u202e;`
 const password = 'open sesame'
 const firstMs = Date.UTC(2026, 0, 1)
@@ -219,13 +222,13 @@ const cases: [action: string, input: object, prepare?: () => Promise<unknown>][]
   ['delete-quotas', { entity, keys: ['request_percentage'] }, quotas],
 ]
 
-test('every action on groups, transactions, moves and access has a case', () => {
+test('every action on groups, transactions, reassignments and access has a case', () => {
   const paths = Object.keys({ ...groupRoutes, ...clientRoutes, ...moveRoutes, ...accessRoutes })
   const covered = new Set(cases.map(([action]) => `actions/${action}`))
   expect(paths.filter(path => path.startsWith('actions/') && !covered.has(path))).toEqual([])
 })
 
-/** Brokers learn of a change a moment after the controller, and a move of little data takes a moment too. */
+/** Waits for metadata to propagate to the brokers, and for small reassignments to complete. */
 async function settledState() {
   let last = ''
   const isSame = async (): Promise<boolean> => last === (last = JSON.stringify(await state()))

@@ -39,7 +39,7 @@ test.for([
   [5, 'acks=1 loses', true, 'log.truncated'],
   [6, 'An unclean election', true, 'records.lost'],
 ])(
-  'lesson %i, %s, shows what it says',
+  'lesson %i, %s, demonstrates what it describes',
   { timeout: 240_000 },
   async ([number, title, loses, kind]) => {
     const sinceMs = Date.now()
@@ -55,31 +55,27 @@ test.for([
   },
 )
 
-test(
-  'every button works, and one that makes no sense is refused',
-  { timeout: 240_000 },
-  async () => {
-    const { lost } = (await call('lab')).tally
-    expect((await call('actions/lab-act', { input: { action: 'start', node: 2 } })).error).toMatch(
-      /cannot be given start now/,
-    )
-    expect((await call('actions/lab-act', { input: { action: 'kill', node: 9 } })).error).toBe(
-      'The lab has no node 9.',
-    )
-    for (const action of [
-      'pause',
-      'resume',
-      'slow-disk',
-      'repair-disk',
-      'fill-disk',
-      'stop',
-      'start',
-      'cut',
-      'kill',
-    ])
-      await press('act', { action, node: 2 })
-    const { nodes, tally } = await press('mend')
-    expect(nodes.flatMap(({ faults }) => faults)).toEqual([])
-    expect(tally.lost).toBe(lost)
-  },
-)
+test('every button works, and an invalid action is rejected', { timeout: 240_000 }, async () => {
+  const { lost } = (await call('lab')).tally
+  expect((await call('actions/lab-act', { input: { action: 'start', node: 2 } })).error).toMatch(
+    /cannot be given start now/,
+  )
+  expect((await call('actions/lab-act', { input: { action: 'kill', node: 9 } })).error).toBe(
+    'The lab has no node 9.',
+  )
+  for (const action of [
+    'pause',
+    'resume',
+    'slow-disk',
+    'repair-disk',
+    'fill-disk',
+    'stop',
+    'start',
+    'cut',
+    'kill',
+  ])
+    await press('act', { action, node: 2 })
+  const { nodes, tally } = await press('mend')
+  expect(nodes.flatMap(({ faults }) => faults)).toEqual([])
+  expect(tally.lost).toBe(lost)
+})

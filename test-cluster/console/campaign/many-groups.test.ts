@@ -30,7 +30,7 @@ test(
   'with 1,000 topics, 10,000 groups and one paused node, each list comes within 1.5 s',
   { timeout: 400_000 },
   async () => {
-    // The paused node stays registered, so that each list has to find out that it is silent.
+    // The paused node stays registered, so that each list has to detect that it is unresponsive.
     await using cluster = await startCluster({
       nodes: 3,
       console: true,

@@ -11,7 +11,10 @@ export const withAuthorizer = {
   'super.users': 'User:ANONYMOUS',
 }
 
-/** Writes so many records into a partition, as one batch: the first at `firstMs`, and then one each second. */
+/**
+ * Writes `count` records to a partition as one batch, with timestamps one second apart from
+ * `firstMs`.
+ */
 export async function fill(
   client: ClusterClient,
   topic: string,

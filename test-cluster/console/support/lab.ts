@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { cliMain, ownEnvironment, Running } from '../../support/run.ts'
 
-/** Starts `trimaran lab` as a person does. */
+/** Starts `trimaran lab` through the CLI. */
 export async function startLab(port: number) {
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-lab-test-'))
   const env = ownEnvironment({ NO_COLOR: '1', TMPDIR: scratch })
@@ -13,7 +13,9 @@ export async function startLab(port: number) {
   const link = await until('the lab prints its link', printedLink, 90_000)
   return {
     link,
-    /** Presses Ctrl-C, and returns what the lab has printed and what it has left of its cluster. */
+    /**
+     * Sends Ctrl-C, and returns the lab's output and any cluster directories that it left behind.
+     */
     async end() {
       running.child.kill('SIGINT')
       return {

@@ -1,4 +1,7 @@
-/** A secured cluster in which everything that an ACL guards has a mark: a word or a number that occurs nowhere else. */
+/**
+ * A secured cluster in which every ACL-protected resource contains a mark: a word or number that
+ * occurs nowhere else.
+ */
 import { createAcls, describeAcls } from '@trimaran/admin/acls'
 import {
   alterConfigs,
@@ -192,7 +195,10 @@ export async function stateOf(admin: ClusterClient) {
   }
 }
 
-/** Returns the marks that Kafka's own requests give this client, without those that it has put into them. */
+/**
+ * Returns the marks that this client can obtain through Kafka requests, excluding those that it
+ * sent itself.
+ */
 export async function marksForKafkaClient(client: ClusterClient): Promise<Set<string>> {
   const found = new Set<string>()
   for (const nodeId of [1, 2, 3]) {
@@ -225,7 +231,8 @@ export async function marksForKafkaClient(client: ClusterClient): Promise<Set<st
     })
     await ask(apis.describeUserScramCredentials, { users: null })
     await ask(apis.describeClientQuotas, { components: [], strict: false })
-    // Kafka has no request for the connections. DescribeNode tells them to those who may describe the cluster.
+    // Kafka has no request that lists connections. DescribeNode reports them to users with DESCRIBE
+    // on the cluster.
     if ((await ask(apis.describeLogDirs, { topics: null })).errorCode === 0)
       for (const { clientId } of shops) found.add(clientId)
     await ask(apis.listPartitionReassignments, { timeoutMs: 1000, topics: null })

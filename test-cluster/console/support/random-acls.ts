@@ -61,7 +61,7 @@ function aclsOf(seed: number): Acl[] {
   })
 }
 
-/** Reads an answer to its end, or a stream until it has nothing to say for a moment. */
+/** Reads a response to its end, or a stream until it is briefly idle. */
 async function textOf(response: Response): Promise<string> {
   if (response.headers.get('content-type') !== 'application/x-ndjson') return response.text()
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
@@ -75,7 +75,7 @@ async function textOf(response: Response): Promise<string> {
   return text
 }
 
-/** Asks every route that reads, and for a preview of every action. */
+/** Requests every read-only route, and a preview of every action. */
 async function visit(api: Api) {
   const answers = []
   for (const [path, route] of Object.entries(routes)) {
@@ -97,7 +97,7 @@ function samplesOf(path: string) {
   return [...new Map(all.map(each => [JSON.stringify(each), each])).values()]
 }
 
-/** Runs each action that Kafka would deny this user, and returns those that were not refused. */
+/** Runs each action that Kafka would deny this user, and returns those that were not rejected. */
 async function deniedButDone(
   api: Api,
   seed: number,
@@ -126,7 +126,10 @@ async function deniedButDone(
   return done
 }
 
-/** Seed 0 is a user without any ACL. The users take turns between the nodes' consoles and one apart from the nodes. */
+/**
+ * Seed 0 is a user without ACLs. Users alternate between the embedded consoles and a standalone
+ * one.
+ */
 export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
   const world = await markedWorld(['reader', ...seeds.map(seed => `user${seed}`)])
   const { cluster, admin } = world
@@ -144,8 +147,8 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
   const confirmations = new Map<string, string>()
   const options = { timeout: 180_000 }
 
-  // This visit also fills whatever the console shares between its users.
-  test('a super user gets an answer from every route, and finds every mark', options, async () => {
+  // These requests also populate the state that the console shares between users.
+  test('a super user gets a response from every route, and finds every mark', options, async () => {
     const answers = await visit(await logIn(cluster.consoleUrl, 'admin'))
     const answered = new Set(answers.filter(each => each.status === 200).map(each => each.path))
     const failed = Object.keys(routes)
@@ -164,7 +167,7 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
   })
 
   test(
-    'a live transaction whose id is hidden from a user is not said to hang',
+    'an active transaction whose ID is hidden from a user is not reported as hanging',
     options,
     async () => {
       const [{ topic }] = shops

@@ -1,6 +1,7 @@
 /**
- * What the test with random ACLs sends to each route. A route that only reads is covered if its fields have the usual
- * names; otherwise, and for every action, the test fails until it has a line here.
+ * The inputs that the random ACL test sends to each route. A read-only route is covered
+ * automatically if its fields have the usual names. For other routes, and for every action, the
+ * test fails until an entry is added here.
  */
 import type { Need } from '@trimaran/console/rights'
 import type { Route } from '@trimaran/console/route'
@@ -56,7 +57,10 @@ function isRequired(field: Route['input'][string]): boolean {
   }
 }
 
-/** Returns the input with only the fields that are required, and those with one more that names a resource. */
+/**
+ * Returns the input with only the fields that are required, and those with one more that names a
+ * resource.
+ */
 export function inputsOf(path: string, { input }: Route): object[] {
   const all = shops.flatMap(shop => {
     const values = usualValues(shop)
@@ -77,7 +81,9 @@ const altersSettings: Need = ['alterConfigs', 'cluster']
 const acl = { permission: 'allow', resourceType: 'group', resourceName: 'unused' }
 const entity = { 'client-id': common.quotaClient }
 
-/** An input, and what Kafka asks of a client that makes that change: all of it, or one of those in a list. */
+/**
+ * An input, and the permissions that Kafka requires for that change. `oneOf` lists alternatives.
+ */
 type Sample = readonly [input: object, ...needs: (Need | { readonly oneOf: readonly Need[] })[]]
 
 export const actionSamples: Record<string, (shop: Shop) => Sample[]> = {

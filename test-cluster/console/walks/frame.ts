@@ -2,9 +2,9 @@ import { expect } from 'vitest'
 import { hostileText } from '../sample.ts'
 import { walk } from '../walk.ts'
 
-walk('an address that leads nowhere says so', async ({ viewer }) => {
+walk('an unknown URL shows a not-found page', async ({ viewer }) => {
   await viewer.open('#/nowhere/%')
-  await viewer.sees('Nothing has this address')
+  await viewer.sees('No page exists at this URL')
   expect(await viewer.faults('nowhere')).toEqual([])
 })
 

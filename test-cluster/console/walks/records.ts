@@ -11,7 +11,7 @@ async function saved({ page }, press: () => Promise<void>): Promise<string> {
 }
 
 walk(
-  'a filter finds a record, whose digits stay, and what was found is exported',
+  'a filter finds a record, numbers keep their precision, and the matches are exported',
   async ({ viewer }) => {
     const { page } = viewer
     await viewer.open('#/topics/orders/records')
@@ -28,13 +28,13 @@ walk(
     await rowsOf(page).filter({ hasText: 'ord-880100' }).click()
     await page.locator('pre', { hasText: '"id": 7314510714175488223' }).waitFor()
     expect(await page.locator('pre mark').allTextContents()).toEqual(['"declined"', '1249.00'])
-    await viewer.sees(/billing (is past it|has not read it yet)/)
+    await viewer.sees(/billing (has consumed it|has not consumed it yet)/)
     expect(await viewer.faults('records')).toEqual([])
     await viewer.click('Export')
     const csv = await saved(viewer, () => viewer.click('18 rows as CSV'))
     expect(csv.trimEnd().split('\r\n')).toHaveLength(19)
     await viewer.click('Close')
-    await viewer.click('All with this key')
+    await viewer.click('Search for this key')
     await viewer.sees('1 match')
   },
 )
@@ -56,16 +56,16 @@ walk(
     await viewer.open('#/topics/typed/records')
     await viewer.click('Produce a record…')
     await page.getByRole('textbox', { name: 'Value' }).fill('{"first":1}')
-    await viewer.sees('A record with a value of 11 B goes to')
+    await viewer.sees('A record with a value of 11 B will be sent to')
     expect(await viewer.faults('records-produce')).toEqual([])
     await viewer.confirm()
     await rowsOf(page).first().click()
     await viewer.click('Follow')
     await viewer.sees('Following')
     await viewer.click('Produce again…')
-    await page.getByLabel('Change it first').check()
+    await page.getByLabel('Edit before producing').check()
     await page.getByRole('textbox', { name: 'Value' }).fill('second')
-    await viewer.sees('A record with a value of 6 B goes to')
+    await viewer.sees('A record with a value of 6 B will be sent to')
     await viewer.confirm()
     await rowsOf(page).filter({ hasText: 'second' }).waitFor()
     await viewer.shoot('records-follow', 'light')

@@ -8,7 +8,7 @@ const users = {
 } as const
 
 walk(
-  'a secured cluster asks for a login, and then shows each user only what the ACLs allow',
+  'a secured cluster requires a login, and then shows each user only what the ACLs allow',
   async ({ browser }) => {
     await using cluster = await startCluster({ nodes: 1, console: true, security: { users } })
     await cluster.createTopic({ name: 'orders', records: [{ key: 'ord-1', value: 'for bob' }] })
@@ -16,25 +16,27 @@ walk(
     await using viewer = await Viewer.at(browser, `${cluster.consoleUrl}/#/topics`)
     const { page } = viewer
     const logIn = async (name: string, password: string): Promise<void> => {
-      await page.getByLabel('Name').fill(name)
+      await page.getByLabel('Username').fill(name)
       await page.getByLabel('Password').fill(password)
       await page.keyboard.press('Enter')
     }
 
     await logIn('bob', 'wrong')
-    await viewer.sees('The name or the password is wrong.')
+    await viewer.sees('Incorrect username or password.')
     expect(await viewer.faults('login')).toEqual([])
     await logIn('bob', users.bob.password)
     await page.getByRole('link', { name: 'orders' }).waitFor()
 
     for (const hash of ['', 'why', 'topics', 'groups', 'nodes', 'clients', 'moves', 'access']) {
       await viewer.open(`#/${hash}`)
-      expect(await page.locator('body').innerText()).not.toMatch(/salaries|has failed|No such page/)
+      expect(await page.locator('body').innerText()).not.toMatch(
+        /salaries|has failed|Page not found/,
+      )
     }
     await viewer.open('#/topics/orders/records')
     await viewer.sees('for bob')
     await viewer.open('#/topics/salaries/records')
-    await viewer.sees(/it needs \w+ on topic salaries/)
+    await viewer.sees(/this requires \w+ on topic salaries/)
     expect(await viewer.faults('denied')).toEqual([])
     expect(await page.context().cookies()).toEqual([])
 

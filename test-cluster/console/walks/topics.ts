@@ -22,7 +22,7 @@ walk('a topic is created, changed and deleted', async ({ viewer, cluster }) => {
     .getByRole('button')
     .click()
   await page.getByLabel('Value', { exact: true }).fill('60000')
-  await viewer.sees('Records that are older than 1 min will be deleted.')
+  await viewer.sees('Records older than 1 min will be deleted.')
   await page.getByLabel('Type the name to confirm').fill('returns')
   await viewer.confirm()
   await viewer.sees('configs alter topic returns --delete retention.ms')
@@ -36,7 +36,7 @@ walk('a topic is created, changed and deleted', async ({ viewer, cluster }) => {
 })
 
 walk(
-  'the picture of a partition follows its log, and names its groups as text',
+  'the replica diagram follows the log, and shows group names as text',
   async ({ viewer, cluster }) => {
     await viewer.open('#/topics/hostile/replicas')
     await viewer.sees(/=1\+1<img src=x.* is at 0/)
@@ -53,12 +53,12 @@ walk(
   },
 )
 
-walk('nodes show their links, their figures and the tree of the metadata', async ({ viewer }) => {
+walk('nodes show their links, their metrics and the metadata tree', async ({ viewer }) => {
   await viewer.open('#/nodes')
   await viewer.sees('3 of 3 nodes up')
   expect(await viewer.faults('nodes')).toEqual([])
   await viewer.click('Node 2')
-  await viewer.sees('Failed produces')
+  await viewer.sees('Failed produce requests')
   expect(await viewer.faults('node')).toEqual([])
   await viewer.open('#/nodes?tab=metadata&path=/brokers/ids')
   await viewer.click('3')
@@ -66,9 +66,9 @@ walk('nodes show their links, their figures and the tree of the metadata', async
   expect(await viewer.faults('metadata')).toEqual([])
 })
 
-walk('the other tabs of a topic and of a node are about it', async ({ viewer }) => {
+walk('the other tabs of a topic and of a node show its data', async ({ viewer }) => {
   for (const [hash, text] of [
-    ['#/topics/orders/traffic', 'where its replicas are'],
+    ['#/topics/orders/traffic', 'that host its replicas'],
     ['#/topics/orders/groups', 'billing'],
     ['#/topics/orders/why', 'each with its causes'],
     ['#/nodes/1/topics?columns=balance', 'Leader skew'],

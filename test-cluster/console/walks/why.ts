@@ -1,27 +1,24 @@
-/** This file kills a node, and runs last by its name. */
+/** This file kills a node, so its name must sort last. */
 import { readFile } from 'node:fs/promises'
 import kafkajs from 'kafkajs'
 import { expect } from 'vitest'
 import { Viewer } from '../viewer.ts'
 import { walk } from '../walk.ts'
 
-walk(
-  'the first screen says that all is well, with every node and the worst topics',
-  async ({ viewer }) => {
-    await viewer.open('#/')
-    await viewer.sees('Quorum: 3 of 3 voters, 1 to spare')
-    await viewer.page.getByRole('heading', { level: 1, name: 'All is well' }).waitFor()
-    expect(await viewer.page.locator('.node h2').allInnerTexts()).toEqual([
-      'Node 1',
-      'Node 2',
-      'Node 3',
-    ])
-    expect(await viewer.faults('overview-well')).toEqual([])
-  },
-)
+walk('Overview shows a healthy cluster, with every node', async ({ viewer }) => {
+  await viewer.open('#/')
+  await viewer.sees('Quorum: 3 of 3 voters, 1 to spare')
+  await viewer.page.getByRole('heading', { level: 1, name: 'All is well' }).waitFor()
+  expect(await viewer.page.locator('.node h2').allInnerTexts()).toEqual([
+    'Node 1',
+    'Node 2',
+    'Node 3',
+  ])
+  expect(await viewer.faults('overview-well')).toEqual([])
+})
 
 walk(
-  'after a kill the first screen names the cause and the cure, and Why has the tree',
+  'after a kill Overview shows the cause and the suggested fix, and Why shows the causal tree',
   async ({ viewer, cluster }) => {
     const { page } = viewer
     await viewer.open('#/')
@@ -65,13 +62,13 @@ walk(
   },
 )
 
-walk('an event that no journal has gives a sentence', async ({ viewer }) => {
+walk('a link to an unknown event shows a warning', async ({ viewer }) => {
   await viewer.open('#/why?event=%3Cb%3E&topic=none')
-  await viewer.sees('The event of this address is in no journal')
+  await viewer.sees('The linked event was not found in any journal')
 })
 
 walk(
-  'a page whose node dies keeps its picture in grey, leads to the other nodes, and comes back',
+  'a page whose node dies greys out its data, links to the other nodes, and recovers',
   async ({ browser, cluster }) => {
     const link = cluster.consoleLink(3)
     await using viewer = await Viewer.at(browser, link)
@@ -81,7 +78,7 @@ walk(
     const asked = "performance.getEntriesByType('resource').map(({ name }) => name).join()"
     await expect.poll(() => page.evaluate(asked), { timeout: 20_000 }).toContain('v1/consoles')
     await cluster.kill(3)
-    await viewer.sees('Node 3, which serves this page, does not answer.')
+    await viewer.sees('Node 3, which serves this page, is not responding.')
     await viewer.sees('State unknown')
     expect(await page.locator('main.past .node').count()).toBe(3)
     const other = await page
@@ -93,7 +90,7 @@ walk(
 
     await cluster.restart(3)
     await viewer.sees('Your session has ended.')
-    await viewer.click('Go on as a guest')
+    await viewer.click('Continue as guest')
     await page.locator('main:not(.past) .node').first().waitFor()
   },
 )

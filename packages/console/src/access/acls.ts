@@ -48,14 +48,14 @@ const typeCodes = {
 }
 export type ResourceWord = keyof typeof typeCodes
 
-/** The verb `acls` knows these types. */
+/** The resource types that the `trimaran acls` command supports. */
 const usualTypes = ['topic', 'group', 'cluster', 'transactional-id'] as const
 
-/** These are the fields of a row of `acls`, and of `trimaran acls list --json`. */
+/** The fields of a row of the `acls` route, and of `trimaran acls list --json`. */
 const patternFields = {
   permission: oneOf('allow', 'deny'),
   principal: text(),
-  /** The cluster needs none. */
+  /** Not needed for the cluster resource. */
   resourceName: optional(text()),
   patternType: optional(oneOf('literal', 'prefixed'), 'literal'),
   host: optional(text(), '*'),
@@ -67,7 +67,8 @@ function resourceOf(
 ): AclResource {
   const { resourceType, patternType } = input
   const { resourceName = resourceType === 'cluster' ? clusterResourceName : undefined } = input
-  if (resourceName === undefined) throw new Refusal(400, `The ${resourceType} needs a name.`)
+  if (resourceName === undefined)
+    throw new Refusal(400, `A resource name is required for resource type ${resourceType}.`)
   return {
     resourceType: typeCodes[resourceType],
     resourceName,
@@ -83,7 +84,7 @@ const aclOf = (pattern: Pattern, operation: string): Acl => ({
   operation: operationOf(operation),
 })
 
-/** Returns null for a resource that the verb `acls` cannot name. */
+/** Returns null for a resource that the `trimaran acls` command cannot express. */
 function resourceOptions(pattern: Pattern): CommandOptions | null {
   const { resourceName: name } = resourceOf(pattern)
   const isPrefix = pattern.patternType === 'prefixed'
@@ -95,19 +96,20 @@ function resourceOptions(pattern: Pattern): CommandOptions | null {
 }
 
 function checkHost(host: string): void {
-  // Brokers compare addresses, so a DENY for a name or a range would stop nobody.
-  if (host !== '*' && isIP(host) === 0) throw new Refusal(400, 'The host is one IP address, or *.')
+  // Brokers compare IP addresses literally, so a DENY for a host name or a range would never match.
+  if (host !== '*' && isIP(host) === 0)
+    throw new Refusal(400, 'The host must be a single IP address or *.')
 }
 
 async function aclsOf(client: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
   if (await hasAuthorizer(client)) return describeAcls(client, [filter])
   throw new Refusal(
     409,
-    'This cluster has no authorizer, so ACLs mean nothing: set authorizer.class.name.',
+    'This cluster has no authorizer, so ACLs have no effect. Set authorizer.class.name.',
   )
 }
 
-/** Says what a change takes away besides what it names. */
+/** Returns warnings about indirect changes in access, such as locking out the current user. */
 async function sideEffects(
   visit: Visit,
   before: readonly Acl[],
@@ -125,13 +127,13 @@ async function sideEffects(
   return [
     was.decide(mine).isAllowed &&
       !is.decide(mine).isAllowed &&
-      'You lose ALTER on the cluster, and cannot undo this yourself.',
+      'You will lose ALTER on the cluster, and will not be able to undo this yourself.',
     isOpen(was) &&
       !isOpen(is) &&
-      `This is the first ACL of ${name}. Until now everybody may use it; then only those whom an ACL allows.`,
+      `This is the first ACL for ${name}, which is currently open to all users. Afterwards, only users allowed by an ACL will have access.`,
     !isOpen(was) &&
       isOpen(is) &&
-      `This is the last ACL of ${name}. Without one everybody may use it (allow.everyone.if.no.acl.found).`,
+      `This is the last ACL for ${name}. Without it, all users will have access (allow.everyone.if.no.acl.found).`,
   ].filter(each => each !== false)
 }
 
@@ -152,7 +154,7 @@ function newAclsOf(input: Input<typeof createFields>): Acl[] {
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
     throw new Refusal(
       400,
-      `A ${input.resourceType} has no operation ${operationWord(acl.operation)}.`,
+      `Operation ${operationWord(acl.operation)} is not valid for resource type ${input.resourceType}.`,
     )
   })
 }
@@ -163,7 +165,8 @@ const createAcl = action({
   async preview(visit, input) {
     const acls = newAclsOf(input)
     const options = resourceOptions(input)
-    if (options === null) throw new Refusal(400, 'The cluster takes neither a name nor a prefix.')
+    if (options === null)
+      throw new Refusal(400, 'The cluster resource does not accept a name or a prefix.')
     const before = await aclsOf(visit.client)
     const operations = acls.map(acl => operationWord(acl.operation)).join()
     return {
@@ -218,11 +221,11 @@ const deleteAcl = action({
     const after = before.filter(each => aclKey(each) !== aclKey(acl))
     if (after.length === before.length) throw new Refusal(404, `There is no ACL "${aclText(acl)}".`)
     return {
-      sentences: [`The ACL "${aclText(acl)}" is deleted.`],
+      sentences: [`Deletes the ACL "${aclText(acl)}".`],
       warnings: [
         ...(await sideEffects(visit, before, after, resourceOf(input))),
         ...(input.permission === 'deny'
-          ? ['What it denies is allowed again where another ACL allows it.']
+          ? ['The denied operation will be permitted wherever another ACL allows it.']
           : []),
       ],
       command: deleteCommand(visit, input),
@@ -237,7 +240,7 @@ const deleteAcl = action({
 const describesCluster = (): readonly Need[] => [['describe', 'cluster']]
 
 const acls = get({
-  /** With a topic, those that apply to it. */
+  /** With `topic`, lists only the ACLs that apply to that topic. */
   input: { search: optional(text({ mayBeEmpty: true }), ''), topic: optional(text()), ...paging },
   needs: describesCluster,
   async answer({ client, whyNot }, { search, topic, ...page }) {
@@ -263,7 +266,10 @@ const acls = get({
   },
 })
 
-/** Decides here, with the code of the brokers and the ACLs and settings that one of them tells. */
+/**
+ * Evaluates permissions locally with the brokers' authorizer code, using the ACLs and settings that
+ * a broker reports.
+ */
 const check = get({
   input: {
     principal: text(),
@@ -273,7 +279,8 @@ const check = get({
   },
   needs: describesCluster,
   async answer(visit, { host = '', ...input }) {
-    if (host !== '' && isIP(host) === 0) throw new Refusal(400, 'The host is one IP address.')
+    if (host !== '' && isIP(host) === 0)
+      throw new Refusal(400, 'The host must be a single IP address.')
     const resource = resourceOf({ ...input, patternType: 'literal' })
     const principal = principalOf(input.principal)
     const applying = await aclsOf(visit.client, { ...resource, patternType: patternTypes.match })
@@ -289,10 +296,10 @@ const check = get({
       }),
       warnings: [
         settings.isHidden &&
-          'The node does not show you its super.users and its default, so only ACLs count here.',
+          'You cannot read super.users and allow.everyone.if.no.acl.found on this node, so only ACLs were evaluated.',
         host === '' &&
           applying.some(acl => acl.host !== '*') &&
-          'Some ACLs hold only for one address. They count if you name it.',
+          'Some ACLs apply only to a specific host. Enter a host to include them.',
       ].filter(each => each !== false),
       command: equalCommand(
         visit,

@@ -24,26 +24,26 @@ import {
 import { Refusal } from '../refusal.ts'
 import { action, get } from '../route.ts'
 
-/** Null stands for each that has no quota of its own. */
+/** Null selects the default entity, which applies to all clients without their own quota. */
 const name = optional(nullable(text({ mayBeEmpty: true })))
 const entityField = shape({ user: name, 'client-id': name, ip: name })
 type GivenEntity = Input<{ entity: typeof entityField }>['entity']
 
 function entityOf(given: GivenEntity): QuotaEntity {
   const types = quotaEntityTypes.filter(type => given[type] !== undefined)
-  if (types.length === 0) throw new Refusal(400, 'Name a user, a client id or an address.')
+  if (types.length === 0) throw new Refusal(400, 'Specify a user, a client ID or an IP address.')
   if (types.length > 1 && types.includes('ip'))
-    throw new Refusal(400, 'The quota of an address cannot name a user or a client id too.')
-  // The verb `quotas` would take these names for others.
+    throw new Refusal(400, 'An IP quota cannot be combined with a user or a client ID.')
+  // The equivalent `trimaran quotas` command would interpret these names differently.
   if (types.some(type => given[type] === '*') || given.user?.startsWith('User:') === true)
     throw new Refusal(
       400,
-      'Write a user without User:, and the default as null. For other names use kafka-configs.',
+      'Omit the User: prefix, and use null for the default entity. For names that conflict with this, use kafka-configs.',
     )
   return Object.fromEntries(types.map(type => [type, given[type]]))
 }
 
-const typeWords = { user: 'user', 'client-id': 'client id', ip: 'address' }
+const typeWords = { user: 'user', 'client-id': 'client ID', ip: 'IP address' }
 
 const entityText = (entity: QuotaEntity): string =>
   filterOf(entity)
@@ -62,26 +62,26 @@ const setQuotas = action({
     const entity = entityOf(given)
     const keys: readonly string[] = 'ip' in entity ? [ipQuotaKey] : clientQuotaKeys
     if (values.size === 0 || [...values.keys()].some(key => !keys.includes(key)))
-      throw new Refusal(400, `The quotas of ${entityText(entity)} are ${someOf(keys, 9)}.`)
+      throw new Refusal(400, `Valid quotas for ${entityText(entity)} are ${someOf(keys, 9)}.`)
     const [before] = await describeQuotas(visit.client, filterOf(entity), true)
     const settings = [...values].map(([key, value]) => `${key}=${value}`)
     return {
       sentences: [...values].map(([key, value]) => {
         const was = before?.values[key]
-        const old = was === undefined ? '' : `, in the place of ${was.toLocaleString('en')}`
-        return `${key} of ${entityText(entity)} becomes ${value.toLocaleString('en')} on each node${old}.`
+        const old = was === undefined ? '' : ` (currently ${was.toLocaleString('en')})`
+        return `Sets ${key} for ${entityText(entity)} to ${value.toLocaleString('en')} per node${old}.`
       }),
       command: equalCommand(visit, 'quotas set', settings, optionsOf(entity)),
     }
   },
   async run({ client }, { entity, values }) {
     await alterQuotas(client, entityOf(entity), [...values])
-    return { sentence: `The quotas of ${entityText(entityOf(entity))} are set.` }
+    return { sentence: `Set the quotas for ${entityText(entityOf(entity))}.` }
   },
 })
 
 const deleteQuotas = action({
-  /** Without keys, all of the entity go. */
+  /** Without keys, deletes all of the entity's quotas. */
   input: { entity: entityField, keys: optional(listOf(text(), { max: 10 }), []) },
   needs: () => [['alterConfigs', 'cluster']],
   async preview(visit, { entity: given, keys }) {
@@ -89,10 +89,10 @@ const deleteQuotas = action({
     const [found] = await describeQuotas(visit.client, filterOf(entity), true)
     const present = Object.keys(found?.values ?? {})
     if (present.length === 0 || keys.some(key => !present.includes(key)))
-      throw new Refusal(404, `There is no such quota of ${entityText(entity)}.`)
+      throw new Refusal(404, `There is no such quota for ${entityText(entity)}.`)
     const unwanted = keys.length === 0 ? present : [...new Set(keys)]
     return {
-      sentences: [`The limit on ${someOf(unwanted, 9)} of ${entityText(entity)} is deleted.`],
+      sentences: [`Deletes the quota ${someOf(unwanted, 9)} for ${entityText(entity)}.`],
       command: equalCommand(visit, 'quotas delete', unwanted, optionsOf(entity)),
       unwanted,
     }

@@ -16,7 +16,7 @@ import { action, get } from '../route.ts'
 
 const userFields = {
   name: text(),
-  /** A preview needs none. */
+  /** Not needed for a preview. */
   password: optional(text({ bytesMax: 1024 })),
   mechanism: optional(oneOf('both', 'SCRAM-SHA-256', 'SCRAM-SHA-512'), 'both'),
   iterations: optional(integer(scramIterations), scramIterations.min),
@@ -35,14 +35,14 @@ const setUser = action({
     const kept = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
     return {
       sentences: [
-        `${name} ${user === undefined ? 'can log in with' : 'gets a new password for'} ${someOf(mechanisms)}.`,
+        `${name} ${user === undefined ? 'can authenticate with' : 'gets a new password for'} ${someOf(mechanisms)}.`,
         'The command reads the password from its standard input.',
       ],
       warnings: [
         ...(user === undefined
           ? []
-          : ['Clients that have the old password fail at their next login.']),
-        ...kept.map(each => `The password for ${each.mechanism} stays as it is.`),
+          : ['Clients with the old password will fail the next time they authenticate.']),
+        ...kept.map(each => `The password for ${each.mechanism} is unchanged.`),
       ],
       command: equalCommand(visit, 'users set', [name], {
         'password-file': '-',
@@ -55,7 +55,7 @@ const setUser = action({
     const { name, password = '', iterations } = input
     for (const mechanism of mechanismsOf(input))
       await setCredential(client, name, { mechanism, password, iterations })
-    return { sentence: `The password of ${name} is set.` }
+    return { sentence: `Set the password of ${name}.` }
   },
 })
 
@@ -69,10 +69,10 @@ const deleteUser = action({
     const principal = userPrincipal(name)
     const acls = (await hasAuthorizer(client)) ? await describeAcls(client, [{ principal }]) : []
     return {
-      sentences: [`${name} can no longer log in with SCRAM.`],
+      sentences: [`${name} will no longer be able to authenticate with SCRAM.`],
       warnings: [
-        ...(principal === visit.principal ? ['That is you.'] : []),
-        `Open connections${acls.length === 0 ? '' : `, ${counted(acls.length, 'ACL')}`} and any quotas of this user stay.`,
+        ...(principal === visit.principal ? ['You are logged in as this user.'] : []),
+        `The user's open connections${acls.length === 0 ? '' : `, ${counted(acls.length, 'ACL')}`} and quotas are not removed.`,
       ],
       command: equalCommand(visit, 'users delete', [name]),
       mechanisms: user.credentials.map(each => each.mechanism).filter(isScramMechanism),
@@ -80,7 +80,7 @@ const deleteUser = action({
   },
   async run({ client }, { name }, { mechanisms }) {
     for (const mechanism of mechanisms) await deleteCredential(client, name, mechanism)
-    return { sentence: `The user ${name} is deleted.` }
+    return { sentence: `Deleted user ${name}.` }
   },
 })
 

@@ -4,7 +4,7 @@ import { denied } from '../refusal.ts'
 import { get } from '../route.ts'
 import { transactionRoutes } from './transactions.ts'
 
-/** The connections of one client to all nodes. */
+/** One client's connections, aggregated across all nodes. */
 export interface ClientRow extends NodeClient {
   readonly nodes: readonly number[]
 }

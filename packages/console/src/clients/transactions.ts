@@ -94,16 +94,25 @@ const abortTransaction = action({
     const { open, isComplete } = await surveyTransactions(new NodeRound(visit.client))
     const found = open.find(each => each.transactionalId === id)
     if (found === undefined && !isComplete)
-      throw new Refusal(503, `The coordinator of ${id} gives no answer. Try again when it is back.`)
+      throw new Refusal(
+        503,
+        `The coordinator of ${id} is not responding. Try again when it is back.`,
+      )
     if (found === undefined)
-      throw new Refusal(404, `${id} has no open transaction, or you may not describe it.`)
+      throw new Refusal(
+        404,
+        `${id} has no open transaction, or you are not authorized to describe it.`,
+      )
     if (found.state !== 'Ongoing')
-      throw new Refusal(409, `The transaction of ${id} is decided, and only its markers are due.`)
+      throw new Refusal(
+        409,
+        `The transaction of ${id} is already completing; only its markers remain to be written.`,
+      )
     const places = someOf(found.partitions.map(nameOf))
     return {
-      sentences: [`The open transaction of ${id} is aborted${places && ` in ${places}`}.`],
+      sentences: [`Aborts the open transaction of ${id}${places && ` in ${places}`}.`],
       warnings: [
-        'Consumers with read_committed never get its records. Its producer is fenced, and has to start again.',
+        'Consumers with read_committed will never receive its records. Its producer will be fenced and must restart.',
       ],
       command: equalCommand(visit, 'transactions abort', [id]),
       ...(printable(id) === id && { confirm: id }),
@@ -112,7 +121,7 @@ const abortTransaction = action({
   },
   async run({ client }, { id }, { timeoutMs }) {
     await fenceProducer(client, { transactionalId: id, timeoutMs })
-    return { sentence: `The transaction of ${id} is aborted, and its producer is fenced.` }
+    return { sentence: `Aborted the transaction of ${id} and fenced its producer.` }
   },
 })
 
@@ -129,27 +138,29 @@ const abortHanging = action({
     if (found === undefined)
       throw new Refusal(
         404,
-        `${name} has no open transaction that begins at offset ${startOffset}.`,
+        `${name} has no open transaction that starts at offset ${startOffset}.`,
       )
     if (!hangs(found)) {
-      const why = 'An abort in one partition would tear it apart'
+      const why = 'Aborting it in a single partition would break atomicity'
       throw new Refusal(
         409,
-        `This transaction does not hang. ${why}: abort ${found.transactionalId}.`,
+        `This transaction is not hanging. ${why}; abort ${found.transactionalId} instead.`,
       )
     }
     const others = open.length - 1
     return {
       sentences: [
-        `The leader of ${name} aborts the transaction of producer ${found.producerId} that begins at offset ${startOffset}.`,
+        `Aborts the transaction of producer ${found.producerId} that starts at offset ${startOffset} of ${name}.`,
         others === 0
-          ? 'Consumers with read_committed then go on.'
-          : `The partition then has ${counted(others, 'open transaction')} left.`,
+          ? 'This unblocks consumers with read_committed.'
+          : `The partition will still have ${counted(others, 'open transaction')}.`,
       ],
       warnings: [
-        'Consumers with read_committed never get its records.',
+        'Consumers with read_committed will never receive its records.',
         ...((await hasAuthorizer(visit.client))
-          ? ['A live transaction looks the same if you lack DESCRIBE on its transactional id.']
+          ? [
+              'An active transaction also appears to be hanging if you lack DESCRIBE on its transactional ID.',
+            ]
           : []),
       ],
       command: equalCommand(visit, 'transactions abort', [], {
@@ -163,7 +174,7 @@ const abortHanging = action({
   },
   async run({ client }, _input, { transaction }) {
     await writeAbortMarker(client, transaction)
-    return { sentence: `The hanging transaction in ${nameOf(transaction)} is aborted.` }
+    return { sentence: `Aborted the hanging transaction in ${nameOf(transaction)}.` }
   },
 })
 

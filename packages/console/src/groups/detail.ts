@@ -21,7 +21,7 @@ const membersShownMax = 500
 const partitionsShownMax = 12
 const curveSteps = 120
 
-/** Looks at one group with the visitor's client, and refuses if it cannot be seen in full. */
+/** Surveys one group with the user's client. Throws if it is missing, unavailable or denied. */
 export async function lookAtGroup(visit: Visit, id: string): Promise<[SurveyedGroup, Look]> {
   const look = await visit.shared(watchGroups).look(visit.client, id)
   const [group] = look.groups
@@ -30,17 +30,20 @@ export async function lookAtGroup(visit: Visit, id: string): Promise<[SurveyedGr
   const missing =
     group === undefined ? [...look.round.silent, ...look.loading] : [group.coordinatorId]
   if (missing.length > 0)
-    throw new Refusal(503, `The group ${id} may be on ${nodesText(missing)}, which gave no answer.`)
-  throw new Refusal(404, `There is no group ${id}, or you may not describe it.`)
+    throw new Refusal(
+      503,
+      `Group ${id} may be coordinated by ${nodesText(missing)}, which did not respond.`,
+    )
+  throw new Refusal(404, `There is no group ${id}, or you are not authorized to describe it.`)
 }
 
-/** Says why the visitor may not reset the group, and why not delete it. */
+/** Returns the reasons, if any, why the user cannot reset the group and cannot delete it. */
 async function whyNotChange(visit: Visit, { round }: Look, group: SurveyedGroup) {
   const type = groupTypes.find(each => each === group.type) ?? 'classic'
   const told = await round.ask(group.coordinatorId, node =>
     describeMemberships(node, type, [group.groupId], true),
   )
-  // Where the operations are not told, the number is negative.
+  // The value is negative if the broker did not report authorized operations.
   const bits = told?.[0]?.authorizedOperations ?? -1
   return Promise.all(
     (['read', 'delete'] as const).map(async operation => {
@@ -61,7 +64,7 @@ export async function groupDetail(
   await reading.lookUpAges([group], 500)
   const [whyNotReset = null, whyNotDelete = null] = await whyNotChange(visit, look, group)
   const byName = new Map(places.map(each => [nameOf(each), each]))
-  // A classic group names topics that the visitor may not describe.
+  // A classic group's assignment may include topics that the user is not authorized to describe.
   const seen = (partitions: readonly AssignedPartition[]) =>
     partitions.flatMap(each => byName.get(nameOf(each)) ?? [])
   const shown = pageOf(places, page)
@@ -119,5 +122,5 @@ function shortText(partitions: readonly AssignedPartition[]): string {
   )
 }
 
-/** Coordinators write an address as Java does, after a slash. */
+/** Coordinators format addresses as Java does, with a leading slash. */
 const plainHost = (host: string): string => host.replace(/^\//, '')

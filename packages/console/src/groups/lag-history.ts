@@ -1,6 +1,6 @@
 /**
- * The lags of the last hour, for each group and topic. All viewers share it: a viewer gets the sum of those topics that
- * the viewer's own survey has shown.
+ * One hour of consumer lag history per group and topic. All users share it; each gets only the sum
+ * over the topics that appear in their own survey.
  */
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
 import { consumerLag, totalLag } from '@trimaran/common'
@@ -14,21 +14,24 @@ interface Point {
 
 interface Series {
   points: Point[]
-  /** Since when each partition that has unread records has stood at its offset. */
+  /** For each partition with unread records, its committed offset and when that was first seen. */
   waiting: ReadonlyMap<number, { readonly offset: number | null; readonly sinceMs: number }>
 }
 
 export interface Trend {
   readonly lagPerSecond: number
   readonly readPerSecond: number
-  /** The least lag in the newer half of the window. Commits come in steps, and this is the lag just after one. */
+  /**
+   * The minimum lag in the newer half of the window. Commits are periodic, so this approximates the
+   * lag just after one.
+   */
   readonly lagMin: number
 }
 
 export const historyMs = 3_600_000
 const pointsApartMs = 2000
 const pointsPerSeriesMax = 120
-/** At some 60 bytes for a point and 300 for a series, these are 12 MB and 9 MB. */
+/** At about 60 bytes per point and 300 per series, these limits amount to 12 MB and 9 MB. */
 const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
@@ -36,7 +39,7 @@ const trendWindowMinMs = 10_000
 const keyOf = (groupId: string, topic: string): string => `${topic} ${groupId}`
 
 export class LagHistory {
-  /** The series that was seen longest ago comes first. */
+  /** Ordered by last update, least recent first. */
   readonly #series = new Map<string, Series>()
   readonly #limits: typeof defaultLimits
 
@@ -71,13 +74,16 @@ export class LagHistory {
     }
   }
 
-  /** Returns for how long the partition has been seen with unread records and without a new commit. */
+  /** Returns how long the partition has had unread records without a new commit. */
   stillMs(groupId: string, place: GroupPartition, nowMs: number): number {
     const waiting = this.#series.get(keyOf(groupId, place.topic))?.waiting.get(place.partition)
     return waiting?.offset === place.offset ? Math.max(0, nowMs - waiting.sinceMs) : 0
   }
 
-  /** Returns the lag at evenly spaced times up to now, as far back as `spanMs` and the history reach. */
+  /**
+   * Returns the lag at evenly spaced times up to now, limited by `spanMs` and the available
+   * history.
+   */
   curve(groupId: string, topics: readonly string[], nowMs: number, spanMs: number, steps: number) {
     const all = topics.flatMap(topic => this.#series.get(keyOf(groupId, topic)) ?? [])
     let [firstMs, pointCount] = [nowMs, 0]
@@ -86,7 +92,7 @@ export class LagHistory {
       pointCount = Math.max(pointCount, points.length)
     }
     const fromMs = Math.max(nowMs - spanMs, firstMs)
-    // More steps than that would only draw the same lines, and a list makes a curve for each of its groups.
+    // More steps would add no detail, and the group list computes a curve for every row.
     const count = Math.min(steps, 2 * pointCount)
     const points = []
     for (let left = count - 1; left >= 0; left--)
@@ -94,7 +100,7 @@ export class LagHistory {
     return { fromMs, toMs: nowMs, points }
   }
 
-  /** Returns null until the group has been watched long enough. */
+  /** Returns null until there is enough history. */
   trend(groupId: string, topics: readonly string[], nowMs: number): Trend | null {
     const { fromMs, points } = this.curve(groupId, topics, nowMs, trendWindowMs, 30)
     if (nowMs - fromMs < trendWindowMinMs) return null
@@ -114,7 +120,9 @@ export class LagHistory {
   }
 }
 
-/** Returns false if the survey is older than the series, or does not know the lag. */
+/**
+ * Appends a point. Returns false if the survey is older than the last point, or the lag is unknown.
+ */
 function add(series: Series, places: readonly GroupPartition[], atMs: number): boolean {
   const { points, waiting } = series
   const lag = totalLag(places.map(consumerLag)).lagMax
@@ -138,7 +146,10 @@ function add(series: Series, places: readonly GroupPartition[], atMs: number): b
   return true
 }
 
-/** Drops the point whose neighbours are closest for their age, so that the last minute stays finer than the last hour. */
+/**
+ * Drops the point whose neighbors are closest relative to its age, so that recent history keeps a
+ * higher resolution.
+ */
 function thin(points: Point[]): void {
   const timeAt = (at: number): number => points[at]?.atMs ?? 0
   const gapAt = (at: number): number =>

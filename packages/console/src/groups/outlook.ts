@@ -4,31 +4,41 @@ import type { Lag } from '@trimaran/common'
 import type { Trend } from './lag-history.ts'
 import type { Age } from './unread-ages.ts'
 
-/** Where a group is heading. The page and the verdict make the words. */
+/** A group's lag status and trend. The web console and the cluster diagnosis turn it into text. */
 export type Outlook =
-  /** Retention or DeleteRecords has removed so many records before the group has read them. */
+  /** Retention or DeleteRecords removed `records` records before the group consumed them. */
   | { readonly kind: 'overtaken'; readonly records: number }
-  /** It has members and unread records, and commits nothing; `held` if it stands at an open transaction. */
+  /**
+   * The group has members and lag, but is not committing. `held` means that an open transaction
+   * blocks it.
+   */
   | {
       readonly kind: 'stuck' | 'held'
       readonly forMs: number
       readonly topic: string
       readonly partition: number
-      /** The number of partitions that stand still, and of all. */
+      /** The number of stalled partitions; `of` is the total. */
       readonly count: number
       readonly of: number
     }
   | { readonly kind: 'catchesUp'; readonly inMs: number }
   | { readonly kind: 'fallsBehind' | 'staysBehind' | 'keepsUp' | 'rebalancing' }
-  /** It is behind, and has not been watched long enough for a trend. */
+  /** The group is lagging, but there is not enough history for a trend. */
   | { readonly kind: 'behind' }
-  /** Its members have records to read, and have never committed. They may keep their offsets elsewhere. */
+  /**
+   * The members have records to read but have never committed. They may store offsets externally.
+   */
   | { readonly kind: 'noCommits' }
-  /** Nobody reads or commits. */
+  /** The group has no active consumers and no recent commits. */
   | { readonly kind: 'idle' }
-  /** It has no offsets, as a group of Kafka Connect, or none in a topic that the user may describe. */
+  /**
+   * The group has no offsets (like a Kafka Connect group), or none in a topic visible to the user.
+   */
   | { readonly kind: 'noOffsets' }
-  /** The user may not describe it; or a leader or its coordinator gives no answer. */
+  /**
+   * The user is not authorized to describe the group, or a leader or the coordinator did not
+   * respond.
+   */
   | { readonly kind: 'denied' | 'unknown' }
 
 export interface Standing extends Lag {
@@ -36,7 +46,7 @@ export interface Standing extends Lag {
   readonly partition: number
   readonly age: Age
   readonly stillMs: number
-  /** The next record of a read_committed consumer lies behind an open transaction. */
+  /** True if an open transaction blocks a read_committed consumer at this offset. */
   readonly isHeld: boolean
   readonly overtaken: number
 }
@@ -44,9 +54,9 @@ export interface Standing extends Lag {
 /** Kafka Connect commits once a minute by default, and Streams every 30 s. */
 export const stuckAfterMs = 90_000
 const heldAfterMs = 10_000
-/** Consumers commit every 5 s by default, so one that is at the end seems that far behind. */
+/** Consumers commit every 5 s by default, so one that is caught up appears that far behind. */
 const keepsUpMs = 6000
-/** A lag that changes by less than this share in a minute stays as it is. */
+/** Lag that changes by less than this fraction per minute is considered steady. */
 const steadyShare = 0.05
 
 export function outlookOf(
@@ -60,7 +70,7 @@ export function outlookOf(
   if (places.length === 0 || !(isOfConsumers(group) || group.type === 'share'))
     return { kind: 'noOffsets' }
   const hasMembers = group.members === null ? group.state !== 'Empty' : group.members.length > 0
-  // Consumers that assign partitions to themselves commit without being members.
+  // Consumers with manually assigned partitions commit without being members.
   if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
   const records = places.reduce((sum, each) => sum + each.overtaken, 0)
   if (records > 0) return { kind: 'overtaken', records }
@@ -72,7 +82,10 @@ export function outlookOf(
   return courseOf(places.filter(isUnread), trend)
 }
 
-/** A transaction's marker takes an offset, and many clients commit just before it. */
+/**
+ * A transaction marker occupies an offset, and many clients commit just before it, so a lag of 1
+ * may be spurious.
+ */
 const isUnread = ({ lag, age }: Standing): boolean =>
   age !== 'none' && (lag ?? 0) > (typeof age === 'number' ? 0 : 1)
 
@@ -111,5 +124,5 @@ const ranks: Partial<Record<Outlook['kind'], number>> = {
   denied: 5,
 }
 
-/** Lower ranks need a person sooner. */
+/** Ranks a status by urgency, most urgent first. */
 export const rankOf = ({ kind }: Outlook): number => ranks[kind] ?? 2

@@ -21,7 +21,7 @@ import { watchGroups } from './watch.ts'
 
 const resetFields = {
   group: text(),
-  /** Without a topic, all in which the group has committed are reset. */
+  /** If omitted, all topics with committed offsets are reset. */
   topic: optional(text()),
   partition: optional(integer()),
   /** `earliest`, `latest`, an offset, or a time as in `2026-12-01T10:00Z`. */
@@ -31,17 +31,17 @@ const resetFields = {
 
 function targetOf({ to, by, topic, partition }: Input<typeof resetFields>) {
   if (partition !== undefined && topic === undefined)
-    throw new Refusal(400, 'A partition needs its topic.')
+    throw new Refusal(400, 'A partition requires a topic.')
   if ((to === undefined) === (by === undefined))
-    throw new Refusal(400, 'Say either where the group is to go (to), or how far (by).')
+    throw new Refusal(400, 'Specify exactly one of "to" (a position) and "by" (a shift).')
   if (to === undefined) return { kind: 'shift', by: by ?? 0 } as const
-  // The console and the user's shell may be in different zones, and the command must mean the same time.
+  // Require a time zone: the equivalent command may be run in a different zone than the console's.
   const hasNoZone = /^\d{4}-\d\d-\d\d./.test(to) && !/:.*(?:Z|[+-]\d\d:?\d\d)$/.test(to)
   const target = hasNoZone ? null : resetTargetOf(to)
   if (target !== null) return target
   throw new Refusal(
     400,
-    'The position is earliest, latest, an offset, or a time with its zone, as in 2026-12-01T10:00Z.',
+    'The position must be earliest, latest, an offset, or a time with a zone, such as 2026-12-01T10:00Z.',
   )
 }
 
@@ -65,7 +65,8 @@ async function plannedOffsets(visit: Visit, input: Input<typeof resetFields>) {
     throw new Refusal(404, `${input.topic} has no partition ${input.partition}.`)
   const committed = new Map(stored.map(each => [nameOf(each), each.offset ?? 0]))
   const offsets = await planReset(visit.client, { partitions, committed, target })
-  if (offsets.length === 0) throw new Refusal(409, `${input.group} has no such offset to move.`)
+  if (offsets.length === 0)
+    throw new Refusal(409, `${input.group} has no matching offsets to reset.`)
   const outside = offsets.filter(each => target.kind === 'offset' && each.offset !== target.offset)
   return { group, offsets, outside }
 }
@@ -89,14 +90,16 @@ const resetGroup = action({
     const topics = someOf([...new Set(offsets.map(each => each.topic))])
     return {
       sentences: [
-        `${input.group} gets new offsets in ${counted(offsets.length, 'partition')} of ${topics}.`,
-        ...(again > 0 ? [`It reads ${counted(again, 'record')} again.`] : []),
+        `Resets the offsets of ${input.group} in ${counted(offsets.length, 'partition')} of ${topics}.`,
+        ...(again > 0 ? [`The group will reprocess ${counted(again, 'record')}.`] : []),
       ],
       warnings: [
         ...(blocked === null ? [] : [blocked]),
-        ...(skipped > 0 ? [`It skips ${counted(skipped, 'record')} that it has not read.`] : []),
+        ...(skipped > 0 ? [`The group will skip ${counted(skipped, 'unread record')}.`] : []),
         ...(outside.length > 0
-          ? [`Offset ${to} is outside of ${someOf(outside.map(nameOf))}: the nearer end is taken.`]
+          ? [
+              `Offset ${to} is out of range for ${someOf(outside.map(nameOf))}; the nearest valid offset will be used.`,
+            ]
           : []),
       ],
       command: equalCommand(visit, 'groups reset', [input.group], {
@@ -116,7 +119,7 @@ const resetGroup = action({
     if (blocked !== null) throw new Refusal(409, blocked)
     await executeReset(visit.client, group, offsets, isShare ? 'share' : 'classic')
     visit.shared(watchGroups).forgetLooks()
-    return { sentence: `${group} has new offsets in ${counted(offsets.length, 'partition')}.` }
+    return { sentence: `Reset the offsets of ${group} in ${counted(offsets.length, 'partition')}.` }
   },
 })
 
@@ -130,20 +133,20 @@ const removeGroup = action({
     const topics = topicsOf(group)
     return {
       sentences: [
-        `${id} is deleted${topics.length === 0 ? '' : `, with its offsets in ${someOf(topics)}`}.`,
+        `Deletes group ${id}${topics.length === 0 ? '' : ` and its offsets in ${someOf(topics)}`}.`,
       ],
       warnings: [
-        `A consumer that joins it again begins where ${group.type === 'share' ? "the group's share." : 'its '}auto.offset.reset says.`,
+        `A consumer that rejoins will start according to ${group.type === 'share' ? "the group's share." : 'its '}auto.offset.reset.`,
       ],
       command: equalCommand(visit, 'groups delete', [id]),
-      // Nobody could type a name that has control characters.
+      // A name with control characters could not be typed as confirmation.
       ...(printable(id) === id && { confirm: id }),
     }
   },
   async run(visit, { group }) {
     requireSuccess({ errorCode: await deleteGroup(visit.client, group), groupId: group })
     visit.shared(watchGroups).forgetLooks()
-    return { sentence: `${group} is deleted.` }
+    return { sentence: `Deleted group ${group}.` }
   },
 })
 

@@ -10,35 +10,35 @@ import { watchGroups, type GroupWatch, type Look } from './watch.ts'
 
 export interface GroupRow extends Lag {
   readonly id: string
-  /** `classic`, `consumer` or `share`; another Kafka also has `streams`. */
+  /** `classic`, `consumer` or `share`; Apache Kafka also has `streams`. */
   readonly type: string
   readonly protocolType: string
   readonly state: string
   readonly coordinator: number
-  /** The number of members; null if the coordinator does not tell them. */
+  /** The number of members; null if the coordinator does not report them. */
   readonly members: number | null
-  /** The first topics by name, and the number of all. */
+  /** The first few topics by name; `topicCount` is the total. */
   readonly topics: readonly string[]
   readonly topicCount: number
-  /** The partitions of its topics, and how many of them a member has. */
+  /** The number of partitions in the group's topics; `owned` counts those assigned to a member. */
   readonly partitions: number
   readonly owned: number
-  /** The age of its oldest unread record; null if that was not read. */
+  /** The age of the oldest unread record; null if it has not been fetched. */
   readonly behindMs: number | null
   /** The user lacks READ on a topic, which `behindMs` needs. */
   readonly isAgeDenied: boolean
-  /** The longest time for which a partition with unread records has been seen without a commit. */
+  /** The longest time that any partition has had unread records without a commit. */
   readonly stillMs: number
   readonly readPerSecond: number | null
   readonly outlook: Outlook
-  /** The lag of the last 15 minutes in even steps, as far as it was watched. */
+  /** The lag over up to the last 15 minutes, evenly spaced. */
   readonly curve: readonly number[]
 }
 
 export interface GroupQuery {
-  /** Only groups whose id contains this. */
+  /** Only groups whose ID contains this text. */
   readonly search?: string | undefined
-  /** Only groups of this topic, with their lag in it. */
+  /** Only groups that consume this topic, with the lag limited to it. */
   readonly topic?: string | undefined
   readonly order?: 'worst' | 'name' | 'lag'
   readonly offset?: number
@@ -47,7 +47,10 @@ export interface GroupQuery {
 
 export interface GroupList extends Page<GroupRow> {
   readonly atMs: number
-  /** The groups of these coordinators are missing, and so are the lags in their partitions. */
+  /**
+   * Unresponsive nodes. The groups that they coordinate and the lag on partitions that they lead
+   * are missing.
+   */
   readonly silent: readonly number[]
   readonly loading: readonly number[]
 }
@@ -55,14 +58,20 @@ export interface GroupList extends Page<GroupRow> {
 const topicsShownMax = 5
 const curveMs = 15 * 60_000
 const curveSteps = 30
-/** A list reads the first unread record of so many partitions of each group: those that stand longest or lag most. */
+/**
+ * The list fetches the first unread record of at most this many partitions per group, preferring
+ * the longest stalled and the most lagging.
+ */
 const agesPerRowMax = 3
 
-/** Lists the groups that the visitor may see; by default the 100 that need a person most. */
+/** Lists the groups visible to the user; by default the 100 most urgent. */
 export const groupRows = (visit: Visit, query: GroupQuery = {}): Promise<GroupList> =>
   groupRowsOf(visit.client, visit.shared(watchGroups), query)
 
-/** A caller without a visit keeps a `GroupWatch` of its own. Trends and `stillMs` come with its second call. */
+/**
+ * Lists groups outside of a request, using the caller's `GroupWatch`. Trends and `stillMs` are
+ * available from the second call.
+ */
 export async function groupRowsOf(
   client: ClusterClient,
   watch: GroupWatch,
@@ -80,7 +89,8 @@ export async function groupRowsOf(
     .toSorted((a, b) => orders[order](a.row, b.row))
     .slice(offset, offset + limit)
     .map(({ group }) => group)
-  // A list that has waited for a silent node leaves the ages to the next.
+  // If this request has already waited for an unresponsive node, leave the time lag to the next
+  // one.
   if (look.round.silent.length === 0 || performance.now() - startedMs < silenceMs)
     await reading.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
@@ -119,11 +129,13 @@ export const topicsOf = ({ partitions }: SurveyedGroup): string[] => [
 
 const unreadIn = (place: GroupPartition): number => consumerLag(place).unread ?? 0
 
-/** A group without partitions has no lag, which differs from a lag of 0. */
+/** A group without partitions has a null lag, which differs from a lag of 0. */
 const groupLag = (lags: readonly Lag[]): Lag =>
   lags.length === 0 ? { lag: null, lagMax: null, unread: null } : totalLag(lags)
 
-/** Joins one look with the history and with the ages that its viewer has read. */
+/**
+ * Combines one group survey with the shared lag history and the record ages fetched for this user.
+ */
 export class GroupReading {
   readonly #watch: GroupWatch
   readonly #ages: ReturnType<GroupWatch['agesOf']>
@@ -166,7 +178,8 @@ export class GroupReading {
       unread,
       age,
       stillMs: this.#watch.history.stillMs(groupId, place, atMs),
-      // Both allow for one offset: many clients commit just before a transaction's marker.
+      // Both checks tolerate one offset, because many clients commit just before a transaction
+      // marker.
       isHeld: stable !== null && stable < (end ?? 0) && (offset ?? 0) >= stable - 1,
       overtaken: removed > 1 ? removed : 0,
     }
@@ -178,7 +191,10 @@ export class GroupReading {
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
   }
 
-  /** Offsets stay for days in a topic that the members no longer read, and say nothing of the group's course. */
+  /**
+   * Computes the trend and status. Topics that the members no longer consume are ignored, since
+   * their offsets remain for days.
+   */
   #courseOf(group: SurveyedGroup, places: readonly Standing[]) {
     const owned = new Set(
       group.partitions?.flatMap(each => (each.member === null ? [] : each.topic)),
@@ -192,7 +208,7 @@ export class GroupReading {
     return { trend, outlook: isIdle ? ({ kind: 'idle' } as const) : outlookOf(group, read, trend) }
   }
 
-  /** Makes only what the order needs, since a list does this for all groups. */
+  /** Computes only the fields needed for sorting, since the list does this for every group. */
   summaryOf(group: SurveyedGroup): Summary {
     const places = (group.partitions ?? []).map(place => this.standingOf(group.groupId, place))
     const { lagMax } = groupLag(places)

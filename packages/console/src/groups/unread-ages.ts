@@ -3,17 +3,20 @@ import type { NodeRound } from '@trimaran/admin/node-round'
 import { askLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/partition-survey'
 import { nameOf } from '@trimaran/client/partition-name'
 
-/** The age of a first unread record in milliseconds, or why there is none. */
+/** The age of the first unread record in milliseconds, or the reason why it is unavailable. */
 export type Age = RecordTime
 
 export interface Unread extends GroupPartition {
   readonly groupId: string
 }
 
-/** Each look-up reads a whole batch, so one answer reads this much from each leader and leaves the rest to the next. */
+/**
+ * Each lookup fetches a whole batch, so one request reads at most this much per leader and defers
+ * the rest.
+ */
 export const bytesPerLeaderMax = 2 * 1024 * 1024
 const lookUpMsMax = 200
-/** A group that moves needs a new look-up each time, and its age is taken as it was for this long. */
+/** An advancing group would need a lookup for every request, so its age is cached for this long. */
 const movingValidMs = 3000
 const standingValidMs = 30_000
 
@@ -21,7 +24,10 @@ const keyOf = (place: GroupPartition, groupId: string): string => `${nameOf(plac
 const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
   Math.max(offset ?? 0, start ?? 0)
 
-/** Lag in time is the age of the first unread record. Reading it needs READ, so each user has an object of this class. */
+/**
+ * Caches time lag, the age of the first unread record. Fetching it requires READ, so each user has
+ * a separate instance.
+ */
 export class UnreadAges {
   readonly #found = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
 
@@ -33,7 +39,7 @@ export class UnreadAges {
     return Math.max(0, (hasMoved ? found.atMs : nowMs) - found.time)
   }
 
-  /** Looks up those that it has not seen for longest, and of equals the first. */
+  /** Refreshes expired ages, least recently fetched first. Ties keep their input order. */
   async lookUp(round: NodeRound, places: readonly Unread[], nowMs: number): Promise<void> {
     for (const [key, { atMs }] of this.#found)
       if (atMs < nowMs - 2 * standingValidMs) this.#found.delete(key)

@@ -11,12 +11,15 @@ export interface Look extends GroupSurvey {
   readonly round: NodeRound
 }
 
-/** A survey of 10,000 groups serves its user for 5 s, and is repeated for the curves every 30 s. */
+/**
+ * These scale with the group count: a survey of 10,000 groups is cached for 5 s, and repeated for
+ * the lag history every 30 s.
+ */
 const validMsPerGroup = 0.5
 const pauseMsPerGroup = 3
 const pauseMinMs = 3000
 
-/** What is remembered of groups between two looks. Each look is made with its viewer's own client. */
+/** Group state kept between surveys. Each survey uses the requesting user's own client. */
 export class GroupWatch {
   readonly history = new LagHistory()
   readonly #ages = new WeakMap<ClusterClient, UnreadAges>()
@@ -56,13 +59,13 @@ export class GroupWatch {
     return { ...survey, atMs, round }
   }
 
-  /** An action calls this, so that the next list shows its change. */
+  /** Clears the cached surveys, so that the next list reflects an action. */
   forgetLooks(): void {
     this.#looks.clear()
   }
 }
 
-/** Keeps the curves going while no page asks for groups. Give it to `shared`. */
+/** Samples lag in the background while no page is requesting groups. Pass it to `shared`. */
 export function watchGroups({ client, signal }: Scope): GroupWatch {
   const watch = new GroupWatch()
   void (async () => {
@@ -72,7 +75,7 @@ export function watchGroups({ client, signal }: Scope): GroupWatch {
         await sleep(pauseMs, undefined, { signal, ref: false })
         groupCount = (await watch.lookAtAll(client)).groups.length
       } catch {
-        // The curves get a gap. A viewer's own look meets the same error, and shows it.
+        // The history gets a gap. A user's own request hits the same error and reports it.
       }
     }
   })()

@@ -5,7 +5,10 @@ import type { Visit } from '../route.ts'
 const dayMs = 86_400_000
 const preferredReasons: ReadonlySet<string> = new Set(['rebalance', 'preferredElection'])
 
-/** Finds the last day's latest election of preferred leaders that has moved any, scheduled or asked for. */
+/**
+ * Finds the latest preferred leader election of the last day, automatic or manual, that changed a
+ * leader.
+ */
 export async function lastElection({ client }: Visit) {
   const { events } = await describeEvents(client, {
     sinceMs: Date.now() - dayMs,

@@ -1,4 +1,4 @@
-/** What a list of moves would do, whether it was generated or written by hand. */
+/** Previews and starts a partition reassignment, whether generated or manual. */
 import { requireSuccess } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { NodeRound } from '@trimaran/admin/node-round'
@@ -23,11 +23,11 @@ interface Change {
   readonly to: readonly number[]
   readonly hasLeader: boolean
   readonly adding: readonly number[]
-  /** The size of one replica; null if no node tells it. */
+  /** The size of one replica; null if no node reports it. */
   readonly bytes: number | null
 }
 
-/** Fails for a topic that does not exist or may not be described. */
+/** Throws if a topic does not exist or the user is not authorized to describe it. */
 export async function metadataOf(client: ClusterClient, names: readonly string[]) {
   const metadata = await client.metadata([...new Set(names)])
   for (const topic of metadata.topics) {
@@ -35,7 +35,7 @@ export async function metadataOf(client: ClusterClient, names: readonly string[]
       throw new Refusal(404, `There is no topic ${topic.name}.`)
     requireSuccess(topic)
   }
-  // The stripes of a generated plan follow the order in which the topics are named.
+  // Keep the requested topic order, which determines the striping of a generated plan.
   const places = new Map<string | null, number>(names.map((name, at) => [name, at]))
   const placeOf = ({ name }: Metadata['topics'][number]): number => places.get(name) ?? 0
   return { ...metadata, topics: metadata.topics.toSorted((a, b) => placeOf(a) - placeOf(b)) }
@@ -49,15 +49,16 @@ function changesOf(moves: readonly Move[], metadata: Metadata): Omit<Change, 'by
     const name = nameOf({ topic, partition })
     const now = known.get(name)
     if (now === undefined) throw new Refusal(404, `There is no partition ${name}.`)
-    if (seen.has(name)) throw new Refusal(400, `${name} is named twice.`)
+    if (seen.has(name)) throw new Refusal(400, `${name} is listed twice.`)
     seen.add(name)
-    if (new Set(to).size < to.length) throw new Refusal(400, `${name} names a node twice.`)
+    if (new Set(to).size < to.length)
+      throw new Refusal(400, `The replica list of ${name} contains a duplicate node.`)
     const adding = to.filter(id => !now.replicas.includes(id))
     const absent = adding.filter(id => !live.includes(id))
     if (absent.length > 0)
       throw new Refusal(
         400,
-        `${name} cannot go to ${nodesText(absent)}. Running: ${nodesText(live)}.`,
+        `${name} cannot be assigned to ${nodesText(absent)}. Running: ${nodesText(live)}.`,
       )
     if (to.join() === now.replicas.join()) return []
     return [{ topic, partition, from: now.replicas, to, adding, hasLeader: now.leader >= 0 }]
@@ -74,7 +75,9 @@ function arrivingBytes(changes: readonly Change[]): Map<number, number> {
 function roomWarnings(changes: readonly Change[], sizes: Sizes): string[] {
   return [...arrivingBytes(changes)].flatMap(([id, bytes]) => {
     const free = sizes.get(id)?.freeBytes ?? Infinity
-    return bytes > free ? `Node ${id} gets ${sizeText(bytes)}, and has ${sizeText(free)} free.` : []
+    return bytes > free
+      ? `Node ${id} would receive ${sizeText(bytes)}, but has only ${sizeText(free)} free.`
+      : []
   })
 }
 
@@ -87,10 +90,10 @@ async function copyWarnings(client: ClusterClient, changes: readonly Change[]): 
   const below = fewer.filter(({ topic, to }) => to.length < (minima.get(topic) ?? 0))
   const single = fewer.filter(({ to }) => to.length === 1)
   return [
-    `Fewer replicas than now are left of ${someOf(fewer.map(nameOf))}.`,
-    ...(single.length > 0 ? ['With one replica, the loss of one disk loses the records.'] : []),
+    `This reduces the replication factor of ${someOf(fewer.map(nameOf))}.`,
+    ...(single.length > 0 ? ['With one replica, a single disk failure loses the records.'] : []),
     ...(below.length > 0
-      ? [`That is below min.insync.replicas of ${someOf(topicsOf(below))}.`]
+      ? [`The new replication factor is below min.insync.replicas of ${someOf(topicsOf(below))}.`]
       : []),
   ]
 }
@@ -105,7 +108,7 @@ export async function previewOfMoves(
   const underWay = await listReassignments(client, null)
   const replaced = moves.map(nameOf).filter(name => underWay.has(name))
   if (planned.length === 0 && replaced.length === 0)
-    throw new Refusal(409, 'Every partition is on those nodes already.')
+    throw new Refusal(409, 'All partitions already have this assignment.')
   const sizes = await sizesOf(new NodeRound(client), nodeIdsOf(metadata), planned)
   const changes = planned.map(each => ({ ...each, bytes: bytesOf(sizes, each, each.from) }))
   const copies = changes.reduce((sum, each) => sum + each.adding.length, 0)
@@ -116,24 +119,26 @@ export async function previewOfMoves(
   const minutes = Math.ceil(Math.max(0, ...arriving) / (throttle ?? Infinity) / 60)
   return {
     sentences: [
-      `${counted(changes.length, 'partition')} of ${someOf(topicsOf(moves))} ${changes.length === 1 ? 'gets' : 'get'} other replicas.`,
+      `Reassigns ${counted(changes.length, 'partition')} of ${someOf(topicsOf(moves))}.`,
       copies === 0
-        ? 'Nothing has to be copied.'
+        ? 'No data has to be copied.'
         : `${counted(copies, 'new replica')}: ${isExact ? '' : 'at least '}${sizeText(bytes)} to copy.`,
       ...(minutes > 1
-        ? [`With this throttle it takes ${counted(minutes, 'minute')} or more.`]
+        ? [`With this throttle, it will take at least ${counted(minutes, 'minute')}.`]
         : []),
     ],
     warnings: [
       ...roomWarnings(changes, sizes),
       ...(await copyWarnings(client, changes)),
-      ...(replaced.length > 0 ? [`This replaces the move of ${someOf(replaced)}.`] : []),
+      ...(replaced.length > 0
+        ? [`This replaces the ongoing reassignment of ${someOf(replaced)}.`]
+        : []),
       ...(leaderless.length > 0
-        ? [`${someOf(leaderless)} cannot be copied without a leader.`]
+        ? [`${someOf(leaderless)} cannot be replicated without a leader.`]
         : []),
       ...(throttle === undefined
         ? []
-        : ['The throttle stays after the move, until it is removed.']),
+        : ['The throttle remains after the reassignment until you remove it.']),
     ],
     changes: changes.slice(0, rowsMax),
     changeCount: changes.length,
@@ -141,7 +146,7 @@ export async function previewOfMoves(
   }
 }
 
-/** Does what `trimaran reassign --no-wait` does. */
+/** The equivalent of `trimaran reassign --no-wait`. */
 export async function startMoves(
   client: ClusterClient,
   moves: readonly Move[],
@@ -152,6 +157,6 @@ export async function startMoves(
   const [first] = refused
   if (first === undefined) return
   const why = outcomeText(first.errorCode, first.errorMessage)
-  const others = refused.length < moves.length ? ' The other partitions move.' : ''
-  throw new Refusal(400, `${someOf(refused.map(nameOf))} cannot move: ${why}${others}`)
+  const others = refused.length < moves.length ? ' The other partitions are being reassigned.' : ''
+  throw new Refusal(400, `${someOf(refused.map(nameOf))} cannot be reassigned: ${why}${others}`)
 }

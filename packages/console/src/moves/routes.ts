@@ -35,7 +35,7 @@ import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
 import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
 
 const nodeIds = listOf(integer(), { min: 1, max: 1000 })
-/** Bytes per second that each node may send, and fetch, for the moves. */
+/** The rate in bytes per second at which each node may send and fetch reassignment traffic. */
 const throttleField = optional(long({ min: 1 }))
 const scopeFields = { topic: optional(text()), partition: optional(integer()) }
 
@@ -53,12 +53,12 @@ const fromPipe = (visit: Visit, throttle: number | undefined): string =>
   equalCommand(visit, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
 
 const started = (count: number) => ({
-  sentence: `The move of ${counted(count, 'partition')} has begun.`,
+  sentence: `Started reassigning ${counted(count, 'partition')}.`,
 })
 
 const spreadFields = {
   topics: listOf(text(), { min: 1, max: 5000 }),
-  /** All that run, by default. */
+  /** Defaults to all running nodes. */
   nodes: optional(nodeIds),
   replicationFactor: optional(integer({ min: 1, max: 1000 })),
   throttle: throttleField,
@@ -73,8 +73,8 @@ async function generated(client: ClusterClient, input: Input<typeof spreadFields
     input.replicationFactor ??
     current.reduce((most, each) => Math.max(most, each.replicas.length), 0)
   if (factor > nodes.length) {
-    const advice = 'Choose more nodes, or fewer replicas.'
-    throw new Refusal(400, `${factor} replicas do not fit on ${nodesText(nodes)}. ${advice}`)
+    const advice = 'Select more nodes or a lower replication factor.'
+    throw new Refusal(400, `Cannot place ${factor} replicas on ${nodesText(nodes)}. ${advice}`)
   }
   return {
     topics,
@@ -142,7 +142,7 @@ function within<P extends { readonly topic: string; readonly partition: number }
   all: Iterable<P>,
 ): P[] {
   if (partition !== undefined && topic === undefined)
-    throw new Refusal(400, 'A partition needs its topic.')
+    throw new Refusal(400, 'A partition requires a topic.')
   return [...all].filter(
     each =>
       each.topic === (topic ?? each.topic) && each.partition === (partition ?? each.partition),
@@ -157,12 +157,12 @@ const cancelMoves = action({
   needs: () => [altersCluster],
   async preview(visit, { topic, partition }) {
     const moving = await movingIn(visit.client, { topic, partition })
-    if (moving.length === 0) throw new Refusal(409, 'No such move is under way.')
+    if (moving.length === 0) throw new Refusal(409, 'No matching reassignment is in progress.')
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
-        `The move of ${someOf(moving.map(nameOf))} ends, and what has been copied is deleted.`,
-        'The former replicas stay. The throttle goes when nothing moves any more.',
+        `Cancels the reassignment of ${someOf(moving.map(nameOf))} and deletes the data copied so far.`,
+        'The original replicas are kept. The throttle is removed once no reassignment is in progress.',
       ],
       command: equalCommand(visit, 'reassign', operands, { cancel: true, partition }),
     }
@@ -172,7 +172,7 @@ const cancelMoves = action({
     const cancelled = await cancelReassignments(client, moving)
     for (const each of cancelled) requireSuccess(each)
     await endThrottle(client, topicsOf(moving))
-    return { sentence: `Cancelled the move of ${counted(cancelled.length, 'partition')}.` }
+    return { sentence: `Cancelled the reassignment of ${counted(cancelled.length, 'partition')}.` }
   },
 })
 
@@ -185,19 +185,19 @@ const throttleMoves = action({
     if (throttle === null) {
       return {
         sentences: [
-          'The rates of all running nodes and the lists of throttled replicas are removed.',
+          'Removes the throttle rates of all running nodes and the throttled replica lists.',
         ],
-        warnings:
-          size === 0 ? [] : [`${counted(size, 'move')} will copy as fast as the nodes can.`],
+        warnings: size === 0 ? [] : [`${counted(size, 'reassignment')} will continue unthrottled.`],
         command: equalCommand(visit, 'reassign', [], { unthrottle: true }),
       }
     }
-    if (size === 0) throw new Refusal(409, 'No move is under way, so there is nothing to throttle.')
+    if (size === 0)
+      throw new Refusal(409, 'No reassignment is in progress, so there is nothing to throttle.')
     return {
       sentences: [
-        `Each node may send and fetch ${sizeText(throttle)}/s for ${counted(size, 'move')}.`,
+        `Limits each node to sending and fetching ${sizeText(throttle)}/s for ${counted(size, 'reassignment')}.`,
       ],
-      warnings: ['A move never ends if producers write faster than it copies.'],
+      warnings: ['A reassignment never completes if producers write faster than the throttle.'],
       command: equalCommand(visit, 'reassign', [], { throttle }),
     }
   },
@@ -229,13 +229,15 @@ const electPreferred = action({
     return {
       sentences:
         electable.length === 0
-          ? [`No leader changes${behind.length === 0 ? ': each first replica leads already' : ''}.`]
+          ? [
+              `No leader changes${behind.length === 0 ? ': all partitions are already led by their preferred leader' : ''}.`,
+            ]
           : [
-              `The first replica takes over ${someOf(electable)}.`,
-              'No committed record is lost. Clients find the new leaders by themselves.',
+              `Transfers leadership of ${someOf(electable)} to the preferred leader.`,
+              'No committed records are lost. Clients discover the new leaders automatically.',
             ],
       warnings:
-        behind.length === 0 ? [] : [`The first replica of ${someOf(behind)} is not in sync.`],
+        behind.length === 0 ? [] : [`The preferred leader of ${someOf(behind)} is not in sync.`],
       command: equalCommand(visit, 'elect', [], scope),
     }
   },
@@ -252,7 +254,7 @@ const electPreferred = action({
     const rest =
       failed.length === 0
         ? ''
-        : ` The first replica of ${someOf(failed.map(nameOf))} cannot lead yet.`
+        : ` The preferred leader of ${someOf(failed.map(nameOf))} is not available yet.`
     return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
   },
 })
@@ -260,7 +262,7 @@ const electPreferred = action({
 export const moveRoutes = {
   moves: get({ input: paging, needs: () => [['describe', 'cluster']], answer: movesStatus }),
   'moves/last-election': get({ input: {}, answer: lastElection }),
-  /** What the forms for a move choose from: the topics by name, or the replicas of one. */
+  /** The options for the reassignment forms: topic names, or the current replicas of one topic. */
   'moves/choices': get({
     input: { topic: optional(text()), search: optional(text({ mayBeEmpty: true }), ''), ...paging },
     async answer({ client }, { topic, search, ...page }) {

@@ -8,7 +8,7 @@ export interface NodeSizes {
   readonly bytesByPartition: ReadonlyMap<string, number>
 }
 
-/** Nodes that are silent, or that do not tell the user their sizes, are missing. */
+/** Omits nodes that are unresponsive or that deny the user DescribeLogDirs. */
 export type Sizes = ReadonlyMap<number, NodeSizes>
 
 export async function sizesOf(
@@ -35,7 +35,7 @@ function unlessRefused(error: unknown): void {
   if (!(error instanceof ResponseError)) throw error
 }
 
-/** Returns the size of the largest of these replicas that is known. */
+/** Returns the largest known size among these replicas. */
 export function bytesOf(sizes: Sizes, place: AssignedPartition, nodeIds: readonly number[]) {
   const known = nodeIds.flatMap(id => sizes.get(id)?.bytesByPartition.get(nameOf(place)) ?? [])
   return known.length === 0 ? null : Math.max(...known)

@@ -34,7 +34,10 @@ export const placedPartitionsOf = (topics: Metadata['topics']) =>
 
 export type PlacedPartition = ReturnType<typeof placedPartitionsOf>[number]
 
-/** Returns the partitions that their first replica does not lead. It can be elected only while it is in sync. */
+/**
+ * Returns the partitions not led by their preferred leader, which can be elected only while it is
+ * in sync.
+ */
 export const unpreferredOf = (partitions: readonly PlacedPartition[]) =>
   partitions
     .filter(({ leader, replicas }) => leader !== replicas[0])
@@ -43,7 +46,7 @@ export const unpreferredOf = (partitions: readonly PlacedPartition[]) =>
 export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
   brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
 
-/** A node that is silent, or hides its settings from the user, has none. */
+/** Returns an empty map if the node is unresponsive or denies the user DescribeConfigs. */
 async function settingsOf(round: NodeRound, nodeId: number) {
   const keys = [...rateKeys, isScheduledKey, intervalKey]
   const results = await round.ask(nodeId, node =>
@@ -52,7 +55,7 @@ async function settingsOf(round: NodeRound, nodeId: number) {
   return new Map(results?.[0]?.configs.map(({ name, value }) => [name, value]))
 }
 
-/** Kafka's default of the rates is the largest 64-bit number. */
+/** Kafka's default rate is the largest 64-bit integer, which means no throttle. */
 function throttleOf(settings: ReadonlyMap<string, string | null>): number | null {
   const least = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
   return least <= Number.MAX_SAFE_INTEGER ? least : null
@@ -66,7 +69,8 @@ function progressOf(
 ) {
   const from = originalReplicas(move)
   const to = targetReplicas(move)
-  // DESCRIBE on the cluster shows a move, but not the ISR of a topic that the user may not describe.
+  // DESCRIBE on the cluster reveals a reassignment, but not the ISR of a topic that the user cannot
+  // describe.
   const isr = known ?? from
   const bytes = bytesOf(sizes, move, from)
   const replicaBytes = move.adding.map(
@@ -101,7 +105,8 @@ export async function movesStatus(visit: Visit, page: Input<typeof paging>) {
   const rows = moving.map(move => progressOf(move, isrs.get(nameOf(move)), live, sizes))
   const movingNames = new Set(moving.map(nameOf))
   const unpreferred = unpreferredOf(partitions.filter(each => !movingNames.has(nameOf(each))))
-  // The controller's own file decides the schedule, and only a broker tells its settings.
+  // The active controller's config determines the schedule, but only brokers report configs, so
+  // fall back to any broker.
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
     each?.has(intervalKey),
   )

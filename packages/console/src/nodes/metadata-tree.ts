@@ -1,4 +1,7 @@
-/** The metadata as a read-only tree, with the paths that Kafka had in ZooKeeper. It has what the visitor may describe. */
+/**
+ * The cluster metadata as a read-only tree, using Kafka's ZooKeeper paths. It contains only what
+ * the user is authorized to describe.
+ */
 import { requireSuccess } from '@trimaran/admin/client'
 import {
   brokerResource,
@@ -14,7 +17,7 @@ import type { Visit } from '../route.ts'
 import { sightOf, type Sight } from '../sight.ts'
 import { quorumOf } from './quorum.ts'
 
-/** Both parts are made only for the path that is asked for. */
+/** Children and value are computed lazily, only for the requested path. */
 interface Entry {
   readonly children?: () => Promise<Children> | Children
   readonly value?: () => unknown
@@ -139,7 +142,7 @@ export async function treeNodeAt(
     if (child === undefined)
       throw new Refusal(
         404,
-        `There is nothing at ${path.slice(0, 300)}, or nothing that you may describe.`,
+        `Path ${path.slice(0, 300)} does not exist, or you are not authorized to describe it.`,
       )
     entry = child
   }

@@ -1,4 +1,4 @@
-/** The quorum as one picture, put together from what each node believes. */
+/** Combines each node's view of the metadata quorum into one summary. */
 import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { Quorum } from '@trimaran/admin/quorum'
 import type { NodeId } from '@trimaran/common'
@@ -6,14 +6,16 @@ import type { Sight } from '../sight.ts'
 
 export interface Voter {
   readonly nodeId: NodeId
-  /** Raft's role, as the node tells it or the leader sees it. It is null if nobody hears the node. */
+  /**
+   * The Raft role, as reported by the node or seen by the leader. Null if neither has information.
+   */
   readonly role: string | null
   readonly logEndOffset: number | null
   /** The time since its last fetch from the leader. */
   readonly fetchedAgoMs: number | null
-  /** True if it leads, or has fetched from the leader within the last seconds. */
+  /** True if the voter is the leader, or has fetched from it in the last few seconds. */
   readonly isWithLeader: boolean
-  /** The nodes that it has not reached for some seconds. */
+  /** The nodes that it has been unable to reach for several seconds. */
   readonly unreachable: readonly NodeId[]
 }
 
@@ -24,10 +26,13 @@ export interface QuorumPicture {
   readonly voters: readonly Voter[]
 }
 
-/** A voter fetches at least twice a second, and a leader gives up after two seconds without a majority. */
+/**
+ * A voter fetches at least twice per second, and a leader steps down after two seconds without a
+ * majority.
+ */
 const fetchGapMs = 3000
 
-/** Returns null without DESCRIBE on the cluster, and for a Kafka with ZooKeeper. */
+/** Returns null without DESCRIBE on the cluster, and for a ZooKeeper-based Kafka cluster. */
 export function quorumOf(sight: Sight): QuorumPicture | null {
   const facts = new Map<NodeId, NodeFacts>()
   for (const { nodeId } of sight.brokers) {
@@ -42,7 +47,7 @@ export function pictureOf(
   described: Quorum | null,
   nowMs: number,
 ): QuorumPicture | null {
-  // A leader that is cut off believes for a while that it leads, so the highest epoch decides.
+  // A partitioned leader still reports itself as leader for a while, so the highest epoch wins.
   const [newest] = [...facts.values()]
     .map(each => each.quorum)
     .sort(
@@ -75,7 +80,10 @@ export function pictureOf(
   return { epoch: view.epoch, leaderId, highWatermark: view.highWatermark, voters }
 }
 
-/** Returns the nodes that the quorum hears, whether or not they answer the console: its leader, and all that fetch. */
+/**
+ * Returns the nodes that the quorum considers alive (its leader and all that fetch from it),
+ * whether or not they respond to the console.
+ */
 export function heardOf(
   facts: readonly NodeFacts[],
   described: Quorum | null,
@@ -94,7 +102,7 @@ export function heardOf(
 }
 
 const viewOf = ({ leaderId, leaderEpoch, highWatermark, voters }: Quorum, nowMs: number) => {
-  // The leader's own entry has the time of its clock.
+  // The leader's own entry carries the leader's current time, which avoids clock skew.
   const leaderMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))
   const ownMs = voters.find(each => each.id === leaderId)?.lastFetchTimestampMs ?? -1
   return {

@@ -8,17 +8,20 @@ import { sparkPointCount, sparkSpanMs } from '../topics/rows.ts'
 import type { State } from '../topics/states.ts'
 import { quorumOf, type QuorumPicture } from './quorum.ts'
 
-/** The replicas of the topics that the visitor may describe. Each is counted once. */
+/** Replica counts for the topics visible to the user. Each replica is in exactly one category. */
 export interface ReplicaCounts {
-  /** It leads and takes writes. */
+  /** Leaders that accept writes. */
   readonly leads: number
-  /** It leads and refuses writes. */
+  /** Leaders that reject writes. */
   readonly refuses: number
   readonly follows: number
   readonly outOfSync: number
 }
 
-/** `down` is silent and fenced. A node is `silent` until it is fenced, which without a quorum it never is. */
+/**
+ * `silent` is unresponsive but not fenced, and `down` is both. Without a quorum, a node is never
+ * fenced.
+ */
 export type NodeHealth =
   | 'up'
   | 'starting'
@@ -30,7 +33,7 @@ export type NodeHealth =
   | 'silent'
   | 'down'
 
-/** What needs DESCRIBE on the cluster or a node of Trimaran is null or empty without them. */
+/** Fields that require DESCRIBE on the cluster or a Trimaran node are otherwise null or empty. */
 export interface NodeRow {
   readonly nodeId: NodeId
   /** `host:port` for clients; null for a node that is only a controller. */
@@ -42,13 +45,13 @@ export interface NodeRow {
   readonly state: State & { readonly health: NodeHealth }
   readonly uptimeMs: number | null
   readonly version: string | null
-  /** When a node that does not answer was last heard by the console or by the quorum's leader. */
+  /** For an unresponsive node, its last contact with the console or the quorum leader. */
   readonly lastHeardMs: number | null
   readonly replicas: ReplicaCounts
   readonly rates: Rates
   /** Bytes per second from producers in the last 15 minutes. */
   readonly curve: Points
-  /** A node that does not answer has the last sizes that it has told. */
+  /** For an unresponsive node, the last reported values. */
   readonly disk: { readonly totalBytes: number; readonly usableBytes: number } | null
   readonly connectionCount: number | null
   readonly unreachable: NodeFacts['unreachable']
@@ -58,18 +61,18 @@ export interface NodeRow {
 const states: Readonly<Record<NodeHealth, State>> = {
   up: { tone: 'good', text: 'Up' },
   starting: { tone: 'warn', text: 'Starting' },
-  notReady: { tone: 'warn', text: 'Not ready yet' },
+  notReady: { tone: 'warn', text: 'Not ready' },
   stopping: { tone: 'warn', text: 'Stopping' },
-  diskFull: { tone: 'bad', text: 'Disk is full' },
-  cutOff: { tone: 'bad', text: 'Cut off' },
+  diskFull: { tone: 'bad', text: 'Disk full' },
+  cutOff: { tone: 'bad', text: 'Isolated' },
   fenced: { tone: 'warn', text: 'Fenced' },
-  silent: { tone: 'bad', text: 'Does not answer' },
+  silent: { tone: 'bad', text: 'Not responding' },
   down: { tone: 'bad', text: 'Down' },
 }
 
-const unreached: State = { tone: 'plain', text: 'Up, but not reached from here' }
+const unreached: State = { tone: 'plain', text: 'Up, but unreachable from the console' }
 
-/** Returns all nodes by id: brokers, voters, and those that only partitions still name. */
+/** Returns all nodes by ID: brokers, voters, and nodes that appear only in replica assignments. */
 export async function nodeRows(visit: Visit): Promise<NodeRow[]> {
   return nodeRowsOf(await sightOf(visit))
 }
@@ -141,12 +144,15 @@ function rowOf(
     unreachable: facts?.unreachable ?? [],
     warnings: [
       ...(facts?.warnings ?? []),
-      ...(health === 'notReady' ? waitsFor.map(what => `It waits for ${what}.`) : []),
+      ...(health === 'notReady' ? waitsFor.map(what => `Waiting for ${what}.`) : []),
     ],
   }
 }
 
-/** `others` are the other brokers that answer the console. Without any, this node is the survivor and not cut off. */
+/**
+ * `others` are the other brokers that respond to the console. If there are none, this node is the
+ * only survivor rather than isolated.
+ */
 function troubleOf(
   { brokerState, disk, unreachable }: NodeFacts,
   others: readonly { readonly nodeId: NodeId }[],

@@ -1,4 +1,4 @@
-/** The first screen, the state in the bar, and the names that Ctrl-K finds. */
+/** Routes for the Overview screen, the status in the navigation bar, and the Ctrl-K search. */
 import { NodeRound } from '@trimaran/admin/node-round'
 import { incidentsOf } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'
@@ -18,7 +18,10 @@ const rowsShown = 5
 const latelyShown = 4
 const namesShown = 30
 
-/** The verdict matters most when other parts cannot be had, so a part that fails becomes its sentence. */
+/**
+ * Converts an expected error into a message, so that one failing part does not hide the cluster
+ * status.
+ */
 async function orSentence<T>(part: Promise<T>): Promise<T | { readonly failure: string }> {
   try {
     return await part
@@ -34,7 +37,7 @@ const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
   (b.rates.records ?? 0) - (a.rates.records ?? 0)
 
 async function worstTopics(visit: Visit) {
-  // The cluster's own topics show only while clients feel their trouble.
+  // Internal topics are shown only while their state affects clients.
   const all = (await topicRows(visit)).filter(row => !row.isInternal || row.state.tone === 'bad')
   return {
     rows: all.sort(worstThenBusiest).slice(0, rowsShown),
@@ -53,7 +56,7 @@ async function overviewOf(visit: Visit) {
   const incidents = incidentsOf(story)
   return {
     verdict,
-    /** The number of events in the incident of the verdict's chain. */
+    /** The number of events in the incident that explains the cluster status. */
     eventCount: incidents.find(({ id }) => id === verdict.incidentId)?.eventCount ?? 0,
     lately: incidents.slice(-latelyShown).map(summaryOf).reverse(),
     silent,
@@ -91,7 +94,10 @@ async function allNames({ client }: Visit): Promise<Name[]> {
   ]
 }
 
-/** Returns the names that contain `search`: first those that begin with it, and of those the shortest. */
+/**
+ * Returns the names that contain `search`, with prefix matches first and shorter names before
+ * longer ones.
+ */
 function matching(names: readonly Name[], search: string): Name[] {
   const wanted = search.toLowerCase()
   return names
@@ -112,7 +118,7 @@ function matching(names: readonly Name[], search: string): Name[] {
 export const overviewRoutes = {
   overview: get({ input: {}, answer: overviewOf }),
   verdict: get({ input: {}, answer: async visit => (await diagnosisOf(visit)).verdict }),
-  /** The page keeps these, to lead elsewhere when its own node has died. */
+  /** The other nodes' consoles. The page caches them to offer links if its own node fails. */
   consoles: get({
     input: {},
     async answer(visit) {

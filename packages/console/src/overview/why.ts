@@ -1,4 +1,7 @@
-/** The journal for the screen Why, for its report, and for scripts. Brokers have filtered it for the visitor. */
+/**
+ * Serves the event journal to the Why screen, its report, and scripts. Brokers have already
+ * filtered it by the user's ACLs.
+ */
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterClient } from '@trimaran/client'
@@ -24,9 +27,12 @@ import { sightOf } from '../sight.ts'
 const incidentsShown = 100
 const subjectsShown = 40
 const writePointsMax = 180
-/** A young cluster gets a shorter axis, but not so short that every second moves it visibly. */
+/**
+ * The minimum time axis. A new cluster gets a shorter axis, but not so short that it visibly shifts
+ * every second.
+ */
 const axisMinMs = 30_000
-/** A look back of more than an hour reads so many events of each stream and node: some 4 MB. */
+/** For time ranges over an hour, the number of events read per stream and node: about 4 MB. */
 const eventsOfDaysMax = 10_000
 const hourMs = 3_600_000
 
@@ -46,7 +52,9 @@ function diagnoseFor(
   })
 }
 
-/** The bar, the screen and further tabs of one user share a diagnosis that is under way. */
+/**
+ * Concurrent requests from one user (navigation bar, screen, other tabs) share a running diagnosis.
+ */
 export function diagnosisOf(visit: Visit): Promise<Diagnosis> {
   const { client } = visit
   const diagnosis = running.get(client) ?? diagnoseFor(visit).finally(() => running.delete(client))
@@ -71,14 +79,14 @@ function subjectOf({
   node,
 }: Input<typeof subjectFields>): Subject | undefined {
   if ([topic, group, node].filter(each => each !== undefined).length > 1)
-    throw new Refusal(400, 'Name only one of topic, group and node.')
+    throw new Refusal(400, 'Specify only one of topic, group and node.')
   if (topic !== undefined) return { topic, partition }
-  if (partition !== undefined) throw new Refusal(400, 'A partition needs its topic.')
+  if (partition !== undefined) throw new Refusal(400, 'A partition requires a topic.')
   if (group !== undefined) return { group }
   return node === undefined ? undefined : { node }
 }
 
-/** Returns the nodes, and the topics and groups that the newest events name. */
+/** Returns the filter options: all nodes, and the topics and groups in the most recent events. */
 function subjectsOf({ story, view }: Diagnosis): Subject[] {
   const newest = story.events.slice(-500).reverse()
   const some = (names: readonly string[]): string[] =>
@@ -93,7 +101,10 @@ function subjectsOf({ story, view }: Diagnosis): Subject[] {
   ]
 }
 
-/** Returns the records per second of the topics that the visitor may describe, or of the one that is asked about. */
+/**
+ * Returns the write rate in records per second, for the selected topic or all topics visible to the
+ * user.
+ */
 async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number, toMs: number) {
   const sight = await sightOf(visit)
   const topics = sight.topics.filter(({ name, isInternal: isOwn }) =>
@@ -101,7 +112,7 @@ async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number
   )
   const sinceMs = Math.max(fromMs, sight.curvesSinceMs, toMs - hourMs)
   const spanMs = Math.max(curveStepMs, toMs - sinceMs)
-  // Curves end together and may begin apart, so they are added slot by slot from their ends.
+  // The curves end at the same time but may differ in length, so align them at their ends.
   const slots = Array<number>(Math.ceil(spanMs / curveStepMs)).fill(0)
   for (const topic of topics) {
     const { records } = sight.topicCurves(topic, spanMs, slots.length)
@@ -122,7 +133,10 @@ async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number
   }
 }
 
-/** Without a wish, the reader gets the incident of the verdict, or else the last of the worst. */
+/**
+ * Picks the default incident: the one behind the current cluster status, or else the latest of the
+ * most severe.
+ */
 function mostTelling(
   incidents: readonly Incident[],
   verdictId: string | null,
@@ -150,7 +164,7 @@ async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof w
   const fromMs = axisStartOf(story, spanMs, toMs)
   const incidents = incidentsOf(story, { about, sinceMs: fromMs })
   const wanted = story.find(event ?? null)?.id
-  // A lane may show an event that is not about the subject, such as a node's death.
+  // A lane may show an event outside the filter, such as a node failure, so also search unfiltered.
   const [ofEvent] =
     wanted === undefined
       ? []
@@ -163,7 +177,7 @@ async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof w
     lanes: lanesOf(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
     writes: await writesOf(visit, about, fromMs, toMs),
     incident: ofEvent ?? mostTelling(incidents, verdict.incidentId) ?? null,
-    /** The event that was asked for, or the one that stands for it. */
+    /** The requested event, or the event that it was merged into. */
     eventId: wanted ?? null,
     isEventMissing: event !== undefined && wanted === undefined,
     incidents: incidents.slice(-incidentsShown).map(summaryOf).reverse(),
@@ -195,7 +209,7 @@ export const whyRoutes = {
         ...unchecked.map(what => `Not checked: ${what}.`),
       ]
       const html = reportOf({
-        title: `The cluster at ${visit.settings.bootstrapServers}`,
+        title: `Cluster ${visit.settings.bootstrapServers}`,
         headline: sentence,
         severity,
         paragraphs: [
@@ -210,7 +224,7 @@ export const whyRoutes = {
             ? []
             : [
                 {
-                  title: 'What ends it',
+                  title: 'Suggested fix',
                   head: ['Step', 'Command'],
                   rows: remedies.map(each => [each.text, each.command ?? '']),
                 },
@@ -226,7 +240,7 @@ export const whyRoutes = {
     },
   }),
 
-  /** The events as the nodes tell them, the oldest first. Their format is promised. */
+  /** The raw events reported by the nodes, oldest first. Their format is a stable interface. */
   events: get({
     input: {
       ...subjectFields,

@@ -1,4 +1,7 @@
-/** Turns an Avro schema into a graph of types. The libraries for Node compile a schema into code, and a schema is foreign input. */
+/**
+ * Parses an Avro schema into a type graph. The Avro libraries for Node compile schemas into code,
+ * which is unsafe for untrusted input.
+ */
 import { DecodeError } from './content.ts'
 
 const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
@@ -11,7 +14,7 @@ export interface Logical {
 export type AvroType =
   | ({ readonly kind: (typeof primitives)[number] } & Logical)
   | ({ readonly kind: 'fixed'; readonly size: number } & Logical)
-  /** Names and symbols are kept as JSON strings, as they are written for each record. */
+  /** Field names and symbols are stored JSON-encoded, since they are written for every record. */
   | { readonly kind: 'record'; readonly fields: { label: string; type: AvroType }[] }
   | { readonly kind: 'enum'; readonly symbols: readonly string[] }
   | { readonly kind: 'array' | 'map'; readonly items: AvroType }
@@ -22,7 +25,10 @@ type Named = Map<string, AvroType>
 
 const depthMax = 100
 
-/** `references` are the schemas whose names this one uses, each after those that it uses itself. @throws DecodeError */
+/**
+ * `references` are the schemas that define the named types used by this one, in dependency order.
+ * @throws DecodeError
+ */
 export function parseAvroSchema(text: string, references: readonly string[] = []): AvroType {
   const named: Named = new Map()
   for (const each of references) typeOf(parsed(each), '', named, 0)
@@ -33,7 +39,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new DecodeError('it is no JSON')
+    throw new DecodeError('it is not valid JSON')
   }
 }
 
@@ -72,7 +78,8 @@ function define(definition: Definition, outer: string, named: Named, depth: numb
     return list
   }
   const labelOf = (text: unknown): string => {
-    if (typeof text !== 'string') throw new DecodeError(`a part of ${quoted(name)} has no name`)
+    if (typeof text !== 'string')
+      throw new DecodeError(`a field or symbol of ${quoted(name)} has no name`)
     return JSON.stringify(text)
   }
   const known = <T extends AvroType>(made: T): T => (named.set(fullName, made), made)
@@ -82,7 +89,7 @@ function define(definition: Definition, outer: string, named: Named, depth: numb
       throw new DecodeError(`${quoted(name)} has no size`)
     return known({ kind: type, size, logicalType, scale })
   }
-  // A record is known before its fields are, since they may refer to it.
+  // Register the record before parsing its fields, since they may refer to it recursively.
   const fields: { label: string; type: AvroType }[] = []
   const record = known({ kind: 'record', fields })
   const own = fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))

@@ -1,4 +1,7 @@
-/** Writes Avro's binary encoding as JSON for people: a union is its value, bytes are base64, and numbers keep their digits. */
+/**
+ * Decodes binary Avro into readable JSON: unions are unwrapped, bytes are base64, and numbers keep
+ * their full precision.
+ */
 import { sizeText } from '@trimaran/diagnostics/words'
 import type { AvroType, Logical } from './avro-schema.ts'
 import { DecodeError, parsedBytesMax } from './content.ts'
@@ -28,15 +31,18 @@ class AvroReader {
 
   end(): string {
     const left = this.#bytes.length - this.#at
-    if (left > 0) throw new DecodeError(`${sizeText(left)} are left after its last field`)
+    if (left > 0) throw new DecodeError(`${sizeText(left)} remain after its last field`)
     return this.#json
   }
 
-  /** Every value writes something, so the limit of the output also ends a billion nulls, which take no input. */
+  /**
+   * Every value produces output, so the output limit also stops a huge array of nulls, which
+   * consumes no input.
+   */
   #write(text: string): void {
     this.#json += text
     if (this.#json.length > parsedBytesMax)
-      throw new DecodeError(`it gives more than ${sizeText(parsedBytesMax)} of JSON`)
+      throw new DecodeError(`it decodes to more than ${sizeText(parsedBytesMax)} of JSON`)
   }
 
   value(type: AvroType, depth: number): void {
@@ -94,7 +100,9 @@ class AvroReader {
   #chosen<T>(choices: readonly T[], index: number): T {
     const choice = choices[index]
     if (choice !== undefined) return choice
-    throw new DecodeError(`before byte ${this.#at} it takes choice ${index} of ${choices.length}`)
+    throw new DecodeError(
+      `index ${index} before byte ${this.#at} is out of range for ${choices.length} alternatives`,
+    )
   }
 
   #string(): string {
@@ -133,7 +141,7 @@ function shortest(float: number): number {
   return float
 }
 
-/** A date or a timestamp becomes ISO text, unless it lies beyond what a `Date` holds. */
+/** Formats dates and timestamps as ISO 8601, unless they are outside the range of `Date`. */
 function integerJson(value: bigint, { logicalType }: Logical): string {
   if (typeof logicalType !== 'string') return String(value)
   const isoOf = (timeMs: number): string | null => new Date(timeMs).toJSON()

@@ -1,4 +1,7 @@
-/** The records in the answer to a fetch. A batch is unpacked when it is its turn, and a record made when it is looked at. */
+/**
+ * Reads the records of a fetch response. Batches are decompressed, and records materialized, only
+ * when needed.
+ */
 import { bufferOf } from '@trimaran/client/encodings'
 import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
 import { figure, sizeText } from '@trimaran/diagnostics/words'
@@ -13,7 +16,10 @@ import {
   type BatchHeader,
 } from '@trimaran/protocol'
 
-/** `open` stands for every transaction at or behind the first open one, since brokers tell no outcome there. */
+/**
+ * `open` covers every transaction at or after the first open one, since brokers report no outcomes
+ * beyond the last stable offset.
+ */
 export type Transaction = 'committed' | 'aborted' | 'open'
 
 export interface Batch {
@@ -30,12 +36,18 @@ export interface StoredRecord {
   readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
 }
 
-/** The heap limit of a worker does not count buffers, so this is the only bound on what a batch unpacks to. */
+/**
+ * A worker's heap limit does not cover buffers, so this is the only bound on a batch's decompressed
+ * size.
+ */
 export const unpackedBytesMax = 16_000_000
-/** A header of two bytes becomes objects of 300. */
+/** A two-byte header expands to about 300 bytes of objects. */
 const headersMax = 10_000
 
-/** `aborted` is null where outcomes are not known. Returns what is wrong if not even the first batch can be found. */
+/**
+ * Splits fetched bytes into batches, or returns an error message if even the first is unreadable.
+ * `aborted` is null if transaction outcomes are unknown.
+ */
 export function batchesOf(
   records: Uint8Array,
   aborted: readonly AbortedTransaction[] | null,
@@ -51,22 +63,25 @@ export function batchesOf(
     })
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
-    if (batches.length === 0) return `what cannot be read (${error.message})`
+    if (batches.length === 0) return `unreadable data (${error.message})`
   }
   return batches
 }
 
-/** The records of a batch, by their index. */
+/** A decompressed batch with random access to its records. */
 export class Unpacked {
   readonly #header: BatchHeader
   readonly #bytes: Buffer
-  /** Where each record begins. A batch may have millions, and objects for all would not fit into the heap. */
+  /**
+   * The position of each record. A batch may have millions, too many to hold as objects on the
+   * heap.
+   */
   readonly #starts: Uint32Array
 
-  /** Returns a sentence if the batch cannot be read. */
+  /** Returns an error message if the batch cannot be read. */
   static of({ header, bytes }: Batch, partition: number): Unpacked | string {
     try {
-      if (!verifyBatchCrc(bytes, 0, bytes.length)) throw new ProtocolError('its checksum is wrong')
+      if (!verifyBatchCrc(bytes, 0, bytes.length)) throw new ProtocolError('checksum mismatch')
       return new Unpacked(header, recordCursor(bytes, 0, header, unpackedBytesMax))
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
@@ -74,15 +89,15 @@ export class Unpacked {
       const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
       const why =
         error instanceof OutputTooLargeError
-          ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} unpack to more than ${sizeText(unpackedBytesMax)}`
+          ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} data decompress to more than ${sizeText(unpackedBytesMax)}`
           : error.message
-      return `The batch at ${offsets} of partition ${partition} is left out: ${why}.`
+      return `Skipped the batch at ${offsets} of partition ${partition}: ${why}.`
     }
   }
 
   private constructor(header: BatchHeader, cursor: RecordCursor) {
     if (header.recordCount < 0 || header.recordCount > cursor.remaining)
-      throw new ProtocolError(`it cannot hold ${header.recordCount} records`)
+      throw new ProtocolError(`invalid record count ${header.recordCount}`)
     this.#header = header
     this.#bytes = bufferOf(cursor.bytes)
     this.#starts = new Uint32Array(header.recordCount)

@@ -2,7 +2,9 @@ import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { isBelowCeiling } from '../rights.ts'
 import type { Visit } from '../route.ts'
 
-/** Returns null if the user may not see the settings of the topic. The broker then has the last word. */
+/**
+ * Returns null if the user cannot read the topic's configs. Validation is then left to the broker.
+ */
 export async function cleanupPolicyOf(
   { client, ceiling }: Visit,
   topic: string,

@@ -1,31 +1,40 @@
-/** The bytes of a key, a value or a header, and what they mean. Each step of decoding is taken when first needed. */
+/** The bytes of a key, value or header, with lazy decoding. */
 import { isUtf8 } from 'node:buffer'
 import { sizeText } from '@trimaran/diagnostics/words'
 import { parseWithDigits } from './digits.ts'
 
 export type Format = 'json' | 'text' | 'binary' | 'avro' | 'protobuf' | 'kafka'
 
-/** What a schema has made of some bytes. Without `json`, `problem` says why there is none. */
+/** The result of decoding with a schema. If `json` is null, `problem` explains why. */
 export interface Decoded {
   readonly format: Format
   readonly json: string | null
-  /** The schema's name for people, such as "schema 7". */
+  /** The schema's display name, such as "schema 7". */
   readonly schema: string | null
   readonly problem: string | null
 }
 
-/** A schema, or bytes under a schema, cannot be read. The message continues a sentence. */
+/**
+ * A schema is invalid, or data does not match it. The message is a lowercase clause for use in a
+ * sentence.
+ */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError'
 }
 
-/** A tree takes up to 30 times the bytes of its text, and the worker's heap is small. Kafka's default allows 1 MiB. */
+/**
+ * A parsed tree uses up to 30 times the size of its text, and the worker's heap is small. Kafka's
+ * default message size limit is 1 MiB.
+ */
 export const parsedBytesMax = 2_000_000
-/** Reviving and printing a tree recurse. */
+/** Reviving and stringifying a tree are recursive, so its depth is limited. */
 const depthMax = 500
 const backslash = 0x5c
 const beginsLikeJson = /^\s*["[{]/
-/** Valid UTF-8 with these is a number or a framing. ESC is left out, since logs have colours. */
+/**
+ * Control characters that indicate binary data even in valid UTF-8. ESC is excluded, since logs
+ * contain color codes.
+ */
 // oxlint-disable-next-line no-control-regex
 const binarySigns = /[\0-\x08\x0e-\x1a]/
 
@@ -37,10 +46,10 @@ export class Content {
   #unescaped: string | undefined
   #tree: { readonly value: unknown } | undefined
   #treeWithDigits: { readonly value: unknown } | undefined
-  /** Why a filter could not look into the fields, if one has tried. */
+  /** The reason why a filter could not search the fields, if one tried. */
   unsearched: string | null = null
 
-  /** `decode` is given for bytes that have a schema. */
+  /** `decode` is provided if the bytes have a schema. */
   constructor(bytes: Buffer, decode: (() => Decoded) | null = null) {
     this.bytes = bytes
     this.#decode = decode
@@ -50,12 +59,17 @@ export class Content {
     return this.#decode === null ? null : (this.#decoded ??= this.#decode())
   }
 
-  /** The JSON that a schema gives, or else the bytes as UTF-8, of which a huge value gives only the beginning. */
+  /**
+   * The JSON decoded with a schema, or else the bytes as UTF-8, truncated if they are very large.
+   */
   get text(): string {
     return (this.#text ??= this.decoded?.json ?? this.bytes.toString('utf8', 0, parsedBytesMax))
   }
 
-  /** What a comparison with the whole sees: a JSON string without its quotes, and anything else as its text. */
+  /**
+   * The value used when a filter compares the entire content: a JSON string without its quotes, or
+   * else the text.
+   */
   get whole(): string {
     const tree = this.text.startsWith('"') ? this.#parsed() : undefined
     return typeof tree === 'string' ? tree : this.text
@@ -67,23 +81,23 @@ export class Content {
     return isUtf8(this.bytes) && !binarySigns.test(this.text) ? 'text' : 'binary'
   }
 
-  /** `bytes` are those of `text`. */
+  /** `bytes` is `text` encoded as UTF-8. */
   includes(text: string, bytes: Buffer): boolean {
     if (this.#decode !== null && this.decoded?.json != null) return this.text.includes(text)
     if (this.bytes.includes(bytes)) return true
-    // Many writers of JSON escape all that is not ASCII, and some escape the slash.
+    // Many JSON encoders escape non-ASCII characters, and some escape the slash.
     if (!this.bytes.includes(backslash)) return false
     const tree = this.#parsed()
     this.#unescaped ??= tree === undefined ? '' : JSON.stringify(tree)
     return this.#unescaped.includes(JSON.stringify(text).slice(1, -1))
   }
 
-  /** Returns false if no field can have these bytes, which is known without parsing. */
+  /** A cheap check without parsing: returns false if no field can contain these bytes. */
   mayHave(bytes: Buffer): boolean {
     return this.#decode !== null || this.bytes.includes(bytes) || this.bytes.includes(backslash)
   }
 
-  /** Returns undefined for what has no fields. */
+  /** Returns the parsed JSON, or undefined if the content has no fields. */
   tree(withDigits: boolean): unknown {
     const tree = this.#parsed()
     if (tree === undefined) this.unsearched = this.decoded?.problem ?? this.#tooLarge
@@ -93,7 +107,7 @@ export class Content {
 
   get #tooLarge(): string | null {
     return this.bytes.length > parsedBytesMax
-      ? `Fields are read in values of up to ${sizeText(parsedBytesMax)}.`
+      ? `Fields are parsed only in values of up to ${sizeText(parsedBytesMax)}.`
       : null
   }
 

@@ -1,4 +1,7 @@
-/** Finds the schema of each key and value: by a header, by the registry's five bytes in front, or by the topic's name. */
+/**
+ * Finds the schema of each key and value: from a header, from the schema registry's five-byte
+ * prefix, or by topic name.
+ */
 import { sizeText } from '@trimaran/diagnostics/words'
 import {
   decodeConsumerOffsetsKey,
@@ -26,17 +29,21 @@ const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__
 
 interface Frame {
   readonly name: SchemaName
-  /** Protobuf's message indexes, if a header has them. With null they begin the payload. */
+  /** The Protobuf message indexes from a header. If null, they are at the start of the payload. */
   readonly indexes: Buffer | null
   readonly payload: Buffer
 }
 
-/** Any binary value that begins with 0 seems to name a schema, so one request asks for this many, for this long. */
+/**
+ * Any binary value that starts with 0 looks like a schema ID, so limit the number and duration of
+ * lookups per request.
+ */
 const lookupsMax = 50
 const lookupMsMax = 4000
 const notLookedUp: Schema = {
   format: 'none',
-  problem: 'Its schema was not looked up: the records name too many, or the registry is slow.',
+  problem:
+    'The schema was not looked up: the records reference too many schemas, or the registry is slow.',
   isAbsent: true,
 }
 
@@ -60,7 +67,7 @@ export class Decoding {
     return new Decoding(schemas, topic, await of('key'), await of('value'))
   }
 
-  /** Returns a promise only for the few records that name a new schema. */
+  /** Returns a promise only for the few records that reference a new schema. */
   subjectOf(partition: number, record: StoredRecord): Subject | Promise<Subject> {
     const keyFrame = frameOf(record, 'key')
     const valueFrame = frameOf(record, 'value')
@@ -99,7 +106,7 @@ export class Decoding {
     const own = this.#ofTopic[part]
     const named = frame && (this.#named.get(frame.name.name) ?? notLookedUp)
     if (named !== null && frame !== null) {
-      // A long, as keys often are, begins with 0 too.
+      // A 64-bit integer, which is a common key type, also starts with 0.
       const isLong = bytes.length === 8 && frame.indexes === null
       const isFramed = named.format !== 'none' || (isAbsent(own) && !isLong)
       if (isFramed) return new Content(bytes, () => decode(named, frame))
@@ -157,7 +164,7 @@ function decode(schema: Schema, frame: Frame): Decoded {
     problem,
   })
   if (payload.length > parsedBytesMax)
-    return failed(`A schema is applied to values of up to ${sizeText(parsedBytesMax)}.`)
+    return failed(`Schemas are applied only to values of up to ${sizeText(parsedBytesMax)}.`)
   if (schema.format === 'none') return { ...failed(schema.problem), ...guessed(frame) }
   const done = { format: schema.format, schema: label, problem: null }
   try {
@@ -170,11 +177,11 @@ function decode(schema: Schema, frame: Frame): Decoded {
     return { ...done, json, schema: `${label}, ${type.typeName}` }
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
-    return failed(`It does not fit the ${label}: ${error.message}.`)
+    return failed(`The data does not match ${label}: ${error.message}.`)
   }
 }
 
-/** JSON needs no schema, and Protobuf tells the numbers of its fields without one. */
+/** Decodes without a schema, which works for JSON and, by field number, for Protobuf. */
 function guessed(frame: Frame): Partial<Decoded> {
   const plain = new Content(frame.payload)
   if (plain.format === 'json') return { format: 'json', json: plain.text, problem: null }
@@ -194,7 +201,7 @@ function recordSchemaOf(topic: string, key: Uint8Array): RecordSchema | undefine
   const schemas = isShareState ? shareStateRecordSchemas : groupRecordSchemas
   const schema = schemas.find(({ type }) => type === keyType)
   if (isShareState && schema === undefined)
-    throw new ProtocolError(`its key has version ${keyType}`)
+    throw new ProtocolError(`unknown key version ${keyType}`)
   return schema
 }
 
@@ -211,7 +218,7 @@ function decodeInternal(topic: string, record: StoredRecord, part: Part): Decode
         : schema.decodeValue(bytes)
     const key = decodeConsumerOffsetsKey(record.key ?? Buffer.of())
     if (part === 'key') return key
-    if (key.kind === 'other') throw new ProtocolError(`its key has version ${key.version}`)
+    if (key.kind === 'other') throw new ProtocolError(`unknown key version ${key.version}`)
     return key.kind === 'offsetCommit'
       ? decodeOffsetCommitValue(bytes)
       : decodeGroupMetadataValue(bytes)
@@ -228,7 +235,7 @@ function decodeInternal(topic: string, record: StoredRecord, part: Part): Decode
       format: 'binary',
       json: null,
       schema: null,
-      problem: `It cannot be read: ${error.message}.`,
+      problem: `The record cannot be decoded: ${error.message}.`,
     }
   }
 }

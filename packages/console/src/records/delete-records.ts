@@ -16,7 +16,7 @@ import { TopicLog } from './topic-log.ts'
 const fields = {
   topic: text(),
   partitions: optional(listOf(integer(), { min: 1 })),
-  /** Without these two, all records go. */
+  /** If both limits are omitted, all records are deleted. */
   beforeOffset: optional(long()),
   beforeMs: optional(long()),
 }
@@ -27,7 +27,7 @@ export interface Cut {
   readonly to: number
 }
 
-/** Markers and compaction take offsets that hold no record. */
+/** An upper bound, since transaction markers and compaction leave offsets without records. */
 const amountOf = (cuts: readonly Cut[]): string =>
   `up to ${counted(
     cuts.reduce((sum, { from, to }) => sum + to - from, 0),
@@ -39,16 +39,16 @@ async function cutsOf(visit: Visit, input: Input<typeof fields>): Promise<Cut[]>
   const log = await TopicLog.open(visit.client, topic)
   const partitions = log.partitions(input.partitions)
   if (beforeOffset !== undefined && beforeMs !== undefined)
-    throw new Refusal(400, 'Give an offset or a time, and not both.')
+    throw new Refusal(400, 'Specify an offset or a time, but not both.')
   if (beforeOffset !== undefined && partitions.length > 1)
-    throw new Refusal(
-      400,
-      'An offset means something else in each partition, so choose one partition.',
-    )
+    throw new Refusal(400, 'Offsets are per partition, so select exactly one partition.')
   const told = await log.bounds(partitions, beforeMs === undefined ? [] : [beforeMs])
   const cuts = [...told].map(([partition, bounds]) => {
     if ('why' in bounds)
-      throw new Refusal(503, `${unreadSentences([[partition, bounds]]).join()} Nothing is deleted.`)
+      throw new Refusal(
+        503,
+        `${unreadSentences([[partition, bounds]]).join()} No records were deleted.`,
+      )
     const to = beforeOffset ?? bounds.atTimes[0] ?? bounds.end
     if (to > bounds.end)
       throw new Refusal(
@@ -81,20 +81,20 @@ export const deleteRecords = action({
     if ((await cleanupPolicyOf(visit, topic))?.includes('delete') === false)
       throw new Refusal(
         400,
-        `Brokers delete records only where cleanup.policy has "delete", and that of ${topic} has not.`,
+        `Records cannot be deleted from ${topic}, because its cleanup.policy does not include "delete".`,
       )
     if (cuts.length === 0)
-      throw new Refusal(400, `${topic} has no such records, so there is nothing to delete.`)
+      throw new Refusal(400, `${topic} has no matching records, so there is nothing to delete.`)
     const places = someOf(
       cuts.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
     )
     return {
       sentences: [
         `This deletes ${amountOf(cuts)} of ${topic}: those before offset ${places}.`,
-        'The topic, its settings and the offsets of its groups stay.',
+        'The topic, its settings and committed offsets are kept.',
       ],
       warnings: [
-        'The records cannot be brought back. A group that has not read them never will.',
+        'The records cannot be recovered. Groups that have not consumed them will miss them.',
         ...((input.beforeOffset ?? input.beforeMs) === undefined
           ? ['Records that arrive before you confirm are deleted too.']
           : []),
@@ -120,7 +120,7 @@ export const deleteRecords = action({
     const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${someOf(failed.map(([partition]) => String(partition)))}`
     throw withDetails(
       new ClientError(
-        `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1].errorCode, null, { topic })}`,
+        `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${places}: ${outcomeText(first[1].errorCode, null, { topic })}`,
       ),
       { errorCode: first[1].errorCode, topic },
     )

@@ -1,11 +1,14 @@
-/** Numbers as they were written. A double has 15 digits, an id has 19, and 1249.00 is a price. */
+/**
+ * Lossless JSON numbers. A double holds only 15 digits, but IDs have up to 19, and the zeros of a
+ * price like 1249.00 matter.
+ */
 
-/** What `JSON.rawJSON` makes: `JSON.stringify` writes it back unchanged. */
+/** The result of `JSON.rawJSON`, which `JSON.stringify` writes back unchanged. */
 export interface Digits {
   readonly rawJSON: string
 }
 
-/** Node has had these since version 21, and TypeScript's library does not know them. */
+/** Available since Node 21, but missing from TypeScript's library types. */
 const sourceJson = JSON as unknown as {
   rawJSON(text: string): Digits
   isRawJSON(value: unknown): value is Digits
@@ -17,7 +20,7 @@ const sourceJson = JSON as unknown as {
 
 export const isDigits = (value: unknown): value is Digits => sourceJson.isRawJSON(value)
 
-/** Parses JSON with `Digits` in the place of each number. It is several times slower than `JSON.parse`. */
+/** Parses JSON with each number as `Digits`. This is several times slower than `JSON.parse`. */
 export const parseWithDigits = (text: string): unknown =>
   sourceJson.parse(text, (_key, value, at) =>
     typeof value === 'number' ? sourceJson.rawJSON(at.source) : value,
@@ -27,7 +30,9 @@ const numeral = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/
 
 export const isNumeral = (text: string): boolean => numeral.test(text)
 
-/** The value is `sign` × 0.`digits` × 10^`exponent`, and `digits` neither begins nor ends with 0. */
+/**
+ * The value is `sign` × 0.`digits` × 10^`exponent`, and `digits` neither begins nor ends with 0.
+ */
 function normalized(text: string): { sign: number; digits: string; exponent: number } {
   const [, minus, whole = '', fraction = '', exponent = '0'] = numeral.exec(text) ?? []
   const all = whole + fraction

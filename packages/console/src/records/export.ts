@@ -1,4 +1,7 @@
-/** Exports whole records, one partition after the other and the oldest first, so that producing them again keeps their order. */
+/**
+ * Exports complete records, partition by partition and oldest first, so that producing them again
+ * preserves their order.
+ */
 import { jsonLineOf } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
 import { figure, sizeText } from '@trimaran/diagnostics/words'
@@ -27,12 +30,15 @@ export const exportFields = {
   ...rangeFields,
   filter: filterField,
   format: oneOf('jsonl', 'csv'),
-  /** The cursor of a search. Only what that search has covered is exported. */
+  /** The cursor of a search. If set, only the range that the search covered is exported. */
   found: cursorField,
   limit: optional(integer({ min: 1, max: exportRowsMax }), exportRowsMax),
 }
 
-/** The texts, one after the other, are the file. Like a search, an export pauses and goes on from its cursor. */
+/**
+ * The concatenated `text` values form the file. Like a search, an export pauses and resumes from
+ * its cursor.
+ */
 export type ExportLine =
   | { readonly kind: 'text'; readonly text: string; readonly rows: number }
   | Ending
@@ -51,7 +57,8 @@ export async function* exportRecords(
   const opened = await openRange(log, narrowed(input), false)
   const lineOf = (seen: Seen, subject: Subject): string | null => {
     const { partition, record } = seen
-    // As JSON, a byte may take six characters, and the line is copied twice on its way.
+    // Limit the size: one byte may need six characters in JSON, and the line is copied twice before
+    // it is sent.
     const size = record.headers.reduce(
       (sum, { key, value }) => sum + key.length + (value?.length ?? 0),
       subject.size,
@@ -61,7 +68,7 @@ export async function* exportRecords(
         ? csvLineOf(seen, subject, matcher.columns)
         : jsonLineOf({ ...record, topic, partition }, asText)
     scan.notice(
-      `Offset ${figure(record.offset)} of partition ${partition} is left out: it has ${sizeText(size)}, and an export takes records of up to ${sizeText(parsedBytesMax)}. Download it alone.`,
+      `Skipped offset ${figure(record.offset)} of partition ${partition}: its size of ${sizeText(size)} exceeds the export limit of ${sizeText(parsedBytesMax)} per record. Download it individually.`,
     )
     return null
   }
@@ -91,19 +98,22 @@ export async function* exportRecords(
   yield endingOf(scan, opened, log, false)
 }
 
-/** Turns what a search has covered into what the export has still to read. */
+/** Converts the range covered by a search into the range that the export still has to read. */
 function narrowed(input: Input<typeof exportFields>): Input<typeof rangeFields> {
   if (input.found === undefined) return input
   const found = parseCursor(input.found)
   const spans = found.spans.map(({ partition, from, at, to }) =>
     found.isBackward ? { partition, from: at, at, to } : { partition, from, at: from, to: at },
   )
-  if (spans.length === 0) throw new Refusal(400, 'That search has read no partition.')
+  if (spans.length === 0) throw new Refusal(400, 'That search has not read any partition.')
   const cursor = input.cursor ?? cursorText({ ...found, isBackward: false, spans })
   return { ...input, partitions: spans.map(span => span.partition), cursor }
 }
 
-/** A spreadsheet runs a cell that begins with one of these, also after blanks, unless an apostrophe stands before it. */
+/**
+ * Prevents CSV injection: spreadsheets evaluate a cell that starts with one of these, even after
+ * whitespace, unless it is prefixed with an apostrophe.
+ */
 const formulaStart = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/
 
 export const csvField = (text: string): string =>

@@ -1,5 +1,6 @@
 /**
- * The grammar of a filter. It has no scripts and no regular expressions, so its cost is known from its length.
+ * The grammar of a filter. It has no scripts and no regular expressions, so its cost is known from
+ * its length.
  *
  *   filter  = all { "or" all }
  *   all     = one { "and" one }
@@ -9,7 +10,7 @@
 import { parseTimestamp } from '@trimaran/common/time'
 import { isNumeral } from './digits.ts'
 
-/** A field's name, an index, or null for every element. */
+/** A field name, an array index, or null for every element. */
 export type Step = string | number | null
 
 const roots = ['key', 'value', 'headers', 'partition', 'offset', 'time', 'size'] as const
@@ -21,7 +22,10 @@ export interface Path {
 }
 
 export type Literal =
-  /** Bytes are written `0x00ff`. Only a whole key or value is compared with them; a field is compared with that text. */
+  /**
+   * Bytes are written as `0x00ff`. They are compared as bytes only with an entire key or value, and
+   * as text with a field.
+   */
   | { readonly type: 'string' | 'number' | 'bytes'; readonly text: string }
   | { readonly type: 'constant'; readonly text: 'true' | 'false' | 'null' }
 
@@ -36,7 +40,7 @@ export type Condition =
   | { readonly kind: 'and' | 'or'; readonly parts: readonly Condition[] }
   | { readonly kind: 'not'; readonly part: Condition }
   | { readonly kind: 'exists'; readonly path: Path }
-  /** The text stands somewhere in the key, the value or a header. */
+  /** Matches text anywhere in the key, the value or a header. */
   | { readonly kind: 'anywhere'; readonly text: string }
   | Comparison
 
@@ -44,7 +48,7 @@ export class FilterError extends Error {
   override readonly name = 'FilterError'
 }
 
-/** Each condition is tried on every record, and this many characters hold some hundred of them. */
+/** Bounds the cost per record: this length allows a few hundred conditions at most. */
 export const filterLengthMax = 2000
 const depthMax = 20
 
@@ -52,19 +56,21 @@ const namePattern = /[\p{L}\p{N}_$@-]+/uy
 const wordPattern = /[^\s()"'=!<>]+/uy
 const stringPattern = /"(?:[^"\\]|\\.)*"|'[^']*'/suy
 const operatorPattern = /==|!=|<=|>=|[=<>]|contains(?![\p{L}\p{N}_])/iuy
-/** Text with none of these is looked for as it is, so that a pasted id needs no quotes. */
+/**
+ * Input without any of this syntax is searched for literally, so that a pasted ID needs no quotes.
+ */
 const grammarSigns = /^\s*["']|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
 
 /** Returns null for an empty filter, which every record matches. @throws FilterError */
 export function parseFilter(text: string): Condition | null {
   if (text.length > filterLengthMax)
-    throw new FilterError(`A filter has at most ${filterLengthMax} characters.`)
+    throw new FilterError(`A filter must not exceed ${filterLengthMax} characters.`)
   if (text.trim() === '') return null
   if (!grammarSigns.test(text)) return { kind: 'anywhere', text: text.trim() }
   return new Parser(text).whole()
 }
 
-/** Writes a path so that `parseFilter` reads it back. */
+/** Formats a path in the syntax that `parseFilter` accepts. */
 export function pathText({ root, steps }: Path): string {
   const stepText = (step: Step): string =>
     typeof step !== 'string'
@@ -99,7 +105,8 @@ class Parser {
   }
 
   #one(depth: number): Condition {
-    if (depth > depthMax) throw new FilterError(`A filter is nested at most ${depthMax} deep.`)
+    if (depth > depthMax)
+      throw new FilterError(`A filter must not be nested more than ${depthMax} levels deep.`)
     if (this.#keyword('not')) return { kind: 'not', part: this.#one(depth + 1) }
     if (this.#sign('(')) {
       const inner = this.#joined('or', depth + 1)
@@ -118,13 +125,13 @@ class Parser {
 
   #path(): Path {
     const start = this.#at
-    // The columns of the page leave out `value`, so a path may too.
+    // Column titles in the web console omit `value`, so a path may omit it too.
     const name = this.#text[start] === '.' ? 'value' : this.#take(namePattern)
     const root = roots.find(each => each === name)
     if (root === undefined) {
       this.#at = start
       const guess = name === null ? '' : `, such as value.${name}`
-      return this.#fail(`a path that begins with ${roots.join(', ')}${guess}`)
+      return this.#fail(`a path that starts with ${roots.join(', ')}${guess}`)
     }
     if (root === 'headers') return { root, steps: [this.#headerName()] }
     const steps: Step[] = []
@@ -133,19 +140,19 @@ class Parser {
     return { root, steps }
   }
 
-  /** Names of headers often have dots, and a header has no fields. */
+  /** Header names often contain dots, and headers have no fields, so dots are part of the name. */
   #headerName(): string {
     const name = this.#sign('.') ? this.#take(wordPattern) : this.#step()
-    return typeof name === 'string' ? name : this.#fail('the name of a header, as in headers.trace')
+    return typeof name === 'string' ? name : this.#fail('a header name, as in headers.trace')
   }
 
   #step(): Step | undefined {
-    if (this.#sign('.')) return this.#take(namePattern) ?? this.#fail('the name of a field')
+    if (this.#sign('.')) return this.#take(namePattern) ?? this.#fail('a field name')
     if (!this.#sign('[')) return undefined
     const step = this.#sign('*')
       ? null
       : (this.#string() ??
-        Number(this.#take(/\d{1,9}/y) ?? this.#fail('an index, * or a name in quotes')))
+        Number(this.#take(/\d{1,9}/y) ?? this.#fail('an index, * or a quoted name')))
     return this.#sign(']') ? step : this.#fail('"]"')
   }
 
@@ -165,7 +172,7 @@ class Parser {
   #literal(): Literal {
     const quoted = this.#string()
     if (quoted !== null) return { type: 'string', text: quoted }
-    const text = this.#take(wordPattern) ?? this.#fail('a number, or a text in quotes')
+    const text = this.#take(wordPattern) ?? this.#fail('a number or a quoted string')
     if (text === 'true' || text === 'false' || text === 'null') return { type: 'constant', text }
     if (/^0x(?:[\da-f]{2})+$/i.test(text)) return { type: 'bytes', text }
     return { type: isNumeral(text) ? 'number' : 'string', text }
@@ -174,13 +181,13 @@ class Parser {
   #string(): string | null {
     const start = this.#at
     if (this.#text[start] !== '"' && this.#text[start] !== "'") return null
-    const quoted = this.#take(stringPattern) ?? this.#fail('a text whose quote is closed')
+    const quoted = this.#take(stringPattern) ?? this.#fail('a string with a closing quote')
     if (quoted.startsWith("'")) return quoted.slice(1, -1)
     try {
       return JSON.parse(quoted) as string
     } catch {
       this.#at = start
-      return this.#fail("a text with the escapes of JSON, or one in 'single quotes'")
+      return this.#fail("a string with valid JSON escapes, or one in 'single quotes'")
     }
   }
 
@@ -212,7 +219,7 @@ class Parser {
   #fail(wanted: string): never {
     const rest = this.#text.slice(this.#at)
     const place =
-      rest === '' ? 'At its end' : `At character ${this.#at + 1}, before “${rest.slice(0, 20)}”,`
-    throw new FilterError(`${place} the filter needs ${wanted}.`)
+      rest === '' ? 'at the end' : `at character ${this.#at + 1}, before “${rest.slice(0, 20)}”`
+    throw new FilterError(`Invalid filter ${place}: expected ${wanted}.`)
   }
 }

@@ -1,14 +1,14 @@
-/** Says whether a record matches a filter. It decodes no more of the record than the answer needs. */
+/** Evaluates filters against records, decoding only as much of each record as necessary. */
 import type { Content } from './content.ts'
 import { compare, compareNumerals, isDigits, isNumeral } from './digits.ts'
 import { pathText, type Comparison, type Condition, type Path, type Step } from './filter-parser.ts'
 
-/** A record as a filter sees it. */
+/** A record in the form that filters evaluate. */
 export interface Subject {
   readonly partition: number
   readonly offset: number
   readonly timeMs: number
-  /** The bytes of key and value. */
+  /** The combined size of key and value, in bytes. */
   readonly size: number
   readonly key: Content | null
   readonly value: Content | null
@@ -55,7 +55,9 @@ const holdsAt: Readonly<
   '>=': order => order >= 0,
 }
 
-/** A comparison holds if it holds for any value at its path, so none holds for a path that is missing. */
+/**
+ * A comparison matches if any value at its path satisfies it, so it never matches a missing path.
+ */
 function compileComparison({ path, operator, literal }: Comparison): Filter {
   const { root, steps } = path
   const { text } = literal
@@ -81,13 +83,13 @@ function compileComparison({ path, operator, literal }: Comparison): Filter {
   return subject => {
     if (!mayHold(subject)) return false
     let values = valuesAt(subject, path, false)
-    // Rounding keeps the order of numbers, so only a tie needs their digits.
+    // Rounding preserves order, so the exact digits are needed only to resolve a tie.
     if (values.includes(rounded)) values = valuesAt(subject, path, true)
     return values.some(value => holds(orderOf(value, literal, rounded)))
   }
 }
 
-/** Returns NaN for values that have no order, which are unequal and nothing else. */
+/** Returns NaN for incomparable values, which satisfy only `!=`. */
 function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded: number): number {
   if (typeof value === 'number') {
     return Number.isNaN(rounded) ? NaN : compare(value, rounded)
@@ -96,7 +98,8 @@ function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded:
   if (typeof value === 'boolean' || value === null)
     return type === 'constant' && text === String(value) ? 0 : NaN
   if (typeof value !== 'string') return NaN
-  // Keys and headers are text, and so are the 64-bit numbers of Protobuf.
+  // Keys, headers and Protobuf's 64-bit integers are strings, so compare numeric strings as
+  // numbers.
   if (type === 'number') return isNumeral(value) ? compareNumerals(value, text) : NaN
   return type === 'constant' && text === 'null' ? NaN : compare(value, text)
 }
@@ -135,10 +138,10 @@ function stepInto(values: readonly unknown[], step: Step): unknown[] {
   return found
 }
 
-/** A table has room for this many fields beside time, place, key and value. */
+/** The number of field columns that fit alongside time, offset, key and value. */
 const columnsMax = 4
 
-/** Returns the fields and headers that a filter names, which become columns. */
+/** Returns the fields and headers that a filter references, which become columns. */
 export function columnsOf(condition: Condition | null): Path[] {
   const pathsOf = (each: Condition): Path[] => {
     if ('parts' in each) return each.parts.flatMap(pathsOf)

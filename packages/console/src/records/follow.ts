@@ -1,4 +1,6 @@
-/** Follows the end of a topic. What comes faster than a page can show is skipped, and counted. */
+/**
+ * Tails a topic. Records that arrive faster than the page can show them are skipped and counted.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
 import type { Input } from '../input.ts'
@@ -21,7 +23,7 @@ export type FollowLine =
       /** The records that were read for this line, and the offsets that were skipped after them. */
       readonly records: number
       readonly skipped: number
-      /** Sentences about the partitions that cannot be read at present. */
+      /** Messages about partitions that are currently unreadable. */
       readonly unread: readonly string[]
       readonly notices: readonly string[]
     }
@@ -30,7 +32,10 @@ const rowsPerSecond = 200
 const bytesPerSecond = 4_000_000
 const lookEveryMs = 500
 const lookMsMax = 1000
-/** New partitions and leaders that have come back are noticed within this time. */
+/**
+ * The metadata refresh interval, which bounds the delay in noticing new partitions and recovered
+ * leaders.
+ */
 const renewEveryMs = 5000
 
 export async function* follow(
@@ -62,7 +67,10 @@ class Tail {
   readonly #input: Input<typeof followFields>
   readonly #log: TopicLog
   readonly #matcher: Matcher
-  /** These are followed from their ends. A partition that is added later is followed from its beginning. */
+  /**
+   * The initial partitions, which are tailed from their end. Partitions added later are read from
+   * their start.
+   */
   readonly #first: ReadonlySet<number>
   readonly #positions = new Map<number, number>()
   readonly #rows = new TokenBucket(rowsPerSecond, rowsPerSecond, performance.now())
@@ -108,7 +116,8 @@ class Tail {
     for await (const each of scan.steps()) found.push(...each)
     this.#rows.take(found.length, performance.now())
     this.#bytes.take(scan.cost, performance.now())
-    // What a silent leader has kept back is read when it answers again.
+    // Keep the position of unreadable partitions, so that their records are read once the leader
+    // responds again.
     const failed = new Map(scan.unread)
     let skipped = 0
     for (const { partition, at, to } of scan.spans) {

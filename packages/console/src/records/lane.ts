@@ -1,9 +1,15 @@
-/** Reads a range of one partition, forwards or backwards. Kafka fetches only forwards, so backwards it reads windows. */
+/**
+ * A lane reads an offset range of one partition, forwards or backwards. Kafka fetches only
+ * forwards, so a backward lane fetches one window at a time.
+ */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Unpacked, unpackedBytesMax, type Batch, type StoredRecord } from './batches.ts'
 import type { Bounds, TopicLog, Unread } from './topic-log.ts'
 
-/** The offsets from `from` up to `to`, without `to`. Reading has come to `at`, from one end or the other. */
+/**
+ * The offsets from `from` (inclusive) to `to` (exclusive). `at` is the read position, in either
+ * direction.
+ */
 export interface Span {
   readonly partition: number
   readonly from: number
@@ -15,29 +21,31 @@ export interface Seen {
   readonly partition: number
   readonly record: StoredRecord
   readonly batch: Batch
-  /** So many offsets between this record and the one that was read before it hold nothing: compaction has removed them. */
+  /**
+   * The number of offsets that compaction removed between this record and the previously read one.
+   */
   readonly gap: number
 }
 
-/** What all lanes of one scan share. */
+/** The options and budget shared by all lanes of a scan. */
 export interface Course<Row> {
   readonly log: TopicLog
   readonly isBackward: boolean
   readonly hidesAborted: boolean
   readonly fetchBytes: number
-  /** A lane stops reading while it holds rows of this weight. */
+  /** A lane pauses while its buffered rows have this total weight. */
   readonly room: number
   weightOf(row: Row): number
-  /** Returns null for a record that is not wanted. A row must not keep the bytes of its record. */
+  /** Returns null for a record that does not match. A row must not retain the record's buffers. */
   rowOf(seen: Seen): Row | null | Promise<Row | null>
   spend(cost: {
     readonly fetched?: number
     readonly packed?: number
     readonly unpacked?: number
   }): void
-  /** True if no further batch is to be begun now. */
+  /** True if no new batch should be started now. */
   isSpent(): boolean
-  /** True if not even the present batch is to be finished. */
+  /** True if even the current batch should be abandoned. */
   isLate(): boolean
   notice(sentence: string): void
 }
@@ -45,16 +53,22 @@ export interface Course<Row> {
 interface Found<Row> {
   readonly row: Row
   readonly timeMs: number
-  /** The lane's `edge` and `searched` before this record, to which it returns if the row is not taken. */
+  /**
+   * The lane's `edge` and `searched` before this record, which are reported if the row is not
+   * consumed.
+   */
   readonly edge: number
   readonly searched: number
 }
 
-/** A batch may have two million records, and other visitors share the thread. */
+/**
+ * Yield to the event loop this often: a batch may have two million records, and other requests
+ * share the thread.
+ */
 const recordsPerTurn = 4096
-/** Nothing is known of the size of the records before the first window. */
+/** The size of the first backward window in offsets, before record sizes are known. */
 const firstReach = 64
-/** A window is chosen smaller than a fetch, since one that does not reach up to `at` was read for nothing. */
+/** Windows are sized below one fetch, since a fetch that does not reach `at` is wasted. */
 const windowShare = 0.85
 
 export class Lane<Row> {
@@ -62,16 +76,19 @@ export class Lane<Row> {
   readonly #course: Course<Row>
   readonly #span: Span
   #stable: number
-  /** The part of the span that the log still has. */
+  /** The part of the span that is still in the log. */
   #low: number
   #high: number
   #at: number
-  /** The place behind the last record or marker. `#at` may have gone on over offsets that hold nothing. */
+  /**
+   * The position just past the last record or marker. `#at` may be further along, past empty
+   * offsets.
+   */
   #edge: number
   #gap = 0
   #searched = 0
   #reach = firstReach
-  /** Fetched and not yet read; the next batch is the last. */
+  /** Fetched but unread batches, with the next one last. */
   #window: Batch[] = []
   #windowEnd = 0
   #found: Found<Row>[] = []
@@ -115,13 +132,13 @@ export class Lane<Row> {
     return this.#found[0]?.timeMs ?? this.#reachedMs
   }
 
-  /** The span as far as its rows were taken. */
+  /** The span, with `at` advanced only past the rows that were consumed. */
   get span(): Span {
     const end = this.#course.isBackward ? this.#span.from : this.#span.to
     return { ...this.#span, at: this.#found[0]?.edge ?? (this.#isAtEnd ? end : this.#at) }
   }
 
-  /** The number of records within `span` that were looked at. */
+  /** The number of records scanned within `span`. */
   get searched(): number {
     return this.#found[0]?.searched ?? this.#searched
   }
@@ -132,12 +149,12 @@ export class Lane<Row> {
     return row
   }
 
-  /** Fetches at most once, and reads on until it has enough rows. */
+  /** Fetches at most once, and reads until the lane has enough rows. */
   async advance(): Promise<void> {
     if (this.#window.length === 0) await this.#fetch()
     for (let batch; (batch = this.#window.pop()) !== undefined;) {
       if (!(await this.#read(batch))) {
-        // Each of a thousand lanes may keep a usual window, but not a batch of 50 MB.
+        // Each of a thousand lanes can keep a normal window in memory, but not a 50 MB batch.
         if (batch.bytes.length <= this.#course.fetchBytes) this.#window.push(batch)
         return
       }
@@ -176,7 +193,10 @@ export class Lane<Row> {
     if (this.#window.length === 0) this.#moveTo(this.#windowEnd)
   }
 
-  /** Retention or a truncation may have taken what was to be read next. */
+  /**
+   * Handles a failed fetch. Retention or truncation may have removed the next offsets, which
+   * narrows the range.
+   */
   async #recover(unread: Unread): Promise<void> {
     const before = this.#high - this.#low
     const bounds = unread.isGone ? await this.#course.log.bounds([this.partition]) : null
@@ -185,7 +205,7 @@ export class Lane<Row> {
     if (this.#high - this.#low === before) this.unread = 'why' in own ? own : unread
   }
 
-  /** Returns false if the lane has filled up, or the time is over, before the end of the batch. */
+  /** Returns false if the lane filled up or the time budget ran out before the end of the batch. */
   async #read(batch: Batch): Promise<boolean> {
     const { isBackward, hidesAborted } = this.#course
     const { baseOffset, lastOffset, isControl, maxTimestampMs } = batch.header
@@ -223,7 +243,7 @@ export class Lane<Row> {
     return isFailed ? null : records
   }
 
-  /** Moves the edge over offsets that hold something, and counts those before them that hold nothing. */
+  /** Advances the edge over occupied offsets, and adds the empty offsets before them to the gap. */
   #pass(from: number, to: number): void {
     const { isBackward } = this.#course
     this.#gap += Math.max(0, isBackward ? this.#edge - to : from - this.#edge)
@@ -247,7 +267,7 @@ export class Lane<Row> {
   }
 }
 
-/** Returns the number of offsets that one fetch will cover if the next batches are like these. */
+/** Estimates how many offsets one fetch covers, assuming that the next batches resemble these. */
 function reachOf(batches: readonly Batch[], maxBytes: number): number {
   const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
   const offsets =

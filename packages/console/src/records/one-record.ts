@@ -1,4 +1,4 @@
-/** One record with all that is known of it, and its bytes for a download. */
+/** Reads a single record, for the detail pane and for downloads. */
 import { Slots } from '@trimaran/common'
 import { figure } from '@trimaran/diagnostics/words'
 import type { BatchHeader } from '@trimaran/protocol'
@@ -18,12 +18,12 @@ export const partFields = { ...placeFields, part: oneOf('key', 'value') }
 export type Place = Input<typeof placeFields>
 
 export interface Shown extends Excerpt {
-  /** The first bytes as they are stored. */
+  /** The first raw bytes. */
   readonly base64: string
   readonly schema: string | null
-  /** Says why the bytes are not decoded. */
+  /** The reason why the bytes could not be decoded. */
   readonly problem: string | null
-  /** For binary bytes that could be Protobuf, its fields by number, as JSON. */
+  /** For binary data that parses as Protobuf, its fields by number, as JSON. */
   readonly guess: string | null
 }
 
@@ -33,7 +33,7 @@ export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compr
   readonly timeMs: number
   readonly key: Shown | null
   readonly value: Shown | null
-  /** The first headers, of `headerCount`. */
+  /** The first headers; `headerCount` is the total. */
   readonly headers: readonly {
     readonly name: string
     readonly isNameCut: boolean
@@ -45,15 +45,15 @@ export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compr
   readonly transaction: Transaction | null
 }
 
-/** A page draws this much text, and this many bytes as hex, without a pause. */
+/** The amounts of text and hex that the page can render without freezing. */
 const textBytesMax = 128 * 1024
 const hexBytesMax = 16 * 1024
 const headersShown = 200
 const nameBytesMax = 256
-/** A multiple of three, so that each piece is whole base64. */
+/** A multiple of three, so that the base64 chunks need no padding. */
 const pieceBytes = 192 * 1024
 
-/** A record comes with its whole batch, which may be huge, so few are fetched at a time. */
+/** Fetching a record fetches its entire batch, which may be huge, so concurrency is limited. */
 const slotsOf = (): Slots => new Slots(2)
 
 export function readRecord(visit: Visit, place: Place): Promise<Seen> {
@@ -72,7 +72,7 @@ export function readRecord(visit: Visit, place: Place): Promise<Seen> {
     if ('why' in bounds) throw unread(bounds)
     if (offset < bounds.start)
       throw missing(`retention or a deletion has removed everything before ${figure(bounds.start)}`)
-    if (offset >= bounds.end) throw missing(`the next record will get ${figure(bounds.end)}`)
+    if (offset >= bounds.end) throw missing(`the partition ends at offset ${figure(bounds.end)}`)
     const chunk = await log.fetch(partition, offset, {
       maxBytes: 1,
       isStable: offset < bounds.stable,
@@ -82,7 +82,7 @@ export function readRecord(visit: Visit, place: Place): Promise<Seen> {
       ({ header }) => header.baseOffset <= offset && offset <= header.lastOffset,
     )
     if (batch === undefined) throw missing('compaction has removed it')
-    if (batch.header.isControl) throw missing('a marker ends a transaction there')
+    if (batch.header.isControl) throw missing('that offset is a transaction marker')
     const records = Unpacked.of(batch, partition)
     if (typeof records === 'string') throw new Refusal(422, records)
     const index = records.indexOf(offset)
@@ -129,7 +129,7 @@ function shownOf(content: Content): Shown {
   }
 }
 
-/** Yields the bytes of a key or a value in pieces, so that none is ever one huge string. */
+/** Streams a key or value in chunks, to avoid building one huge string. */
 export async function* recordBytes(
   visit: Visit,
   input: Input<typeof partFields>,

@@ -1,4 +1,4 @@
-/** Produces one record: one that the user has typed, or a stored one again, byte for byte. */
+/** Produces one record: either entered by the user, or an exact copy of a stored record. */
 import {
   ClientError,
   partitionForKey,
@@ -32,7 +32,7 @@ const target = { topic: text(), partition: optional(integer()) }
 const typedFields = {
   ...target,
   key: optional(typed, null),
-  /** It must be given, since null is a tombstone. */
+  /** Required, so that a tombstone (null) is always explicit. */
   value: typed,
   headers: optional(
     listOf(shape({ name: text({ mayBeEmpty: true }), value: typed }), { max: 1000 }),
@@ -72,7 +72,7 @@ export const produce = action({
     const { sentences, warnings } = await describe(visit, input, record)
     const value = record.value && new Content(Buffer.from(record.value))
     if (value?.format === 'text' && /^\s*[[{]/.test(value.text))
-      warnings.push('The value begins like JSON, but is none. It is sent as it is.')
+      warnings.push('The value looks like JSON but is not valid JSON. It will be sent unchanged.')
     const command = `printf '%s\\n' ${shellWord(printableJson(line))} | ${produceCommand(visit, input)}`
     return { sentences, warnings, command }
   },
@@ -90,10 +90,10 @@ export const produceAgain = action({
     const { record, batch } = await readRecord(visit, input.from)
     const { sentences, warnings } = await describe(visit, input, record)
     if (topic === input.topic)
-      warnings.push(`The consumers of ${topic} get this record a second time.`)
+      warnings.push(`Consumers of ${topic} will receive this record a second time.`)
     if (batch.transaction === 'aborted' || batch.transaction === 'open')
       warnings.push(
-        `Its transaction is ${batch.transaction}. The copy belongs to none, so every consumer gets it.`,
+        `The original record's transaction is ${batch.transaction}. The copy is not transactional, so all consumers will receive it.`,
       )
     const consume = equalCommand(visit, 'consume', [topic], {
       partition,
@@ -104,7 +104,7 @@ export const produceAgain = action({
     return {
       sentences: [
         ...sentences,
-        `Key, value and headers are those of offset ${figure(offset)} in partition ${partition} of ${topic}. The time is the present.`,
+        `The key, value and headers are copied from offset ${figure(offset)} in partition ${partition} of ${topic}. The timestamp is the current time.`,
       ],
       warnings,
       command: `${consume} | ${produceCommand(visit, input)}`,
@@ -122,15 +122,16 @@ async function describe(
   { key, value, headers = [] }: OutgoingRecord,
 ) {
   const { partitions, isInternal } = await visit.client.topic(topic)
-  if (isInternal) throw new Refusal(400, `Only the brokers write to ${topic}.`)
+  if (isInternal)
+    throw new Refusal(400, `${topic} is an internal topic, which only brokers can write to.`)
   if (partition !== undefined && partition >= partitions.length)
     throw new Refusal(
       404,
-      `${topic} has no partition ${partition}; its last is ${partitions.length - 1}.`,
+      `${topic} has no partition ${partition}; the highest is ${partitions.length - 1}.`,
     )
   const isCompacted = (await cleanupPolicyOf(visit, topic))?.includes('compact')
   if (isCompacted === true && key === null)
-    throw new Refusal(400, `${topic} is compacted, so a record needs a key.`)
+    throw new Refusal(400, `${topic} is compacted, so records must have a key.`)
   const ofKey = key === null ? undefined : partitionForKey(key, partitions.length)
   const chosen = partition ?? ofKey
   const what = value === null ? 'A tombstone' : `A record with a value of ${sizeText(value.length)}`
@@ -142,11 +143,11 @@ async function describe(
   const warnings: string[] = []
   if (ofKey !== undefined && chosen !== ofKey)
     warnings.push(
-      `Producers that partition as Kafka's does put this key into partition ${ofKey}, so it will be in two.`,
+      `Kafka's default partitioner assigns this key to partition ${ofKey}, so the key may end up in two partitions.`,
     )
   if (value === null && key !== null && isCompacted !== false)
     warnings.push('In a compacted topic, a tombstone deletes the earlier records of its key.')
-  return { sentences: [`${what}${withHeaders} goes to ${where} of ${topic}.`], warnings }
+  return { sentences: [`${what}${withHeaders} will be sent to ${where} of ${topic}.`], warnings }
 }
 
 async function send(visit: Visit, { topic, partition }: Target, record: OutgoingRecord) {
@@ -170,7 +171,7 @@ async function send(visit: Visit, { topic, partition }: Target, record: Outgoing
     throw isDenied ? withDetails(failure, { errorCode, topic }) : failure
   }
   return {
-    sentence: `The record is at offset ${figure(offset)} of partition ${stored} of ${topic}.`,
+    sentence: `Produced the record at offset ${figure(offset)} of partition ${stored} of ${topic}.`,
     partition: stored,
     offset,
   }

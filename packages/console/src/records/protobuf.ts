@@ -1,4 +1,7 @@
-/** Protobuf as JSON, by descriptors or without any. The library interprets descriptors and generates no code. */
+/**
+ * Decodes Protobuf to JSON, with or without descriptors. The library interprets descriptors and
+ * generates no code.
+ */
 import { isUtf8 } from 'node:buffer'
 import {
   createFileRegistry,
@@ -13,13 +16,16 @@ import * as known from '@bufbuild/protobuf/wkt'
 import { DecodeError } from './content.ts'
 import { linkFiles } from './protobuf-linker.ts'
 
-/** A file with all that it imports. The message indexes of a record count within `file`. */
+/** A file and all its imports. A record's message indexes are relative to `file`. */
 export interface ProtobufSchema {
   readonly registry: FileRegistry
   readonly file: DescFile
 }
 
-/** Two bytes can stand for a message of a thousand fields, each of which is made and printed. */
+/**
+ * Two bytes can encode a message with a thousand default fields, each of which is allocated and
+ * printed.
+ */
 const fieldsMax = 200_000
 const depthMax = 100
 
@@ -31,11 +37,13 @@ function orDecodeError<T>(work: () => T): T {
   }
 }
 
-/** Reads what `protoc --descriptor_set_out` writes. The last file in it is the one that was asked for. */
+/** Parses the output of `protoc --descriptor_set_out`. The last file in it is the main file. */
 export const parseDescriptorSet = (bytes: Uint8Array): ProtobufSchema =>
   orDecodeError(() => schemaOf(fromBinary(known.FileDescriptorSetSchema, bytes).file))
 
-/** Reads the descriptors of single files, as a registry gives them. The main file is the last. */
+/**
+ * Parses individual file descriptors, as returned by a schema registry. The last is the main file.
+ */
 export const parseDescriptors = (
   files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
 ): ProtobufSchema =>
@@ -54,19 +62,19 @@ function schemaOf(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
     file: linkFiles(files),
   })
   const file = registry.getFile(files.at(-1)?.name ?? '')
-  if (file === undefined) throw new Error('it describes no file')
+  if (file === undefined) throw new Error('the descriptor set is empty')
   return { registry, file }
 }
 
 /**
- * Reads the message indexes of the registry's framing: a count and that many indexes, all zigzag varints. A count of 0
- * stands for the first message.
+ * Reads the message indexes of the registry's framing: a count and that many indexes, all zigzag
+ * varints. A count of 0 stands for the first message.
  */
 export function readMessageIndexes(bytes: Buffer): { indexes: number[]; rest: Buffer } {
   return orDecodeError(() => {
     const reader = new BinaryReader(bytes)
     const count = reader.sint32()
-    if (count < 0 || count > depthMax) throw new Error('it does not begin with message indexes')
+    if (count < 0 || count > depthMax) throw new Error('it does not start with message indexes')
     const indexes = count === 0 ? [0] : Array.from({ length: count }, () => reader.sint32())
     return { indexes, rest: bytes.subarray(reader.pos) }
   })
@@ -76,7 +84,7 @@ export function messageAt(
   { registry, file }: ProtobufSchema,
   indexes: readonly number[],
 ): DescMessage {
-  // The indexes count the entries of maps too, which the library's lists of messages leave out.
+  // The indexes also count map entry types, which the library's message lists omit.
   let siblings = file.proto.messageType
   let name = file.proto.package
   for (const index of indexes) {
@@ -90,7 +98,10 @@ export function messageAt(
   return message
 }
 
-/** Writes Protobuf's own JSON, in which 64-bit numbers are strings, with the field names of the schema. */
+/**
+ * Uses Protobuf's canonical JSON mapping, in which 64-bit integers are strings, with the schema's
+ * field names.
+ */
 export const protobufToJson = (
   { registry }: ProtobufSchema,
   type: DescMessage,
@@ -126,10 +137,10 @@ function fieldCount(type: DescMessage, bytes: Uint8Array, depth: number): number
 }
 
 const rawDepthMax = 8
-/** Guessing tries each level of a message, so it is kept to what a person will read. */
+/** Schemaless decoding attempts every nesting level, so it is limited to small messages. */
 const rawBytesMax = 64 * 1024
 
-/** Returns the fields of a message by their numbers, as JSON, or null if the bytes are no message. */
+/** Returns a message's fields by number as JSON, or null if the bytes are not valid Protobuf. */
 export function rawFields(bytes: Uint8Array, depth = 0): string | null {
   if (bytes.length === 0 || bytes.length > rawBytesMax || depth > rawDepthMax) return null
   const reader = new BinaryReader(bytes)
@@ -155,7 +166,8 @@ function rawValue(reader: BinaryReader, wireType: WireType, depth: number): stri
   if (wireType === WireType.Varint) return String(reader.int64())
   if (wireType === WireType.Bit64) return `"0x${reader.fixed64().toString(16).padStart(16, '0')}"`
   if (wireType === WireType.Bit32) return `"0x${reader.fixed32().toString(16).padStart(8, '0')}"`
-  if (wireType !== WireType.LengthDelimited) throw new Error('groups are not guessed')
+  if (wireType !== WireType.LengthDelimited)
+    throw new Error('Protobuf groups cannot be decoded without a schema')
   const bytes = Buffer.from(reader.bytes())
   if (isUtf8(bytes) && !/\p{Cc}/u.test(bytes.toString())) return JSON.stringify(bytes.toString())
   return (

@@ -1,4 +1,7 @@
-/** Which offsets a request means, and the cursor by which the next request goes on. The node keeps nothing in between. */
+/**
+ * Resolves a request's offset ranges, and encodes the cursor from which the next request resumes.
+ * The server keeps no state between requests.
+ */
 import { figure, someOf } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
@@ -9,12 +12,15 @@ import { createdAnew, type Bounds, type TopicLog, type Unread } from './topic-lo
 export const choiceFields = {
   topic: text(),
   partitions: optional(listOf(integer(), { min: 1 })),
-  /** Leaves out aborted records, and stops at the first open transaction, as a consumer with `read_committed` does. */
+  /**
+   * Skips aborted records and stops at the first open transaction, like a `read_committed`
+   * consumer.
+   */
   committed: flag(),
 }
 
 export const filterField = optional(text({ bytesMax: 4 * filterLengthMax, mayBeEmpty: true }), '')
-/** A partition takes up to 60 bytes. */
+/** A cursor needs up to 60 bytes per partition. */
 export const cursorField = optional(text({ bytesMax: 1_000_000 }))
 
 export const rangeFields = {
@@ -44,7 +50,7 @@ export function cursorText({ topicId, isBackward, spans }: Cursor): string {
 
 export function parseCursor(cursor: string): Cursor {
   const [topicId = '', order, ...texts] = cursor.split('.')
-  const broken = new Refusal(400, 'This cursor is none that a search has given. Begin again.')
+  const broken = new Refusal(400, 'The cursor is invalid. Start the search again.')
   if (order !== 'newest' && order !== 'oldest') throw broken
   const spans = texts.map(each => {
     if (!/^[\da-z]{1,11}(?:-[\da-z]{1,11}){3}$/.test(each)) throw broken
@@ -63,11 +69,17 @@ export const offsetsLeft = ({ from, at, to }: Span, isBackward: boolean): number
 export interface Opened {
   readonly spans: (readonly [Span, Bounds])[]
   readonly unread: [partition: number, Unread][]
-  /** The spans of the cursor whose partitions cannot be read now. The next cursor has them unchanged. */
+  /**
+   * The cursor's spans for currently unreadable partitions. They are carried into the next cursor
+   * unchanged.
+   */
   readonly kept: Span[]
 }
 
-/** A partition that the cursor lacks, because its leader was silent, begins where the other fields say. */
+/**
+ * Resolves the span of each partition. One that is missing from the cursor, because its leader was
+ * unresponsive, starts from the request's range.
+ */
 export async function openRange(
   log: TopicLog,
   input: Input<typeof rangeFields>,
@@ -75,11 +87,11 @@ export async function openRange(
 ): Promise<Opened> {
   const { sinceMs, untilMs, fromOffset = 0, toOffset = Infinity } = input
   if ((sinceMs ?? 0) > (untilMs ?? Infinity) || fromOffset > toOffset)
-    throw new Refusal(400, 'The range ends before it begins.')
+    throw new Refusal(400, 'The range ends before it starts.')
   const cursor = input.cursor === undefined ? null : parseCursor(input.cursor)
   if (cursor !== null && cursor.topicId !== log.id) throw createdAnew(log.name)
   if (cursor !== null && cursor.isBackward !== isBackward)
-    throw new Refusal(400, 'This cursor belongs to a search in the other order.')
+    throw new Refusal(400, 'This cursor belongs to a search in the opposite order.')
   const known = new Map(cursor?.spans.map(span => [span.partition, span]))
   const partitions = log.partitions(input.partitions)
   const isNew = partitions.some(each => !known.has(each))
@@ -114,17 +126,17 @@ export async function openRange(
   return opened
 }
 
-/** Returns one sentence for each reason. */
+/** Returns one message per distinct reason why partitions could not be read. */
 export const unreadSentences = (unread: readonly (readonly [number, Unread])[]): string[] =>
   [...Map.groupBy(unread, ([, { why }]) => why)].map(([why, own]) => {
     const names = someOf(
       own.map(([partition]) => String(partition)),
       8,
     )
-    return `${own.length === 1 ? `Partition ${names} is` : `Partitions ${names} are`} not read: ${why}.`
+    return `${own.length === 1 ? 'Partition' : 'Partitions'} ${names} could not be read: ${why}.`
   })
 
-/** Says why the range has no offsets; null if it has some. */
+/** Explains why the range is empty; null if it is not. */
 export function whyEmpty({ spans, unread }: Opened, topic: string): string | null {
   if (unread.length > 0 || spans.some(([{ from, to }]) => to > from)) return null
   const bounds = spans.map(([, each]) => each)
@@ -135,6 +147,6 @@ export function whyEmpty({ spans, unread }: Opened, topic: string): string | nul
     return `Retention or a deletion has removed ${spans.length === 1 ? `everything before ${figure(start)}` : 'every record'}.`
   const held = bounds.some(each => each.stable < each.end) ? ' A transaction is open.' : ''
   return spans.length === 1
-    ? `No record is in this range. ${place} has the offsets ${figure(start)} to ${figure(end - 1)}.${held}`
-    : `No record is in this range.${held}`
+    ? `There are no records in this range. ${place} has offsets ${figure(start)} to ${figure(end - 1)}.${held}`
+    : `There are no records in this range.${held}`
 }

@@ -3,14 +3,14 @@ import type { Visit } from '../route.ts'
 import type { Place } from './one-record.ts'
 
 export interface Readers {
-  /** The first groups by name, and the number of all. */
+  /** The first few groups by name; `total` counts all of them. */
   readonly groups: readonly string[]
   readonly total: number
 }
 
 const groupsMax = 5
 
-/** Tells which groups have committed an offset past a record, and which have not come to it. */
+/** Returns the groups that have committed past a record, and those that have not reached it. */
 export async function readersOf(
   visit: Visit,
   { topic, partition, offset }: Place,

@@ -11,8 +11,11 @@ import { browseFields, search, searchFields } from './search.ts'
 const needs = ({ topic }: { readonly topic: string }): Need[] => [['read', 'topic', topic]]
 
 const searches = { max: 2, name: 'searches' }
-/** These end after a page of rows or one record, so they need not wait for a search. */
-const reads = { max: 4, name: 'reads of records' }
+/**
+ * These finish after one page or one record, so they have their own limit and never wait for a
+ * search.
+ */
+const reads = { max: 4, name: 'record reads' }
 
 export const recordRoutes = {
   records: stream({ input: browseFields, needs, atOnce: reads, lines: search }),

@@ -1,4 +1,4 @@
-/** Records as the rows of a list. */
+/** Converts records to list rows. */
 import { counted } from '@trimaran/diagnostics/words'
 import { Refusal } from '../refusal.ts'
 import type { Scope, Visit } from '../route.ts'
@@ -11,7 +11,7 @@ import type { Seen } from './lane.ts'
 import { Schemas } from './schema-sources.ts'
 
 export interface Excerpt {
-  /** The beginning of the text; hex for the format `binary`. */
+  /** The start of the text; hex if the format is `binary`. */
   readonly text: string
   readonly format: Format
   readonly bytes: number
@@ -25,10 +25,10 @@ export interface RecordRow {
   readonly key: Excerpt | null
   /** Null is a tombstone. */
   readonly value: Excerpt | null
-  /** What the record has for each column. */
+  /** The record's value for each filter column. */
   readonly cells: readonly (string | null)[]
   readonly transaction: Transaction | null
-  /** So many offsets before this record, in the order of reading, were removed by compaction. */
+  /** The number of offsets that compaction removed before this record, in reading order. */
   readonly gap: number
 }
 
@@ -40,7 +40,10 @@ const excerptBytes = 1024
 const cellBytes = 200
 const encoder = new TextEncoder()
 
-/** Returns a copy, since a slice would keep the whole text in memory. It ends with a whole character. */
+/**
+ * Truncates at a character boundary. Returns a copy, since a slice would keep the entire text in
+ * memory.
+ */
 export function cut(text: string, bytesMax: number): { text: string; isCut: boolean } {
   const bytes = Buffer.allocUnsafe(Math.min(bytesMax, 3 * text.length))
   const { read, written } = encoder.encodeInto(text, bytes)
@@ -60,7 +63,10 @@ const schemasOf = ({ settings }: Scope): Schemas => new Schemas(settings)
 export const openDecoding = (visit: Visit, topic: string): Promise<Decoding> =>
   Decoding.open(visit.shared(schemasOf), topic)
 
-/** A filter at work. It counts the records whose fields it could not see, since "no match" would be wrong for those. */
+/**
+ * Applies a filter during a scan. It counts records whose fields could not be decoded, since
+ * reporting them as non-matching would mislead.
+ */
 export class Matcher {
   readonly columns: readonly Column[]
   readonly #matches: (subject: Subject) => boolean
@@ -73,7 +79,7 @@ export class Matcher {
     this.columns = columnsOf(condition).map(path => ({ ...path, text: pathText(path) }))
   }
 
-  /** Returns the `rowOf` of a scan, which gives the records that match to `make`. */
+  /** Returns a `rowOf` function for a scan, which passes matching records to `make`. */
   picking<Row>(decoding: Decoding, make: (seen: Seen, subject: Subject) => Row | null) {
     const pick = (seen: Seen, subject: Subject): Row | null => {
       if (this.#matches(subject)) return make(seen, subject)
@@ -105,7 +111,7 @@ export class Matcher {
     gap,
   })
 
-  /** Tells of the records since the last call. */
+  /** Returns notices about the records scanned since the last call. */
   takeNotices(): string[] {
     const blind = this.#blind
     this.#blind = 0

@@ -1,4 +1,7 @@
-/** Reads the partitions of a topic side by side, within a budget of rows, bytes and time, and at a limited rate. */
+/**
+ * Merges the partitions of a topic by time, within a budget of rows, bytes and time, and at a
+ * limited rate.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
 import { Lane, type Course, type Span } from './lane.ts'
@@ -6,7 +9,7 @@ import type { Bounds, Unread } from './topic-log.ts'
 
 export interface Budget {
   readonly rows: number
-  /** These bytes count as they are when unpacked. */
+  /** Counted after decompression. */
   readonly bytes: number
   readonly timeMs: number
   readonly bytesPerSecond: number
@@ -20,19 +23,25 @@ export interface ScanOptions<Row> extends Pick<
 > {
   readonly budget: Budget
   readonly signal: AbortSignal
-  /** With this, rows may be large: the scan reads one partition after the other, and holds rows by their bytes. */
+  /**
+   * Set this if rows may be large: the scan then reads partitions sequentially, and limits buffered
+   * rows by size.
+   */
   readonly bytesOf?: (row: Row) => number
 }
 
-/** Votes share the link over which a node relays a fetch. */
+/** Kept small, because a relayed fetch shares its inter-node link with quorum traffic. */
 const fetchBytesMax = 256 * 1024
 const fetchBytesMin = 16 * 1024
-/** What all lanes hold together, unless there are more than 500: fetched bytes, and rows of up to 4 KB. */
+/**
+ * The totals buffered across all lanes (exceeded only above 500 lanes): fetched bytes, and rows of
+ * up to 4 KB each.
+ */
 const heldBytes = 8 * 1024 * 1024
 const heldRows = 2000
 const heldRowsPerLaneMin = 4
 const heldRowBytes = 4 * 1024 * 1024
-/** The first page of a topic is read without a pause. */
+/** Lets the first page of a topic load without throttling. */
 const burstBytes = 2 * 1024 * 1024
 const noticesMax = 20
 
@@ -44,7 +53,7 @@ export class Scan<Row> {
   readonly #notices = new Set<string>()
   #rows = 0
   #bytes = 0
-  /** The bytes that were fetched, and those that unpacking has added. */
+  /** The bytes fetched, plus the bytes added by decompression. */
   cost = 0
 
   constructor(options: ScanOptions<Row>, spans: readonly (readonly [Span, Bounds])[]) {
@@ -71,10 +80,10 @@ export class Scan<Row> {
     this.#lanes = spans.map(([span, bounds]) => new Lane(course, span, bounds))
   }
 
-  /** Yields after each step, also without rows, so that its caller can tell of progress. */
+  /** Yields after each step, even without rows, so that the caller can report progress. */
   async *steps(): AsyncGenerator<Row[]> {
     const { budget, signal } = this.#options
-    // The first step is always taken, so that going on from a cursor gets somewhere.
+    // Always take the first step, so that resuming from a cursor makes progress.
     for (let mayRead = true; this.#rows < budget.rows; mayRead = this.#spent === null) {
       signal.throwIfAborted()
       const rows: Row[] = []
@@ -91,7 +100,10 @@ export class Scan<Row> {
     }
   }
 
-  /** Returns the lane whose turn it is: that with the next row in time, or one that may still have an earlier one. */
+  /**
+   * Returns the lane with the next row by timestamp, or one that must be read first because it may
+   * have an earlier row.
+   */
   #next(mayRead: boolean): Lane<Row> | undefined {
     const { isBackward, bytesOf } = this.#options
     let best: Lane<Row> | undefined
@@ -111,7 +123,7 @@ export class Scan<Row> {
     return this.#bytes >= bytes ? 'bytes' : this.tookMs >= timeMs ? 'time' : null
   }
 
-  /** Says why the scan has ended before it had read all that it can; null if it has not. */
+  /** The budget limit that paused the scan; null if everything readable was read. */
   get pause(): Pause | null {
     if (this.#next(true) === undefined) return null
     return this.#rows >= this.#options.budget.rows ? 'rows' : this.#spent
@@ -129,7 +141,10 @@ export class Scan<Row> {
     return this.#lanes.reduce((sum, lane) => sum + lane.searched, 0)
   }
 
-  /** All partitions are read as far as this time; null if that is not known, or if they are read to their ends. */
+  /**
+   * The timestamp up to which all partitions have been read; null if unknown or if the scan is
+   * complete.
+   */
   get reachedMs(): number | null {
     return this.#next(true)?.timeMs ?? null
   }
@@ -146,7 +161,7 @@ export class Scan<Row> {
 
   notice(sentence: string): void {
     if (this.#notices.size < noticesMax) this.#notices.add(sentence)
-    else this.#notices.add('More is left out than is told here.')
+    else this.#notices.add('Further notices are omitted.')
   }
 
   get notices(): string[] {

@@ -1,4 +1,4 @@
-/** Schemas come from the registry or the directory that the operator has named, and from nowhere else. */
+/** Loads schemas, only from the schema registry or directory that the operator has configured. */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DescMessage } from '@bufbuild/protobuf'
@@ -12,7 +12,10 @@ export interface SchemaSettings {
   readonly schemaDir?: string | null | undefined
 }
 
-/** An id and a GUID come with a record. A subject, such as `orders-value`, is for records that name no schema. */
+/**
+ * IDs and GUIDs come from a record. A subject, such as `orders-value`, is used for records that
+ * reference no schema.
+ */
 export interface SchemaName {
   readonly by: 'id' | 'guid' | 'subject'
   readonly name: string
@@ -22,15 +25,17 @@ export type Schema =
   | { readonly format: 'avro'; readonly type: AvroType }
   | { readonly format: 'protobuf'; readonly files: ProtobufSchema; readonly message?: DescMessage }
   | { readonly format: 'json' }
-  /** `isAbsent` tells a schema that nobody has from one that is broken or out of reach. */
+  /**
+   * `isAbsent` distinguishes a schema that does not exist from one that is invalid or unreachable.
+   */
   | { readonly format: 'none'; readonly problem: string; readonly isAbsent: boolean }
 
 const schemaBytesMax = 1_000_000
 const referencesMax = 50
 const registryTimeoutMs = 3000
-/** A topic has few schemas. Parsed, a usual one takes some 10 KB. */
+/** The cache size. A topic has few schemas, and a typical parsed schema uses about 10 KB. */
 const keptMax = 200
-/** A file may be mended and a registry may come back, so an answer is asked for again after this time. */
+/** Cache entries expire, since a file may be fixed or the registry may recover. */
 const keptMs = 30_000
 
 export const schemaText = ({ by, name }: SchemaName): string =>
@@ -66,7 +71,7 @@ export class Schemas {
       const asked = [directory && 'console.schema.dir', url && 'the registry'].filter(Boolean)
       const problem =
         asked.length === 0
-          ? `${subject} is not known: set console.schema.registry.url or console.schema.dir.`
+          ? `${subject} is unknown: set console.schema.registry.url or console.schema.dir.`
           : `${subject} is not in ${asked.join(' or ')}.`
       return { format: 'none', problem, isAbsent: true }
     } catch (error) {
@@ -80,7 +85,10 @@ export class Schemas {
   }
 }
 
-/** Looks for NAME.avsc, NAME.desc and NAME@package.Message.desc. Names are compared with the listing and form no path. */
+/**
+ * Looks for NAME.avsc, NAME.desc and NAME@package.Message.desc. The untrusted name is only compared
+ * with the directory listing, never used to build a path.
+ */
 async function fromDirectory(directory: string, name: string): Promise<Schema | null> {
   const unreadable = (what: string) => (error: NodeJS.ErrnoException) => {
     throw new DecodeError(`${what} cannot be read (${error.code})`)
@@ -96,7 +104,7 @@ async function fromDirectory(directory: string, name: string): Promise<Schema | 
   const path = join(directory, file)
   const { size } = await stat(path).catch(unreadable(file))
   if (size > schemaBytesMax)
-    throw new DecodeError(`${file} has more than ${sizeText(schemaBytesMax)}`)
+    throw new DecodeError(`${file} is larger than ${sizeText(schemaBytesMax)}`)
   const bytes = await readFile(path).catch(unreadable(file))
   if (ending === 'avsc') return { format: 'avro', type: parseAvroSchema(bytes.toString()) }
   const files = parseDescriptorSet(bytes)
@@ -133,14 +141,14 @@ async function fromRegistry(url: string, { by, name }: SchemaName): Promise<Sche
   const descriptors = [...used, { name: 'the schema', schema: main.schema }].map(each => {
     if (!/^[\w+/=\s]*$/.test(each.schema))
       throw new DecodeError(
-        'the registry gives no descriptors (format=serialized); put one into console.schema.dir',
+        'the registry does not return descriptors (format=serialized); put a descriptor set in console.schema.dir',
       )
     return { name: each.name, bytes: Buffer.from(each.schema, 'base64') }
   })
   return { format: 'protobuf', files: parseDescriptors(descriptors) }
 }
 
-/** Returns the schemas that `main` refers to, each after those that it refers to itself. */
+/** Returns the schemas that `main` references, transitively and in dependency order. */
 async function referencesOf(
   main: Registered,
   get: (path: string) => Promise<Registered | null>,
@@ -151,14 +159,14 @@ async function referencesOf(
     for (const reference of Array.isArray(references) ? references : []) {
       const { name, subject, version } = (reference ?? {}) as Record<string, unknown>
       if (typeof name !== 'string' || typeof subject !== 'string' || !Number.isInteger(version))
-        throw new DecodeError('the registry names a reference without its subject and version')
+        throw new DecodeError('the registry returned a reference without a subject and version')
       const path = `subjects/${encodeURIComponent(subject.toWellFormed())}/versions/${version as number}`
       if (seen.has(path)) continue
       if (seen.add(path).size > referencesMax)
         throw new DecodeError(`it has more than ${referencesMax} references`)
       const referred = await get(path)
       if (referred === null)
-        throw new DecodeError(`the registry lacks its reference ${name.slice(0, 80)}`)
+        throw new DecodeError(`the referenced schema ${name.slice(0, 80)} is not in the registry`)
       await visit(referred)
       found.push({ name, schema: referred.schema })
     }
@@ -167,7 +175,10 @@ async function referencesOf(
   return found
 }
 
-/** Returns null for what the registry lacks. The URL may hold a password, so no error quotes it or Node's message. */
+/**
+ * Returns null on 404. The URL may contain a password, so errors never quote it or Node's own
+ * message.
+ */
 async function ask(base: string, path: string, signal: AbortSignal): Promise<Registered | null> {
   try {
     const url = new URL(path, base.endsWith('/') ? base : `${base}/`)
@@ -181,14 +192,13 @@ async function ask(base: string, path: string, signal: AbortSignal): Promise<Reg
     if (response.status === 404) return null
     const isRedirect = response.status >= 300 && response.status < 400
     throw new DecodeError(
-      `the registry answers ${response.status}${isRedirect ? ', and redirects are not followed' : ''}`,
+      `the registry responded with status ${response.status}${isRedirect ? ', and redirects are not followed' : ''}`,
     )
   } catch (error) {
     if (error instanceof DecodeError) throw error
     if (signal.aborted)
-      throw new DecodeError(`the registry has not answered in ${registryTimeoutMs / 1000} s`)
-    if (error instanceof SyntaxError)
-      throw new DecodeError('the registry does not answer with JSON')
+      throw new DecodeError(`the registry request timed out after ${registryTimeoutMs / 1000} s`)
+    if (error instanceof SyntaxError) throw new DecodeError("the registry's response is not JSON")
     const { code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
     throw new DecodeError(
       `console.schema.registry.url cannot be reached${code ? ` (${code})` : ''}`,
@@ -201,11 +211,12 @@ async function registeredOf(response: Response): Promise<Registered> {
   let size = 0
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
     size += chunk.length
-    if (size > schemaBytesMax) throw new DecodeError(`it has more than ${sizeText(schemaBytesMax)}`)
+    if (size > schemaBytesMax)
+      throw new DecodeError(`it is larger than ${sizeText(schemaBytesMax)}`)
     chunks.push(chunk)
   }
   const answer = JSON.parse(Buffer.concat(chunks).toString()) as Partial<Registered> | null
   if (typeof answer?.schema !== 'string')
-    throw new DecodeError("the registry's answer has no schema")
+    throw new DecodeError("the registry's response contains no schema")
   return answer as Registered
 }

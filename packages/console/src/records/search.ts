@@ -1,4 +1,7 @@
-/** Browsing and searching. A search pauses when its budget is spent, says what it has covered, and gives a cursor. */
+/**
+ * Browses and searches records. A search pauses when its budget is exhausted, reports its coverage,
+ * and returns a cursor.
+ */
 import { integer, optional, rowsMax, type Input } from '../input.ts'
 import type { Visit } from '../route.ts'
 import {
@@ -32,23 +35,25 @@ export const searchBudget: Omit<Budget, 'rows'> = {
 /** What one request has covered so far. */
 export interface Coverage {
   readonly records: number
-  /** These bytes count as they are when unpacked. */
+  /** Counted after decompression. */
   readonly bytes: number
   readonly tookMs: number
-  /** All partitions are read as far as this time; null if that is not known, or at the end. */
+  /** The timestamp up to which all partitions have been read; null if unknown or at the end. */
   readonly reachedMs: number | null
-  /** The offsets of the whole range, and those that neither this request nor one before it has read. */
+  /** The size of the entire range; `offsetsLeft` is the part that no request has read yet. */
   readonly offsets: number
   readonly offsetsLeft: number
-  /** The same request with this cursor goes on from here. */
+  /** Repeat the request with this cursor to resume. */
   readonly cursor: string
-  /** Sentences about what is left out. */
+  /** Messages about skipped records and partitions. */
   readonly notices: readonly string[]
 }
 
 export interface Ending extends Coverage {
   readonly kind: 'end'
-  /** `unread` means that only partitions are left whose leaders do not answer; null, that nothing is left. */
+  /**
+   * `unread` means that only unreadable partitions remain; null means that the search is complete.
+   */
   readonly pause: Pause | 'unread' | null
 }
 

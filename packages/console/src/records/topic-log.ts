@@ -1,4 +1,7 @@
-/** The partitions of one topic as their leaders tell them. A leader that does not answer is named, and not waited for. */
+/**
+ * Reads the offsets and batches of one topic from its leaders. An unresponsive leader is reported
+ * instead of waited for.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   ClientError,
@@ -20,10 +23,10 @@ import { batchesOf, type Batch } from './batches.ts'
 
 export interface Bounds {
   readonly start: number
-  /** Below this offset, every transaction is decided. */
+  /** The last stable offset. */
   readonly stable: number
   readonly end: number
-  /** The first offset at or after each time that was asked for; `end` if no record is that young. */
+  /** The first offset at or after each requested time; `end` if no record is that recent. */
   readonly atTimes: readonly number[]
 }
 
@@ -32,21 +35,24 @@ export interface Chunk {
   readonly bytes: number
 }
 
-/** Says why a partition cannot be read now, as in "node 2 does not answer". */
+/** The reason why a partition is currently unreadable, such as "node 2 is not responding". */
 export interface Unread {
   readonly why: string
   /** True if the offset is no longer in the log. */
   readonly isGone?: boolean
-  /** True if asking again would give the same answer. */
+  /** True if a retry would fail in the same way. */
   readonly isLasting?: boolean
 }
 
-/** A leader is silent if it takes this much longer than the first one, or `answerMs` in all. */
+/**
+ * A leader is considered unresponsive if it is this much slower than the fastest one, or exceeds
+ * the overall timeout.
+ */
 const silentMs = 1000
 const answerMs = 3000
-/** The first batch of a fetch comes whole, and may have 100 MB. */
+/** The first batch of a fetch is always returned in full, and may be 100 MB. */
 const fetchMs = 8000
-/** Records are asked for only where some are, so a fetch waits only while its node is short of memory. */
+/** Fetches target only existing records, so they wait only while the node is short of memory. */
 const fetchWaitMs = 200
 const tries = 4
 const retryPauseMs = 150
@@ -73,17 +79,17 @@ export class TopicLog {
     return this.#metadata.topicId
   }
 
-  /** Returns those that are asked for, or else all, in their order. */
+  /** Returns the requested partitions, or all of them, in ascending order. */
   partitions(asked?: readonly number[]): number[] {
     const stranger = asked?.find(each => !this.#leaders.has(each))
     if (stranger !== undefined) {
       const last = this.#leaders.size - 1
-      throw new Refusal(404, `${this.name} has no partition ${stranger}; its last is ${last}.`)
+      throw new Refusal(404, `${this.name} has no partition ${stranger}; the highest is ${last}.`)
     }
     return [...new Set(asked ?? this.#leaders.keys())].sort((a, b) => a - b)
   }
 
-  /** Learns of new partitions and leaders, and gives the silent ones another chance. */
+  /** Refreshes the metadata, and allows unresponsive leaders to be retried. */
   async renew(): Promise<void> {
     this.#silent.clear()
     await this.#refresh()
@@ -165,10 +171,13 @@ export class TopicLog {
         topic: this.name,
       })
     const isGone = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
-    return { why: `the leader answers ${errorInfo(errorCode).name}`, isGone, isLasting: isGone }
+    return { why: `the leader returned ${errorInfo(errorCode).name}`, isGone, isLasting: isGone }
   }
 
-  /** Returns at least one batch. With `isStable` it reads no further than the stable offset, and knows what was aborted. */
+  /**
+   * Fetches at least one batch. With `isStable`, it uses read_committed, which stops at the last
+   * stable offset and reports aborted transactions.
+   */
   async fetch(
     partition: number,
     offset: number,
@@ -221,33 +230,44 @@ export class TopicLog {
     return {
       why:
         response.throttleTimeMs > 0
-          ? 'your quota is used up'
-          : `the leader gives no records at offset ${fetchOffset}`,
+          ? 'your fetch quota is exceeded'
+          : `the leader returned no records at offset ${fetchOffset}`,
     }
   }
 }
 
-/** Offsets are told to all who may describe a topic, so an empty one would not tell a user that READ is missing. */
+/**
+ * Checks READ up front. ListOffsets needs only DESCRIBE, so an empty topic would otherwise hide the
+ * missing permission.
+ */
 export async function openForReading({ client, ceiling }: Visit, name: string): Promise<TopicLog> {
   const need = ['read', 'topic', name] as const
   if (isBelowCeiling(ceiling, need) && (await firstDenied(client, [need])) === null)
     return TopicLog.open(client, name)
-  throw new Refusal(403, `You may not read ${name}: it needs READ on the topic.`, needText(need))
+  throw new Refusal(
+    403,
+    `Not authorized to read ${name}: it requires READ on the topic.`,
+    needText(need),
+  )
 }
 
 export const createdAnew = (topic: string): Refusal =>
-  new Refusal(409, `${topic} was deleted and created anew meanwhile. Begin again.`)
+  new Refusal(409, `${topic} was deleted and recreated during the search. Start again.`)
 
 const unanswered = (leaderId: number): Unread => ({
-  why: leaderId < 0 ? 'there is no leader' : `node ${leaderId} does not answer`,
+  why: leaderId < 0 ? 'there is no leader' : `node ${leaderId} is not responding`,
 })
 
-/** A node does not pass every answer on to the console of another. It has read the batch by then, so it is not asked again. */
+/**
+ * Detects a response that is too large to relay to another node's console. It is not retried, since
+ * the leader would read the batch again. The matched text is sent between nodes and must not
+ * change.
+ */
 function tooLargeToRelay(error: unknown, leaderId: number, offset: number): Unread | null {
   const size =
     error instanceof ConnectionError && /the answer has (\d+) bytes/.exec(error.message)?.[1]
   if (!size) return null
-  const why = `the batch at offset ${figure(offset)} has ${sizeText(Number(size))}, so only the console of node ${leaderId} can read it`
+  const why = `the batch at offset ${figure(offset)} is ${sizeText(Number(size))}, too large to relay, so only the console of node ${leaderId} can read it`
   return { why, isLasting: true }
 }
 
@@ -256,7 +276,7 @@ function unlessDisconnected(error: unknown): null {
   throw error
 }
 
-/** Returns the answers that come in time, and undefined in the place of the others. */
+/** Returns the responses that arrive in time, with undefined for the others. */
 async function inTime<T extends ReadonlyMap<unknown, unknown>>(
   questions: readonly Promise<T>[],
 ): Promise<(T | undefined)[]> {

@@ -1,4 +1,7 @@
-/** What a setting may cost. Keys are those of topics; a broker's key is first given the name that it has for topics. */
+/**
+ * Warnings about risky config changes. Broker keys are first mapped to their topic-level
+ * equivalents.
+ */
 import { counted, duration, sizeText } from '@trimaran/diagnostics/words'
 
 const topicKeys: ReadonlyMap<string, string> = new Map([
@@ -12,7 +15,7 @@ const topicKeys: ReadonlyMap<string, string> = new Map([
 ])
 const asTopicKey = (key: string): string => topicKeys.get(key) ?? key
 
-/** `replicas` is the topic's replication factor; null for a setting of brokers. */
+/** `replicas` is the topic's replication factor; null for a broker config. */
 export function settingWarnings(key: string, given: string, replicas: number | null): string[] {
   const value = given.trim().toLowerCase()
   const number = Number(value)
@@ -20,13 +23,13 @@ export function settingWarnings(key: string, given: string, replicas: number | n
     case 'unclean.leader.election.enable':
       return value === 'true'
         ? [
-            'A replica that lacks committed records may then become the leader, and those records are lost.',
+            'An out-of-sync replica may become the leader, which loses the committed records that it lacks.',
           ]
         : []
     case 'min.insync.replicas':
       if (replicas !== null && replicas > 1 && number >= replicas)
         return [
-          `With ${counted(replicas, 'replica')}, writes with acks=all stop whenever one of them is away, also in a restart.`,
+          `With ${counted(replicas, 'replica')}, writes with acks=all fail whenever one of them is down, even during a restart.`,
         ]
       return number === 1 && replicas !== 1
         ? ['A write with acks=all may then be acknowledged while only one node has it.']
@@ -34,14 +37,14 @@ export function settingWarnings(key: string, given: string, replicas: number | n
     case 'max.message.bytes':
       return number < 16_384
         ? [
-            `Producers send batches of 16 kB by default, and those over ${sizeText(number)} are refused.`,
+            `Producers send batches of up to 16 kB by default, and those over ${sizeText(number)} will be rejected.`,
           ]
         : []
     case 'segment.bytes':
-      return number < 10_000_000 ? ['Small segments make many files.'] : []
+      return number < 10_000_000 ? ['Small segments create many files.'] : []
     case 'segment.ms':
       return number < 60_000
-        ? [`A partition with traffic begins new files every ${duration(number)}.`]
+        ? [`An active partition will roll a new segment every ${duration(number)}.`]
         : []
     case 'flush.messages':
       return number === 1 ? ['Each write then waits for an fsync.'] : []
@@ -57,26 +60,24 @@ const policiesOf = (value: string | null): string[] =>
   (value ?? '').split(',').map(each => each.trim())
 
 /**
- * Returns which records a change lets the nodes delete that they keep today; null if there are none. An old value that
- * is not known counts as keeping everything.
+ * Describes the records that a change makes eligible for deletion; null if there are none. An
+ * unknown old value is treated as retaining everything.
  */
 export function lossOf(key: string, from: string | null, to: string | null): string | null {
   const isLower = limitOf(to) < limitOf(from)
   switch (asTopicKey(key)) {
     case 'retention.ms':
-      return isLower
-        ? `Records that are older than ${duration(limitOf(to))} will be deleted.`
-        : null
+      return isLower ? `Records older than ${duration(limitOf(to))} will be deleted.` : null
     case 'retention.bytes':
       return isLower
-        ? `The oldest records will be deleted wherever a partition has more than ${sizeText(limitOf(to))}.`
+        ? `The oldest records will be deleted from partitions larger than ${sizeText(limitOf(to))}.`
         : null
     case 'cleanup.policy': {
       const added = policiesOf(to).filter(policy => !policiesOf(from).includes(policy))
       if (added.includes('compact'))
-        return 'Of the records with one key, all but the last will be deleted. Records without a key will be refused.'
+        return 'Only the latest record of each key will be kept. Records without a key will be rejected.'
       return added.includes('delete')
-        ? 'Records will be deleted by age and size, also the last one of a key.'
+        ? 'Records will be deleted by age and size, including the latest record of a key.'
         : null
     }
     default:

@@ -30,16 +30,16 @@ export interface SettingRow {
   /** Null if it is secret or not set. */
   readonly value: string | null
   readonly source: Source
-  /** True if it was set for exactly this topic or node, so that it can be removed here. */
+  /** True if the value is set on this topic or node itself, so that it can be removed here. */
   readonly isOwn: boolean
   readonly isReadOnly: boolean
   readonly isSecret: boolean
-  /** What would hold without the own value. */
+  /** The value that would apply without this override. */
   readonly fallback: { readonly value: string | null; readonly source: Source } | null
   readonly documentation: string | null
 }
 
-/** The name of a node is its id, or `default` for all nodes. */
+/** For a node, `name` is its ID, or `default` for all nodes. */
 const owner = { of: oneOf('topic', 'node'), name: text() }
 type Owner = Input<typeof owner>
 const change = { ...owner, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
@@ -48,7 +48,7 @@ function resourceOf({ of, name }: Owner): Resource {
   if (of === 'topic') return topicResource(name)
   if (name === 'default' || /^\d{1,10}$/.test(name))
     return brokerResource(name === 'default' ? '' : String(Number(name)))
-  throw new Refusal(400, 'name must be the id of a node, or "default" for all nodes.')
+  throw new Refusal(400, 'name must be a node ID, or "default" for all nodes.')
 }
 
 const needsOf =
@@ -60,14 +60,14 @@ const needsOf =
 const labelOf = ({ of, name }: Owner): string =>
   of === 'topic' ? name : name === 'default' ? 'all nodes' : `node ${name}`
 
-/** Only a node itself knows its settings. */
+/** A node's configs must be requested from that node. */
 async function connectionFor(visit: Visit, { of, name }: Owner): Promise<KafkaConnection> {
   if (of === 'topic' || name === 'default') return visit.client.quickestBroker()
   const sight = await sightOf(visit, [])
   const broker = sight.brokers.find(({ nodeId }) => nodeId === Number(name))
   if (broker === undefined) throw new Refusal(404, `There is no broker ${name}.`)
   if (sight.silent.includes(broker.nodeId))
-    throw new Refusal(503, `Node ${name} does not answer, and only it knows its settings.`)
+    throw new Refusal(503, `Node ${name} is not responding, so its settings cannot be read.`)
   return visit.client.nodeAt(broker)
 }
 
@@ -76,7 +76,10 @@ const sourceOf = (code: number): Source =>
     name => configSources[name] === code,
   ) ?? 'unknown'
 
-/** Returns the settings by name, first those that were set here, then those that are not at their default. */
+/**
+ * Returns the configs in three groups, each sorted by name: own overrides, other non-default
+ * values, defaults.
+ */
 async function settingsOf(visit: Visit, given: Owner): Promise<SettingRow[]> {
   const resource = resourceOf(given)
   const connection = await connectionFor(visit, given)
@@ -111,7 +114,7 @@ async function settingsOf(visit: Visit, given: Owner): Promise<SettingRow[]> {
   return rows.sort((a, b) => rank(a) - rank(b) || byName(a, b))
 }
 
-/** `retention.ms` may fall back on `log.retention.hours`. */
+/** Converts a fallback to the key's unit: `retention.ms` may fall back to `log.retention.hours`. */
 function inUnitOf(
   key: string,
   { name, value }: { readonly name: string; readonly value: string | null },
@@ -124,7 +127,7 @@ function inUnitOf(
 const secretKey = /password|secret|jaas|\.key$|credential/i
 const hidden = '(hidden)'
 
-/** A user may change settings without being allowed to read them. */
+/** Returns null if reading is denied. A user can have ALTER_CONFIGS without DESCRIBE_CONFIGS. */
 async function readableSettingsOf(
   visit: Visit,
   given: Owner,
@@ -181,7 +184,8 @@ const changeSettings = action({
     const isSecret = (key: string): boolean => known?.get(key)?.isSecret ?? secretKey.test(key)
     const steps = changes.map(([key, value]) => {
       const old = known?.get(key)
-      // For all nodes, only what was set is told. What holds without it differs from node to node.
+      // The cluster-wide resource reports only explicit values; the fallback differs from node to
+      // node.
       const to = value ?? (old?.isOwn === false ? old.value : old?.fallback?.value)
       const shown = (each: string | null): string =>
         isSecret(key) ? hidden : each === '' ? 'empty' : (each ?? 'not set')
@@ -193,7 +197,7 @@ const changeSettings = action({
       return {
         sentence: `${key} of ${labelOf(input)} changes${from} to ${target}.`,
         loss: mayLose
-          ? `Records will be deleted if the default of ${key} keeps fewer.`
+          ? `Records will be deleted if the default of ${key} retains less.`
           : lossOf(key, old?.value ?? null, to ?? null),
         warnings: typeof to === 'string' ? settingWarnings(key, to, replicas) : [],
       }

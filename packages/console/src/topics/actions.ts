@@ -53,7 +53,9 @@ export const createTopic = action({
       sentences: [`Creates ${topic} with ${size}, and ${copies} of each.`],
       warnings: [
         ...(replicas === 1
-          ? ['With one replica, a partition is away while its node is, and lost with its disk.']
+          ? [
+              'With one replica, a partition is offline while its node is down, and is lost if the disk fails.',
+            ]
           : []),
         ...[...settings].flatMap(([key, value]) => settingWarnings(key, value, replicas ?? null)),
       ],
@@ -83,7 +85,7 @@ export const addPartitions = action({
       if (count >= input.partitions)
         throw new Refusal(
           400,
-          `${name} has ${counted(count, 'partition')} already, and partitions cannot be removed. Ask for more.`,
+          `${name} already has ${counted(count, 'partition')}, and partitions cannot be removed. Specify a higher count.`,
         )
     }
     await requireValid(
@@ -92,7 +94,9 @@ export const addPartitions = action({
       await createPartitions(visit.client, grownOf(input), { validateOnly: true }),
     )
     const more =
-      counts.length > 10 ? [`So do ${counted(counts.length - 10, 'further topic')}.`] : []
+      counts.length > 10
+        ? [`The same applies to ${counted(counts.length - 10, 'more topic')}.`]
+        : []
     return {
       sentences: [
         ...counts
@@ -104,10 +108,10 @@ export const addPartitions = action({
         ...more,
       ],
       warnings: [
-        'Most keys then go to another partition than before, so their order across the change is not kept. This cannot be undone.',
+        'Most keys will map to a different partition, so per-key ordering is not preserved across the change. This cannot be undone.',
         ...(names.some(name => sight.topic(name).isInternal)
           ? [
-              'Groups and transactions are found by the number of partitions of their internal topic. They would lose their state.',
+              'Groups and transactions are mapped to coordinators by the partition count of their internal topic, so they would lose their state.',
             ]
           : []),
       ],
@@ -125,7 +129,7 @@ export const addPartitions = action({
     if (grown.length === 0) requireSuccess(failed)
     throw new Refusal(
       400,
-      `${sentence} ${failed.name} has not: ${reasonOf(failed) ?? `error ${failed.errorCode}`}`,
+      `${sentence} Adding partitions to ${failed.name} failed: ${reasonOf(failed) ?? `error ${failed.errorCode}`}`,
     )
   },
 })
@@ -139,7 +143,7 @@ export const deleteTopic = action({
     const away = row.brokerIds.filter(
       id => sight.missing.includes(id) || !sight.brokers.some(each => each.nodeId === id),
     )
-    const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} with their copies)` : ''
+    const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} across all replicas)` : ''
     const records = row.records ? `about ${counted(row.records, 'record')}` : 'all its records'
     return {
       sentences: [
@@ -148,12 +152,12 @@ export const deleteTopic = action({
       ],
       warnings: [
         ...(row.isInternal
-          ? ['The cluster itself keeps the state of groups or transactions in this topic.']
+          ? ['This is an internal topic that stores the state of groups or transactions.']
           : []),
         ...(row.rates.records ? ['Producers are writing to it right now.'] : []),
         ...(away.length > 0
           ? [
-              `The files on ${nodes(away)} stay until ${away.length === 1 ? 'it is' : 'they are'} back.`,
+              `The files on ${nodes(away)} remain until ${away.length === 1 ? 'it is' : 'they are'} back.`,
             ]
           : []),
       ],

@@ -1,4 +1,7 @@
-/** The last change of each partition and the last election of the quorum, in a few words beside the live picture. */
+/**
+ * Short summaries of each partition's last change and of the last quorum election, shown next to
+ * the replica diagram.
+ */
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { concerns } from '@trimaran/journal/partition-ranges'
@@ -10,38 +13,40 @@ export interface Change {
   readonly eventId: string
   readonly timeMs: number
   readonly what: string
-  /** A clause such as `because node 3 was fenced`. The screen Why has the whole chain. */
+  /**
+   * A clause such as `because node 3 was fenced`. The Why screen shows the full chain of causes.
+   */
   readonly because: string | null
 }
 
-/** One page of each node's journal is enough for a table that is asked for every three seconds. */
+/** One page of each node's journal is enough for a table that is polled every three seconds. */
 const eventsMax = 1
 
-/** `@` stands for the nodes that have left. */
+/** `@` is a placeholder for the nodes that were removed. */
 const partitionReasons: Readonly<Record<EventFacts['isr.shrunk']['reason'], string | null>> = {
   lagging: '@ fell behind',
-  lostLog: '@ had lost its log',
+  lostLog: '@ lost its log',
   diskFull: 'the disk of @ was full',
-  damaged: 'the copy on @ was damaged',
+  damaged: 'the replica on @ was corrupt',
   fenced: '@ was fenced',
   controlledShutdown: '@ was shutting down',
-  restarted: '@ had restarted',
+  restarted: '@ restarted',
   unregistered: '@ was removed',
   unfenced: 'a replica came back',
-  caughtUp: 'it had caught up',
-  copiesReported: 'the nodes had told what their copies hold',
+  caughtUp: 'it caught up',
+  copiesReported: 'the nodes reported the state of their replicas',
   newController: 'a new controller took over',
   rebalance: 'the preferred leader was in sync again',
-  preferredElection: 'a client asked for the preferred leader',
-  uncleanElection: 'an unclean election was asked for',
-  reassignment: 'replicas were moved',
+  preferredElection: 'a client requested a preferred leader election',
+  uncleanElection: 'an unclean election was requested',
+  reassignment: 'the partition was reassigned',
   configChanged: 'a setting was changed',
   unknown: null,
 }
 
 const electionReasons: Partial<Record<EventFacts['quorum.leader']['reason'], string>> = {
-  linkBroken: 'the link to @ broke',
-  silent: '@ fell silent',
+  linkBroken: 'the link to @ failed',
+  silent: '@ stopped responding',
   handedOver: '@ was shutting down',
 }
 
@@ -63,21 +68,21 @@ export function changeOf(event: ClusterEvent): Change | null {
     case 'partition.leader':
       return change(
         event.facts.from.length === 0
-          ? 'Got a leader'
-          : `Leader left ${nodes(event.facts.from, 'or')}`,
+          ? 'Leader elected'
+          : `Leader moved from ${nodes(event.facts.from, 'or')}`,
         event.facts.reason,
         event.facts.from,
       )
     case 'partition.offline':
-      return change('Lost its leader', event.facts.reason, event.facts.from)
+      return change('Went offline', event.facts.reason, event.facts.from)
     case 'isr.shrunk':
       return change(
-        `ISR lost ${nodes(event.facts.removed, 'or')}`,
+        `ISR shrank by ${nodes(event.facts.removed, 'or')}`,
         event.facts.reason,
         event.facts.removed,
       )
     case 'isr.expanded':
-      return change(`ISR gained ${nodes(event.facts.added, 'or')}`, event.facts.reason, [])
+      return change(`ISR expanded by ${nodes(event.facts.added, 'or')}`, event.facts.reason, [])
     default:
       return null
   }
@@ -106,7 +111,7 @@ export async function lastChanges(
     .filter(event => changeOf(event) !== null)
   const lastOf = (partition: number) => {
     const own = since.filter(({ about }) => concerns(about, topic, partition))
-    // A fencing changes the leader and the ISR at once, and the leader says more.
+    // Fencing changes the leader and the ISR together; the leader change is more informative.
     const last =
       own.findLast(
         ({ kind, time }) => time === own.at(-1)?.time && kind.startsWith('partition.'),

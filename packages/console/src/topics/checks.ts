@@ -1,12 +1,12 @@
-/** What the previews of topics and settings share. */
+/** Validation shared by the previews of topic and config actions. */
 import { requireSuccess, type ItemStatus } from '@trimaran/admin/client'
 import { isDenial } from '@trimaran/client/outcome'
 import type { Need } from '../rights.ts'
 import type { Visit } from '../route.ts'
 
 /**
- * Throws what the cluster has found wrong in a request with `validateOnly`. A denial that the preview's own `refusal`
- * explains is let pass, so that the user still gets the command.
+ * Throws the errors of a `validateOnly` request. An authorization error that the preview's
+ * `refusal` already explains is ignored, so that the user still gets the equivalent command.
  */
 export async function requireValid(
   visit: Visit,

@@ -1,4 +1,4 @@
-/** The copies of some partitions of one topic, as their nodes tell them to the visitor. */
+/** Polls the replica state of a range of a topic's partitions, using the user's client. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { silenceMs, type NodeAddress } from '@trimaran/admin/every-node'
 import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
@@ -10,14 +10,18 @@ import type { PartitionMetadata } from './states.ts'
 
 export interface Copy {
   readonly nodeId: NodeId
-  /** True if the node has not answered for a second. `replica` is then what it said last. */
+  /** True if the node has not responded recently. `replica` is then its last reported state. */
   readonly isSilent: boolean
   readonly ageMs: number | null
-  /** Null if the node has not answered yet, has no log of the partition, or does not have DescribeNode. */
+  /**
+   * Null if the node has not responded yet, has no log for the partition, or lacks DescribeNode.
+   */
   readonly replica: NodeReplica | null
-  /** The log's end as the node tells it, or else as the leader knows it from the node's last fetch. */
+  /**
+   * The log end offset reported by the node, or else the leader's value from the node's last fetch.
+   */
   readonly logEndOffset: number | null
-  /** From this offset on it has records that the leader has not, and will drop them. */
+  /** The offset at which the replica diverges from the leader. It will truncate to this offset. */
   readonly divergesAt: number | null
 }
 
@@ -29,7 +33,7 @@ export interface Ends {
 interface Told {
   readonly timeMs: number
   readonly replicas: ReadonlyMap<number, NodeReplica>
-  /** A leader without DescribeNode tells these by ListOffsets. */
+  /** From ListOffsets, for leaders without DescribeNode. */
   readonly ends: ReadonlyMap<number, Ends>
 }
 
@@ -37,7 +41,7 @@ export class CopyWatch {
   readonly #client: ClusterClient
   readonly #range: { readonly first: number; readonly count: number }
   readonly #told = new Map<NodeId, Told>()
-  /** A node that hangs has one open question, however often the picture is drawn. */
+  /** In-flight requests. A hung node gets only one, however often the diagram is refreshed. */
   readonly #asking = new Map<NodeId, Promise<void>>()
   #topicId = ''
   #failure: Error | null = null
@@ -54,7 +58,10 @@ export class CopyWatch {
       .sort((a, b) => a.partitionIndex - b.partitionIndex)
   }
 
-  /** Asks the nodes that have replicas. It waits for none that is known as `silent`, and keeps answers that come late. */
+  /**
+   * Queries the nodes that host replicas. It does not wait for those in `silent`, and keeps late
+   * responses for the next call.
+   */
   async look(
     topic: TopicMetadata,
     nodes: readonly NodeAddress[],
@@ -94,7 +101,7 @@ export class CopyWatch {
     })
   }
 
-  /** Returns null if the leader has not told them. */
+  /** Returns null if the leader has not reported its offsets. */
   endsOf({ partitionIndex, leaderId }: PartitionMetadata): Ends | null {
     const told = this.#told.get(leaderId)
     return told?.replicas.get(partitionIndex) ?? told?.ends.get(partitionIndex) ?? null

@@ -1,8 +1,9 @@
 import type { NodeReplica } from '@trimaran/admin/nodes'
 
 /**
- * Returns the offset from which a copy has records that the leader has not, by their epochs (KIP-101); null if there
- * are none. A copy that is merely longer in the leader's epoch was asked a moment later.
+ * Returns the offset at which a replica diverges from the leader, by leader epoch (KIP-101), or
+ * null. A replica that is merely longer in the leader's epoch has not diverged; it was sampled a
+ * moment later.
  */
 export function divergenceOf(copy: NodeReplica, leader: NodeReplica | null): number | null {
   if (leader === null) return null

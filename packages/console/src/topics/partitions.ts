@@ -1,4 +1,4 @@
-/** The table of a topic's partitions, and the live picture of one. */
+/** A topic's partition table, and the live replica diagram of one partition. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { silenceMs } from '@trimaran/admin/every-node'
 import type { TopicMetadata } from '@trimaran/client'
@@ -19,7 +19,7 @@ import {
   type State,
 } from './states.ts'
 
-/** An offset is null if the leader does not tell it. */
+/** An offset is null if the leader does not report it. */
 export interface PartitionRow {
   readonly partition: number
   readonly leaderId: NodeId | null
@@ -102,7 +102,9 @@ export async function partitionRows(
   return { rows, offset, total: topic.partitions.length, silent: sight.silent }
 }
 
-/** Returns the groups that the picture marks: those that have read furthest, and first those with members. */
+/**
+ * Returns the groups to mark in the diagram: active ones first, then by highest committed offset.
+ */
 export async function readersOf(
   visit: Visit,
   { topic, partition }: { readonly topic: string; readonly partition: number },
@@ -118,7 +120,10 @@ export async function readersOf(
   return { rows: readers.slice(0, readersMax), total: readers.length }
 }
 
-/** Yields four pictures a second. The nodes are asked one by one, so their offsets are of slightly different moments. */
+/**
+ * Yields four snapshots per second. Nodes are queried separately, so their offsets are from
+ * slightly different times.
+ */
 export async function* picturesOf(
   visit: Visit,
   name: string,
@@ -145,7 +150,8 @@ export async function* picturesOf(
       quorum: quorumOf(sight),
     }
     await pause
-    // The metadata of a topic with thousands of partitions are large, so they are read less often, or if a node knows better.
+    // Metadata is large for a topic with thousands of partitions, so refresh it less often, unless
+    // a replica reports a newer leader epoch.
     const isOutdated = row.copies.some(
       ({ replica, isSilent }) =>
         !isSilent && replica !== null && replica.leaderEpoch > row.leaderEpoch,

@@ -61,7 +61,7 @@ const topics = get({
     const matching = all.filter(
       row => isWanted(row.name) && (input.node === undefined || row.brokerIds.includes(input.node)),
     )
-    // An internal topic that hurts clients is never hidden.
+    // An internal topic whose state affects clients is never hidden.
     const rows = matching.filter(
       row => input.internal || !row.isInternal || row.state.tone === 'bad',
     )

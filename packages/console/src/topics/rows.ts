@@ -6,19 +6,23 @@ import type { Visit } from '../route.ts'
 import { sightOf, type Sight } from '../sight.ts'
 import { healthOf, healths, topicStateOf, type Health, type State } from './states.ts'
 
-/** CMAK's measures of how a topic lies on the brokers, as shares from 0 to 1. */
+/**
+ * CMAK's metrics of how evenly a topic is distributed over the brokers, as fractions from 0 to 1.
+ */
 export interface Balance {
-  /** The share of all brokers that have a replica. */
+  /** The fraction of all brokers that host a replica. */
   readonly spread: number
-  /** The share of the topic's brokers that have more replicas, or more leaders, than an even split gives. */
+  /**
+   * The fraction of the topic's brokers with more replicas (or leaders) than an even distribution.
+   */
   readonly skew: number
   readonly leaderSkew: number
-  /** The share of the partitions that their first replica leads. */
+  /** The fraction of partitions led by their preferred leader. */
   readonly preferred: number
   readonly underReplicated: number
 }
 
-/** A number is null if no node tells it, or the visitor may not know it. */
+/** A value is null if no node reports it, or the user is not authorized to see it. */
 export interface TopicRow {
   readonly name: string
   readonly topicId: string
@@ -27,9 +31,11 @@ export interface TopicRow {
   readonly partitionCount: number
   readonly replicationFactor: number
   readonly minInSyncReplicas: number | null
-  /** The bytes of all replicas together. */
+  /** The total size of all replicas. */
   readonly sizeBytes: number | null
-  /** The offsets between start and high watermark, which count compacted records and markers too. */
+  /**
+   * The offsets between start and high watermark, which count compacted records and markers too.
+   */
   readonly records: number | null
   readonly rates: Rates
   /** Records per second in the last 15 minutes. It is empty for a topic that has had no traffic. */
@@ -49,7 +55,7 @@ export const worstFirst = (a: TopicRow, b: TopicRow): number =>
   Number(a.isInternal) - Number(b.isInternal) ||
   byName(a, b)
 
-/** Returns the topics that the visitor may describe, the worst first. */
+/** Returns the topics that the user is authorized to describe, least healthy first. */
 export async function topicRows(visit: Visit): Promise<TopicRow[]> {
   const sight = await sightOf(visit)
   return sight.topics.map(topic => topicRowOf(sight, topic)).sort(worstFirst)
@@ -65,7 +71,7 @@ export function topicRowOf(sight: Sight, topic: TopicMetadata): TopicRow {
     isInternal: topic.isInternal,
     state: topicStateOf(partitions.map(each => healthOf(each, figures, missing))),
     partitionCount: partitions.length,
-    // A partition that is being moved has more replicas for a while.
+    // A partition temporarily has extra replicas during a reassignment.
     replicationFactor: partitions.reduce(
       (least, each) => Math.min(least, each.replicaNodes.length),
       partitions[0]?.replicaNodes.length ?? 0,

@@ -1,4 +1,4 @@
-/** The state of partitions and topics, in the words of the page. */
+/** Health labels for partitions and topics. */
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import {
@@ -9,7 +9,7 @@ import {
 import type { TopicFigures } from '../sight.ts'
 
 export interface State {
-  /** With `bad` clients are hurt, and with `warn` they will be by one more failure. */
+  /** `bad` means that clients are affected, and `warn` that one more failure may affect them. */
   readonly tone: 'good' | 'plain' | 'warn' | 'bad'
   readonly text: string
 }
@@ -29,21 +29,21 @@ export function healthOf(
 }
 
 export const partitionStates: Readonly<Record<Health, State>> = {
-  offline: { tone: 'bad', text: 'No leader' },
-  leaderSilent: { tone: 'bad', text: 'Leader is silent' },
-  refusing: { tone: 'bad', text: 'Refuses writes' },
-  noSpare: { tone: 'warn', text: 'No replica to spare' },
-  lacking: { tone: 'warn', text: 'Lacks a replica' },
+  offline: { tone: 'bad', text: 'Offline' },
+  leaderSilent: { tone: 'bad', text: 'Leader not responding' },
+  refusing: { tone: 'bad', text: 'Under min ISR' },
+  noSpare: { tone: 'warn', text: 'At min ISR' },
+  lacking: { tone: 'warn', text: 'Under-replicated' },
   well: { tone: 'good', text: 'In sync' },
 }
 
 const predicates: Partial<Record<Health, readonly [one: string, many: string]>> = {
-  offline: ['has no leader', 'have no leader'],
-  leaderSilent: ['has a silent leader', 'have a silent leader'],
-  refusing: ['refuses writes', 'refuse writes'],
+  offline: ['is offline', 'are offline'],
+  leaderSilent: ['has an unresponsive leader', 'have an unresponsive leader'],
+  refusing: ['is under min ISR', 'are under min ISR'],
 }
 
-/** A topic is as bad as its worst partition. */
+/** A topic's state is that of its least healthy partition. */
 export function topicStateOf(all: readonly Health[]): State & { readonly health: Health } {
   const health = healths.find(each => all.includes(each)) ?? 'well'
   const count = all.filter(each => each === health).length

@@ -26,7 +26,7 @@ const avro = (schema: unknown, bytes: Uint8Array) =>
   avroToJson(parseAvroSchema(JSON.stringify(schema)), Buffer.from(bytes))
 const long = (value: bigint) => Buffer.from(new BinaryWriter().sint64(value).finish())
 
-/** A schema, with the arbitrary of its values. Named types get their names afterwards. */
+/** Generates a schema with an arbitrary for its values. Named types are named afterwards. */
 const { typed } = fc.letrec(tie => ({
   leaf: fc.constantFrom(
     ['boolean', fc.boolean()],
@@ -77,7 +77,7 @@ const plain = value =>
         ? Object.fromEntries(Object.entries(value).map(([key, each]) => [key, plain(each)]))
         : value
 
-test('Avro is read as avsc has written it', () => {
+test('decodes Avro written by avsc', () => {
   fc.assert(
     fc.property(sample, ([schema, value]) => {
       expect(JSON.parse(avro(schema, avsc.Type.forSchema(schema).toBuffer(value)))).toEqual(
@@ -132,11 +132,11 @@ test.each([
   [{ type: 'long', logicalType: 'timestamp-micros' }, long(-1n), '"1969-12-31T23:59:59.999999Z"'],
   [{ type: 'long', logicalType: 'timestamp-millis' }, long(2n ** 62n), '4611686018427387904'],
   [{ type: 'array', items: 'int' }, Buffer.of(3, 4, 2, 4, 2, 6, 0), '[1,2,3]'],
-])('Avro keeps the digits and knows logical types (%#)', (schema, bytes, json) => {
+])('Avro decoding preserves precision and supports logical types (%#)', (schema, bytes, json) => {
   expect(avro(schema, bytes)).toBe(json)
 })
 
-test('Avro that would never end is refused, and a name in a schema is only text', () => {
+test('unbounded Avro data is rejected, and names in a schema are never evaluated', () => {
   expect(() => avro({ type: 'array', items: 'null' }, long(2n ** 60n))).toThrow(/more than 2 MB/)
   const loop = { type: 'record', name: 'L', namespace: 'n', fields: [{ name: 'next', type: 'L' }] }
   expect(() => avro(loop, Buffer.of())).toThrow(/nested more than 200 deep/)
@@ -233,7 +233,7 @@ async function registryOf(answers: Record<string, object | ((response) => void)>
   }
 }
 
-test('a registry gives Avro, Protobuf and JSON with their references, by id and by GUID', async () => {
+test('loads Avro, Protobuf and JSON schemas with references from a registry, by ID and by GUID', async () => {
   const guid = '00010203-0405-0607-0809-0a0b0c0d0e0f'
   const references = [{ name: 'money.proto', subject: 'a/b', version: 2 }]
   const protobuf = { schemaType: 'PROTOBUF', schema: descriptor(orderFile), references }
@@ -289,7 +289,7 @@ test('top-level Avro bytes with a schema id have no length prefix', async () => 
   expect(await jsonOf(3, 2, 2, 255)).toBe('"/w=="')
 })
 
-test('each failure of a registry is a sentence without its password, and no redirect is followed', async () => {
+test('registry errors never reveal the password, and redirects are not followed', async () => {
   const registry = await registryOf({
     '/r/schemas/ids/1': response => response.writeHead(302, { location: '/elsewhere' }).end(),
     '/r/schemas/ids/2': { schema: '{"type":"record","name":"A"}' },
@@ -334,7 +334,7 @@ test('a schema has at most 50 references', async () => {
   expect((await decoded(registry, framed(1))).problem).toMatch(/more than 50 references/)
 })
 
-test('records that each seem to name another schema cause 50 lookups', async () => {
+test('records that each appear to reference a different schema cause at most 50 lookups', async () => {
   const registry = await registryOf({})
   const decoding = await Decoding.open(new Schemas(registry), 'orders')
   for (let id = 1; id < 120; id++)
@@ -342,7 +342,7 @@ test('records that each seem to name another schema cause 50 lookups', async () 
   expect(registry.asked).toHaveLength(50)
 })
 
-test('a directory gives schemas by id and by topic', async () => {
+test('loads schemas from a directory by ID and by topic', async () => {
   const schemaDir = mkdtempSync(join(tmpdir(), 'schemas-'))
   onTestFinished(() => rmSync(schemaDir, { recursive: true }))
   const files = {
@@ -364,7 +364,7 @@ test('a directory gives schemas by id and by topic', async () => {
   )
 })
 
-test('without a schema there are its id and the raw fields, and a long names no schema', async () => {
+test('a missing schema shows its ID and the raw fields, and a long is not taken for a schema ID', async () => {
   expect(await decoded({}, framed(7, Buffer.of(0), order))).toEqual({
     format: 'protobuf',
     json: '{"1":7314510714175488123,"2":{"1":5}}',

@@ -61,7 +61,7 @@ test.each([
   expect(matches(filter, order)).toBe(expected)
 })
 
-test('a tombstone is null, and a value that is no JSON has no fields', () => {
+test('a tombstone is null, and a non-JSON value has no fields', () => {
   expect(matches('value = null and key = null', null, null)).toBe(true)
   expect(matches('value = null', 'null')).toBe(false)
   expect(matches('value.a exists or value contains "x"', null)).toBe(false)
@@ -80,11 +80,11 @@ test.each([
   ['time > yesterday', /a time such as/],
   [`${'('.repeat(500)}key = 1`, /nested at most 20 deep/],
   ['x'.repeat(2001), /at most 2000 characters/],
-])('a wrong filter is told where and why (%#)', (filter, sentence) => {
+])('an invalid filter reports the position and the reason (%#)', (filter, sentence) => {
   expect(() => parseFilter(filter)).toThrow(sentence)
 })
 
-test('any text is a filter or a FilterError, and a filter takes any value', () => {
+test('any text parses or throws a FilterError, and a filter accepts any value', () => {
   const word = fc.constantFrom(
     ...'value key headers time . [ ] * ( ) " \' \\ = != < and or not contains exists 1 a null'.split(
       ' ',
@@ -128,7 +128,7 @@ test('a text is found at any path, however its JSON is escaped', () => {
   )
 })
 
-test('numbers compare as big integers do, wherever their point is', () => {
+test('numbers compare exactly, wherever the decimal point is', () => {
   const near = fc.tuple(
     fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }),
     fc.bigInt({ min: -2n, max: 2n }),
@@ -167,7 +167,7 @@ test('a list carries 1 KiB of a value, and JSON that is too deep or too large is
   })
 })
 
-test('a field of CSV is quoted, begins no formula and holds no escape sequence', () => {
+test('a CSV field is quoted, cannot start a formula and contains no escape sequence', () => {
   const fields = ['=1+1', '+a', '-a', '@a', '\ta', '\ra', ' =a', 'a"b\nc', '\x1b[31m\u202e']
   expect(fields.map(csvField)).toEqual([
     `"'=1+1"`,

@@ -10,7 +10,7 @@ import { TopicLog } from '../../src/records/topic-log.ts'
 
 const seeded = { seed: 38, numRuns: 150 }
 
-/** A batch is a marker, or records with the offsets that compaction has taken before each. */
+/** A batch is either a marker, or records with the number of offsets compacted away before each. */
 const batchPlan = fc.record({
   holes: fc.array(fc.constantFrom(0, 0, 0, 1, 500), { maxLength: 12 }),
   valueBytes: fc.constantFrom(1, 1, 30, 200),
@@ -43,7 +43,7 @@ function partitionOf(plans, partition: number) {
   return { batches, records, end }
 }
 
-/** Answers as a leader does, in small fetches: the first batch whole, and the last cut off. */
+/** Mimics a leader with small fetches: the first batch is complete, and the last is truncated. */
 const logOf = (partitions, fetchBytes: number) => ({
   async fetch(partition: number, offset: number) {
     const rest = partitions[partition].batches
@@ -76,7 +76,7 @@ function scanOf(log, spans, options) {
 
 const rowsOf = async (scan: Scan<never>) => (await Array.fromAsync(scan.steps())).flat()
 
-test('pages from cursor to cursor hold each wanted record once and in order, whatever the batches and budgets are', async () => {
+test('paging by cursor returns each matching record once and in order, for any batches and budgets', async () => {
   const given = fc.record({
     plans: fc.array(fc.array(batchPlan, { maxLength: 10 }), { minLength: 1, maxLength: 3 }),
     isBackward: fc.boolean(),
@@ -121,7 +121,8 @@ test('pages from cursor to cursor hold each wanted record once and in order, wha
           pause = scan.pause
           spans = parseCursor(cursorText({ topicId: 'a-b_c', isBackward, spans: scan.spans })).spans
         }
-        // A pause gives what it has, though another partition may still hold a record that belongs before it.
+        // A paused search returns what it has, though another partition may still hold an earlier
+        // record.
         expect(bytes === Infinity ? found : found.toSorted(byTime)).toEqual(
           inRange.filter(({ offset }) => offset % every === 0).sort(byTime),
         )
@@ -132,7 +133,7 @@ test('pages from cursor to cursor hold each wanted record once and in order, wha
   )
 })
 
-test('offsets that compaction has removed are a gap, and a marker is none', async () => {
+test('compacted offsets count as a gap, but a marker does not', async () => {
   const plain = { valueBytes: 1, compression: 'none' }
   const partition = partitionOf(
     [
@@ -185,7 +186,7 @@ test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched 
   expect(log.fetched).toBeLessThan(1.4 * scan.bytes)
 })
 
-test('a search reads no more than 32 MB a second, pauses when its time is over, and ends with its page', async () => {
+test('a search reads at most 32 MB/s, pauses at its time limit, and stops when the client disconnects', async () => {
   const { log, spans } = hugeLog()
   const scan = scanOf(log, spans, { rowOf: () => null, budget: { timeMs: 150 } })
   await rowsOf(scan)
@@ -195,7 +196,7 @@ test('a search reads no more than 32 MB a second, pauses when its time is over, 
   await expect(rowsOf(closed)).rejects.toThrow(/abort/)
 })
 
-test('a damaged batch is named and passed, and a search goes on where retention has left records', async () => {
+test('a corrupt batch is reported and skipped, and a search continues after retention removes records', async () => {
   const plan = { holes: [0, 0], valueBytes: 5, compression: 'none' }
   const partition = partitionOf([plan, plan, plan, plan], 0)
   partition.batches[2].bytes[70] ^= 1
@@ -213,7 +214,7 @@ test('a damaged batch is named and passed, and a search goes on where retention 
   expect([scan.pause, scan.unread]).toEqual([null, []])
 })
 
-test('a search pauses in the middle of a batch of many records when its time is over', async () => {
+test('a search pauses in the middle of a large batch at its time limit', async () => {
   const plan = {
     holes: Array.from({ length: 10_000 }, () => 0),
     valueBytes: 0,
@@ -228,7 +229,7 @@ test('a search pauses in the middle of a batch of many records when its time is 
   expect([scan.pause, scan.searched, scan.spans[0].at]).toEqual(['time', 4096, 10_000 - 4096])
 })
 
-test('a record with more than 10,000 headers is named and left out', () => {
+test('a record with more than 10,000 headers is reported and skipped', () => {
   const headers = Array.from({ length: 10_001 }, () => ({ key: '', value: null }))
   const [batch] = batchesOf(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
   expect(Unpacked.of(batch, 3)).toBe(
@@ -236,7 +237,7 @@ test('a record with more than 10,000 headers is named and left out', () => {
   )
 })
 
-test('a batch that its leader does not pass on to this node is asked for once', async () => {
+test('a batch that is too large to relay is requested only once', async () => {
   let fetches = 0
   const request = async () => {
     fetches++
@@ -251,7 +252,7 @@ test('a batch that its leader does not pass on to this node is asked for once', 
   ])
 })
 
-test('any text is a cursor or is refused', () => {
+test('any text parses as a cursor or is rejected', () => {
   const text = fc.stringMatching(/^x\.(newest|old)(\.[0-9az-]{0,14}(-[0z]{1,12}){2,3}){0,3}$/)
   const outcomeOf = (cursor: string) => {
     try {

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
 import { type ConsoleOptions, serveConsole } from '../../src/serve.ts'
 
-/** Speaks to a console as its page does. A token of null is a visitor without a login. */
+/** An API client that makes the same requests as the page. A null token is a guest. */
 export function apiOf(url: string, token: string | null) {
   const send = (path: string, body?: object, init: RequestInit = {}) =>
     fetch(path.startsWith('/') ? url + path : `${url}/api/v1/${path}`, {
@@ -13,7 +13,7 @@ export function apiOf(url: string, token: string | null) {
         ...init.headers,
       },
     })
-  /** Returns the answer, or the `Failure`. */
+  /** Returns the response, or the `Failure`. */
   const ask = async (path: string, body?: object, init?: RequestInit) =>
     (await send(path, body, init)).json()
   return {
@@ -33,7 +33,9 @@ export function apiOf(url: string, token: string | null) {
   }
 }
 
-/** Serves a console until the end of the test. `api` has the key, and `stranger` has not. */
+/**
+ * Serves a console until the end of the test. `api` has the console key, and `stranger` is a guest.
+ */
 export async function testConsole(options: ConsoleOptions) {
   const served = await serveConsole(options)
   onTestFinished(() => served.close())

@@ -33,8 +33,8 @@ type ResourceType = keyof typeof operationsByType
 const types = [
   ['topic', 'Topic'],
   ['group', 'Group'],
-  ['transactional-id', 'Transactional id'],
-  ['cluster', 'The cluster'],
+  ['transactional-id', 'Transactional ID'],
+  ['cluster', 'Cluster'],
 ] as const
 
 const permissions = [
@@ -42,8 +42,8 @@ const permissions = [
   ['deny', 'Deny'],
 ] as const
 const patterns = [
-  ['literal', 'that name'],
-  ['prefixed', 'names that begin so'],
+  ['literal', 'Literal'],
+  ['prefixed', 'Prefixed'],
 ] as const
 
 interface AddProps {
@@ -55,7 +55,7 @@ const NameField = (props: {
   readonly label: string
   readonly value: string
   readonly onChange: (value: string) => void
-}): VNode => <TextField placeholder="a name, or *" {...props} />
+}): VNode => <TextField placeholder="name or *" {...props} />
 
 function AddAcl({ topic = '', onClose }: AddProps): VNode {
   const [permission, setPermission] = useState<'allow' | 'deny'>('allow')
@@ -93,14 +93,14 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
           onChange={setPermission}
         />
         <NameField label="User" value={principal} onChange={setPrincipal} />
-        <TextField label="From the address" placeholder="any" value={host} onChange={setHost} />
+        <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
       </div>
       <div class="fields">
-        <ListField label="Resource" value={resourceType} options={types} onChange={setType} />
+        <ListField label="Resource type" value={resourceType} options={types} onChange={setType} />
         {!isCluster && <NameField label="Name" value={resourceName} onChange={setName} />}
         {!isCluster && (
           <ListField
-            label="Applies to"
+            label="Pattern type"
             value={patternType}
             options={patterns}
             onChange={setPattern}
@@ -116,7 +116,7 @@ const Resource = ({ resourceType, resourceName = '', patternType }: Acl): VNode 
   <>
     <span class="soft">{resourceType.replace('-', ' ')}</span>{' '}
     {resourceType !== 'cluster' && <UserText>{resourceName}</UserText>}{' '}
-    {patternType === 'prefixed' && <Tag>prefix</Tag>}
+    {patternType === 'prefixed' && <Tag>prefixed</Tag>}
   </>
 )
 
@@ -125,7 +125,7 @@ const columns: Column<Acl>[] = [
   {
     title: 'User',
     cell: row =>
-      row.principal === 'User:*' ? <Tag>everybody</Tag> : row.principal.replace(/^User:/, ''),
+      row.principal === 'User:*' ? <Tag>all users</Tag> : row.principal.replace(/^User:/, ''),
   },
   {
     title: 'Permission',
@@ -134,8 +134,8 @@ const columns: Column<Acl>[] = [
   },
   { title: 'Operation', cell: row => row.operation },
   {
-    title: 'From',
-    cell: row => (row.host === '*' ? <span class="soft">anywhere</span> : row.host),
+    title: 'Host',
+    cell: row => (row.host === '*' ? <span class="soft">any</span> : row.host),
   },
   {
     title: 'Delete',
@@ -172,12 +172,17 @@ function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
   )
   const answer = useApi('acls/check', question, { keepsData: true })
   return (
-    <Card title="May this user…?" note="decided as the nodes do" padded>
+    <Card title="Check permissions" note="evaluated with the brokers' authorization rules" padded>
       <div class="fields">
         <TextField label="User" value={principal} onChange={setPrincipal} />
-        <TextField label="From the address" placeholder="any" value={host} onChange={setHost} />
+        <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
         {topic === undefined && (
-          <ListField label="Resource" value={resourceType} options={types} onChange={setType} />
+          <ListField
+            label="Resource type"
+            value={resourceType}
+            options={types}
+            onChange={setType}
+          />
         )}
         {topic === undefined && resourceType !== 'cluster' && (
           <TextField label="Name" value={name} onChange={setName} />
@@ -212,14 +217,17 @@ function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
 
 const noAuthorizer = (
   <Card>
-    <Empty title="This cluster has no ACLs" command="trimaran cluster up --secure">
-      Without authorizer.class.name, every client may do everything. This starts a local cluster
-      that has users and ACLs:
+    <Empty title="Authorization is disabled" command="trimaran cluster up --secure">
+      Without authorizer.class.name, every client has full access. To start a local cluster with
+      users and ACLs, run:
     </Empty>
   </Card>
 )
 
-/** With a topic, this is the tab of its page, and lists the ACLs that apply to it. */
+/**
+ * Lists ACLs. With a topic, it is a tab of the topic page and lists only the ACLs that apply to
+ * that topic.
+ */
 export function Acls({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
   const answer = useApi('acls', { topic, search, ...page }, { keepsData: true })

@@ -13,9 +13,9 @@ const megabyte = 1_000_000
 const kinds = new Map<string, readonly [name: string, unit: string]>([
   ['producer_byte_rate', ['Produce', 'MB/s']],
   ['consumer_byte_rate', ['Fetch', 'MB/s']],
-  ['request_percentage', ['Time for requests', '% of a thread']],
-  ['controller_mutation_rate', ['Changes of partitions', 'per second']],
-  [ipKey, ['New connections', 'per second']],
+  ['request_percentage', ['Request time', '% of a thread']],
+  ['controller_mutation_rate', ['Partition mutations', 'per second']],
+  [ipKey, ['Connection creation', 'per second']],
 ])
 const factorOf = (key: string): number => (key.endsWith('byte_rate') ? megabyte : 1)
 
@@ -68,14 +68,14 @@ function SetQuota({
       {quota === undefined && (
         <div class="fields">
           {key === ipKey && (
-            <TextField label="Address" placeholder={placeholder} value={ip} onChange={setIp} />
+            <TextField label="IP address" placeholder={placeholder} value={ip} onChange={setIp} />
           )}
           {key !== ipKey && (
             <TextField label="User" placeholder={placeholder} value={user} onChange={setUser} />
           )}
           {key !== ipKey && (
             <TextField
-              label="Client id"
+              label="Client ID"
               placeholder={placeholder}
               value={clientId}
               onChange={setClientId}
@@ -94,17 +94,17 @@ const nameColumn = (title: string, type: keyof Quota['entity']): Column<Quota> =
 
 const columns: Column<Quota>[] = [
   nameColumn('User', 'user'),
-  nameColumn('Client id', 'client-id'),
-  nameColumn('Address', 'ip'),
+  nameColumn('Client ID', 'client-id'),
+  nameColumn('IP address', 'ip'),
   { title: 'Quota', cell: row => kinds.get(row.key)?.[0] ?? row.key },
   {
-    title: 'Limit on each node',
+    title: 'Limit per node',
     isNumber: true,
     cell: ({ key, value }) =>
       factorOf(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : bytesPerSecond(value),
   },
   {
-    title: 'Changes',
+    title: 'Actions',
     hidesTitle: true,
     isNumber: true,
     cell: row => (
@@ -151,7 +151,7 @@ export function Quotas(): VNode {
               columns={columns}
               empty={
                 <Empty title={search === '' ? 'No quotas' : `No quota matches "${search}"`}>
-                  A quota slows a client down that takes more of a node than its share.
+                  Quotas throttle clients that exceed a byte rate, request time or connection rate.
                 </Empty>
               }
             />

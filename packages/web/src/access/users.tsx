@@ -25,7 +25,7 @@ function SetUser({
   const [mechanism, setMechanism] = useState<(typeof mechanisms)[number][0]>('both')
   return (
     <ActionDialog
-      title={user === undefined ? 'Add a user' : `A new password for ${user}`}
+      title={user === undefined ? 'Add a user' : `Change the password of ${user}`}
       action="actions/set-user"
       input={name === '' || password === '' ? null : { name, password, mechanism }}
       verb="Set password"
@@ -48,14 +48,14 @@ function SetUser({
 const columns: Column<AnswerOf<'users'>['rows'][number]>[] = [
   { title: 'Name', cell: row => row.name },
   {
-    title: 'Logs in with',
+    title: 'SCRAM credentials',
     cell: row =>
       row.credentials
         .map(each => `${each.mechanism} (${count(each.iterations)} iterations)`)
         .join(', '),
   },
   {
-    title: 'Changes',
+    title: 'Actions',
     hidesTitle: true,
     isNumber: true,
     cell: ({ name }) => (
@@ -63,7 +63,7 @@ const columns: Column<AnswerOf<'users'>['rows'][number]>[] = [
         <a class="button small" href={href(['access'], { search: `User:${name} `, user: name })}>
           ACLs
         </a>{' '}
-        <Opens label="New password…" class="small">
+        <Opens label="Change password…" class="small">
           {close => <SetUser user={name} onClose={close} />}
         </Opens>{' '}
         <Opens label="Delete…" class="small">
@@ -96,7 +96,7 @@ export function Users(): VNode {
   return (
     <Card
       title={answer.data ? counted(answer.data.total, 'user') : 'Users'}
-      note="who log in with SCRAM"
+      note="with SCRAM credentials"
       end={controls}
     >
       <Loaded answer={answer}>
@@ -108,8 +108,8 @@ export function Users(): VNode {
               rowKey={row => row.name}
               columns={columns}
               empty={
-                <Empty title={search === '' ? 'No users of SCRAM' : `No user matches "${search}"`}>
-                  Users of PLAIN, of OAuth and of certificates are not kept in the cluster.
+                <Empty title={search === '' ? 'No SCRAM users' : `No user matches "${search}"`}>
+                  PLAIN, OAuth and mTLS users are not stored in the cluster, so they are not listed.
                 </Empty>
               }
             />

@@ -19,7 +19,7 @@ import { usePaged } from '../paged.tsx'
 import { Transactions } from './transactions.tsx'
 
 const columns: Column<ClientRow>[] = [
-  { title: 'Client id', cell: row => row.clientId || unknown },
+  { title: 'Client ID', cell: row => row.clientId || unknown },
   { title: 'User', cell: row => row.principal.replace(/^User:/, '') },
   { title: 'Address', cell: row => row.address },
   { title: 'Software', cell: row => row.software || unknown },
@@ -28,7 +28,7 @@ const columns: Column<ClientRow>[] = [
   { title: 'Connections', isNumber: true, cell: row => count(row.connectionCount) },
   {
     title: 'Sent',
-    hint: 'By the client, on the connections that are open',
+    hint: 'Bytes sent by the client on its open connections',
     isNumber: true,
     cell: row => bytes(row.bytesIn),
   },
@@ -52,7 +52,7 @@ function Connections(): VNode {
     <>
       {filter('Filter clients')}
       <Choice
-        label="Order"
+        label="Sort order"
         value={order}
         options={orders}
         onChange={next => setQuery({ order: next, from: null })}
@@ -66,10 +66,10 @@ function Connections(): VNode {
           <>
             <Silent nodes={silent} />
             {unable.length > 0 && (
-              <Notice>{`Node ${listed(unable)} cannot list connections: Apache Kafka and earlier releases have no request for that.`}</Notice>
+              <Notice>{`Node ${listed(unable)} cannot list connections: Apache Kafka and older Trimaran versions do not support this request.`}</Notice>
             )}
             {omitted > 0 && (
-              <Notice>{`The nodes list their busiest clients, and leave out ${count(omitted)}.`}</Notice>
+              <Notice>{`Nodes report only their busiest clients; ${count(omitted)} more are omitted.`}</Notice>
             )}
             <Table
               label="Clients"
@@ -85,9 +85,7 @@ function Connections(): VNode {
               }
               columns={columns}
               empty={
-                <Empty
-                  title={search === '' ? 'No client is listed' : `No client matches "${search}"`}
-                />
+                <Empty title={search === '' ? 'No clients' : `No client matches "${search}"`} />
               }
             />
             {pager(total)}

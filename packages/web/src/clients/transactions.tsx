@@ -67,21 +67,21 @@ const abortColumn: Column<Open> = {
   isNumber: true,
   cell: row => <Abort {...row} />,
 }
-const hanging = <State tone="bad">Hangs: no coordinator will end it</State>
+const hanging = <State tone="bad">Hanging: no coordinator will complete it</State>
 
 function openText({ producerId, transactionalId }: Answer['holds'][number]): string {
-  if (producerId === null) return 'Open; its producer needs READ'
-  return transactionalId === null ? 'Open; no id that you can see has it' : 'Open'
+  if (producerId === null) return 'Open; producer details require READ'
+  return transactionalId === null ? 'Open; no matching transactional ID is visible to you' : 'Open'
 }
 
 const Holds = ({ holds, holdCount }: Answer): VNode => (
   <Card
-    title="Open in partitions"
-    note={`read_committed consumers wait at ${counted(holdCount, 'place')}`}
+    title="Open transactions"
+    note={`${counted(holdCount, 'transaction')} blocking read_committed consumers`}
   >
     <div class="excerpt">
       <Table
-        label="Transactions that are open in partitions"
+        label="Open transactions by partition"
         rows={holds}
         rowKey={row => `${row.topic}-${row.partition} ${row.startOffset}`}
         columns={[
@@ -97,10 +97,10 @@ const Holds = ({ holds, holdCount }: Answer): VNode => (
             title: 'State',
             cell: row => (row.hangs ? hanging : <State tone="plain">{openText(row)}</State>),
           },
-          { title: 'Transactional id', cell: row => row.transactionalId ?? unknown },
-          { title: 'Producer', isNumber: true, cell: row => String(row.producerId ?? unknown) },
-          { title: 'Begins at', isNumber: true, cell: row => count(row.startOffset) },
-          { title: 'Holds back', isNumber: true, cell: row => counted(row.heldOffsets, 'offset') },
+          { title: 'Transactional ID', cell: row => row.transactionalId ?? unknown },
+          { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId ?? unknown) },
+          { title: 'Start offset', isNumber: true, cell: row => count(row.startOffset) },
+          { title: 'Blocking', isNumber: true, cell: row => counted(row.heldOffsets, 'offset') },
           {
             title: 'Last write',
             cell: row =>
@@ -114,17 +114,17 @@ const Holds = ({ holds, holdCount }: Answer): VNode => (
 )
 
 const stateWords: Readonly<Record<string, string>> = {
-  Empty: 'None begun',
+  Empty: 'Not started',
   CompleteCommit: 'Committed',
   CompleteAbort: 'Aborted',
-  PrepareCommit: 'Commits',
-  PrepareAbort: 'Aborts',
-  PrepareEpochFence: 'Is being fenced',
+  PrepareCommit: 'Committing',
+  PrepareAbort: 'Aborting',
+  PrepareEpochFence: 'Fencing',
 }
 
 function idColumns(atMs: number): Column<Answer['rows'][number]>[] {
   return [
-    { title: 'Transactional id', cell: row => row.transactionalId },
+    { title: 'Transactional ID', cell: row => row.transactionalId },
     {
       title: 'State',
       cell({ state, startedMs, timeoutMs }) {
@@ -148,7 +148,7 @@ function idColumns(atMs: number): Column<Answer['rows'][number]>[] {
         ]),
     },
     { title: 'Timeout', isNumber: true, cell: row => duration(row.timeoutMs) },
-    { title: 'Producer', isNumber: true, cell: row => String(row.producerId) },
+    { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId) },
     { title: 'Coordinator', cell: row => `node ${row.coordinator}` },
     {
       title: 'Abort',
@@ -169,29 +169,29 @@ export function Transactions(): VNode {
           <Silent nodes={data.silent} />
           {!data.isComplete && (
             <Notice tone="warn">
-              A coordinator gives no answer. Its ids are missing, and hanging transactions cannot be
-              told from live ones.
+              A transaction coordinator is not responding. Its transactional IDs are missing, and
+              hanging transactions cannot be distinguished from active ones.
             </Notice>
           )}
           {data.holdCount > 0 && <Holds {...data} />}
           <Card
-            title={counted(data.total, 'transactional id')}
-            note="the longest open first"
-            end={filter('Filter ids')}
+            title={counted(data.total, 'transactional ID')}
+            note="oldest open transaction first"
+            end={filter('Filter IDs')}
           >
             <Table
-              label="Transactional ids"
+              label="Transactional IDs"
               rows={data.rows}
               rowKey={row => row.transactionalId}
               columns={idColumns(data.atMs)}
               empty={
                 search === '' ? (
-                  <Empty title="No transactional ids">
-                    A producer shows here once it has started with a transactional.id that you may
-                    describe.
+                  <Empty title="No transactional IDs">
+                    A producer appears here once it initializes a transactional.id that you are
+                    authorized to describe.
                   </Empty>
                 ) : (
-                  <Empty title={`No id has "${search}" in it`} />
+                  <Empty title={`No transactional ID matches "${search}"`} />
                 )
               }
             />
@@ -206,7 +206,7 @@ export function Transactions(): VNode {
 const producerColumns: Column<Producer>[] = [
   { title: 'Partition', cell: row => String(row.partition), sortBy: row => row.partition },
   {
-    title: 'Producer',
+    title: 'Producer ID',
     isNumber: true,
     cell: row => String(row.producerId),
     sortBy: row => row.producerId,
@@ -217,7 +217,7 @@ const producerColumns: Column<Producer>[] = [
     title: 'Last write',
     cell: row => (row.lastTimestampMs < 0 ? unknown : <Time ms={row.lastTimestampMs} />),
   },
-  { title: 'Transactional id', cell: row => row.transactionalId ?? unknown },
+  { title: 'Transactional ID', cell: row => row.transactionalId ?? unknown },
   {
     title: 'Transaction',
     cell: row =>
@@ -228,12 +228,12 @@ const producerColumns: Column<Producer>[] = [
   abortColumn,
 ]
 
-/** The tab of a topic's page. */
+/** The Producers tab of a topic page. */
 export function TopicProducers({ topic }: { readonly topic: string }): VNode {
   const { page, pager } = usePaged()
   const answer = useApi('producers', { topic, ...page })
   return (
-    <Card title="Producers" note="as the leaders remember them, the latest write first">
+    <Card title="Producers" note="tracked by the partition leaders, most recent write first">
       <Loaded answer={answer}>
         {({ rows, total, silent }) => (
           <>
@@ -244,8 +244,8 @@ export function TopicProducers({ topic }: { readonly topic: string }): VNode {
               rowKey={row => `${row.partition} ${row.producerId}`}
               columns={producerColumns}
               empty={
-                <Empty title="No producer is remembered">
-                  Leaders keep only idempotent and transactional producers, by default for a day
+                <Empty title="No active producers">
+                  Leaders track only idempotent and transactional producers, by default for one day
                   after their last write.
                 </Empty>
               }

@@ -29,26 +29,26 @@ type Place = Detail['partitions']['rows'][number]
 
 function adviceOf(outlook: Outlook): string | null {
   if (outlook.kind === 'overtaken')
-    return 'Retention or a deletion has removed records before this group read them. It goes on where its auto.offset.reset says.'
+    return 'Records were deleted, by retention or explicitly, before this group consumed them. The group resumes according to its auto.offset.reset.'
   if (outlook.kind !== 'stuck' && outlook.kind !== 'held') return null
   const others = outlook.count > 1 ? ` and ${count(outlook.count - 1)} more` : ''
-  const where = `It has unread records in ${outlook.topic}-${outlook.partition}${others}, and has committed nothing there for ${roughly(outlook.forMs)}.`
+  const where = `The group has lag on ${outlook.topic}-${outlook.partition}${others}, and has not committed there for ${roughly(outlook.forMs)}.`
   return outlook.kind === 'held'
-    ? `${where} An open transaction holds read_committed consumers back; Clients shows whose it is.`
-    : `${where} Its consumer may hang, or fail at the next record again and again.`
+    ? `${where} An open transaction is blocking read_committed consumers; see Clients > Transactions for its producer.`
+    : `${where} The consumer may be hung, or failing repeatedly on the next record.`
 }
 
 function PlaceState({ place }: { readonly place: Place }): VNode {
-  if (place.end === null) return <State tone="warn">Its leader gives no answer</State>
+  if (place.end === null) return <State tone="warn">Leader not responding</State>
   if (place.overtaken > 0)
-    return <State tone="bad">{`${count(place.overtaken)} deleted unread`}</State>
-  if (place.offset === null) return <State tone="plain">Nothing committed</State>
-  if (place.age === 'none') return <State>At the end</State>
-  if (place.member === null) return <State tone="plain">No member has it</State>
-  if (place.stillMs < 30_000) return <State tone="plain">Has unread records</State>
+    return <State tone="bad">{`${count(place.overtaken)} deleted before consumption`}</State>
+  if (place.offset === null) return <State tone="plain">No committed offset</State>
+  if (place.age === 'none') return <State>Caught up</State>
+  if (place.member === null) return <State tone="plain">Unassigned</State>
+  if (place.stillMs < 30_000) return <State tone="plain">Lagging</State>
   return (
     <State tone="warn">
-      {place.isHeld ? 'At an open transaction' : `No commit for ${roughly(place.stillMs)}`}
+      {place.isHeld ? 'Blocked by open transaction' : `No commit for ${roughly(place.stillMs)}`}
     </State>
   )
 }
@@ -59,31 +59,38 @@ const topicLink = (topic: string, text = topic): VNode => (
   </a>
 )
 
-/** A partition of a share group has many readers, and is done with all records before its offset. */
+/**
+ * In a share group, a partition has many consumers, and all records before its start offset are
+ * fully processed.
+ */
 const placeColumns = (isShare: boolean): (Column<Place> | false)[] => [
   { title: 'Partition', cell: row => topicLink(row.topic, `${row.topic}-${row.partition}`) },
   { title: 'State', cell: row => <PlaceState place={row} /> },
-  { title: isShare ? 'Start offset' : 'Offset', isNumber: true, cell: row => count(row.offset) },
-  { title: 'End', isNumber: true, cell: row => count(row.end) },
-  { title: 'Records', isNumber: true, cell: lagText, sortBy: row => row.lagMax },
   {
-    title: 'Behind by',
+    title: isShare ? 'Start offset' : 'Committed offset',
+    isNumber: true,
+    cell: row => count(row.offset),
+  },
+  { title: 'End offset', isNumber: true, cell: row => count(row.end) },
+  { title: 'Lag', isNumber: true, cell: lagText, sortBy: row => row.lagMax },
+  {
+    title: 'Time lag',
     isNumber: true,
     cell: ({ age }) =>
       age === 'denied'
-        ? 'needs READ'
+        ? 'requires READ'
         : age === 'unknown'
           ? unknown
           : duration(age === 'none' ? 0 : age),
     sortBy: ({ age }) => (typeof age === 'number' ? age : null),
   },
-  !isShare && { title: 'Client id', cell: row => row.member?.clientId ?? unknown },
+  !isShare && { title: 'Client ID', cell: row => row.member?.clientId ?? unknown },
   !isShare && { title: 'Host', cell: row => row.member?.host ?? unknown },
 ]
 
 const Lag = ({ group, curve }: Detail): VNode => (
   <Card
-    title="Lag"
+    title="Consumer lag"
     note={
       group.unread === group.lagMax
         ? 'unread records'
@@ -94,10 +101,10 @@ const Lag = ({ group, curve }: Detail): VNode => (
   >
     <Numbers
       facts={[
-        ['Records', lagText(group)],
-        ['Behind by', behindText(group)],
-        ['Reads', group.readPerSecond === null ? unknown : `${rate(group.readPerSecond)}/s`],
-        ['Partitions owned', `${count(group.owned)} of ${count(group.partitions)}`],
+        ['Lag', lagText(group)],
+        ['Time lag', behindText(group)],
+        ['Consume rate', group.readPerSecond === null ? unknown : `${rate(group.readPerSecond)}/s`],
+        ['Assigned partitions', `${count(group.owned)} of ${count(group.partitions)}`],
       ]}
     />
     {curve.lags.length > 0 && (
@@ -127,34 +134,34 @@ const Members = ({ group, members }: Detail): VNode => (
         rows={members}
         rowKey={row => row.memberId}
         columns={[
-          { title: 'Client id', cell: row => row.clientId },
+          { title: 'Client ID', cell: row => row.clientId },
           members.some(row => row.isMigrating) && {
             title: 'Protocol',
             cell: row => (row.isMigrating ? 'classic' : 'consumer'),
           },
           members.some(row => row.instanceId !== null) && {
-            title: 'Instance',
+            title: 'Instance ID',
             cell: row => row.instanceId,
           },
           { title: 'Host', cell: row => row.host },
           { title: 'Partitions', isNumber: true, cell: row => count(row.partitions) },
-          { title: 'Records', isNumber: true, cell: row => count(row.lag), sortBy: row => row.lag },
-          { title: group.type === 'share' ? 'Reads' : 'Owns', cell: row => row.owns },
+          { title: 'Lag', isNumber: true, cell: row => count(row.lag), sortBy: row => row.lag },
+          { title: group.type === 'share' ? 'Consuming' : 'Assignment', cell: row => row.owns },
           members.some(row => row.givesUp !== '') && {
-            title: 'Gives up',
+            title: 'Revoking',
             cell: row => row.givesUp,
           },
           members.some(row => row.waitsFor !== '') && {
-            title: 'Waits for',
-            hint: 'It gets these partitions once their owners have given them up',
+            title: 'Pending assignment',
+            hint: 'Partitions that this member receives once their current owners revoke them',
             cell: row => row.waitsFor,
           },
         ]}
         empty={
           group.members === null ? (
-            <Empty title={`The members of a group of the type ${group.type} are not shown`} />
+            <Empty title={`Members are not shown for groups of type ${group.type}`} />
           ) : (
-            <Empty title="No members">Its offsets can be reset, and it can be deleted.</Empty>
+            <Empty title="No members">You can reset the group’s offsets or delete it.</Empty>
           )
         }
       />
@@ -170,11 +177,11 @@ const Topics = ({ topics }: Detail): VNode => (
       rowKey={row => row.topic}
       columns={[
         { title: 'Name', cell: row => topicLink(row.topic) },
-        { title: 'Outlook', cell: row => <OutlookState outlook={row.outlook} /> },
-        { title: 'Records', isNumber: true, cell: lagText },
-        { title: 'Behind by', isNumber: true, cell: behindText },
+        { title: 'Status', cell: row => <OutlookState outlook={row.outlook} /> },
+        { title: 'Lag', isNumber: true, cell: lagText },
+        { title: 'Time lag', isNumber: true, cell: behindText },
         {
-          title: 'Partitions owned',
+          title: 'Assigned partitions',
           isNumber: true,
           cell: row => `${row.owned} of ${row.partitions}`,
         },
@@ -184,7 +191,7 @@ const Topics = ({ topics }: Detail): VNode => (
 )
 
 const noteOf = ({ group, assignor }: Detail): string =>
-  [typeText(group), group.state, assignor, `coordinated by node ${group.coordinator}`]
+  [typeText(group), group.state, assignor, `coordinator: node ${group.coordinator}`]
     .filter(Boolean)
     .join(' · ')
 
@@ -201,7 +208,7 @@ export function Group({ id }: { readonly id: string }): VNode {
         note={data && noteOf(data)}
       >
         <a class="button" href={href(['why'], { group: id })}>
-          Why it changed
+          View events
         </a>
         <Opens label="Reset offsets…" whyNot={data?.whyNotReset}>
           {close => (
@@ -242,8 +249,8 @@ export function Group({ id }: { readonly id: string }): VNode {
                 rowKey={row => `${row.topic}-${row.partition}`}
                 columns={placeColumns(detail.group.type === 'share')}
                 empty={
-                  <Empty title="No offsets">
-                    It has committed none in a topic that you may describe.
+                  <Empty title="No committed offsets">
+                    The group has no offsets in any topic that you are authorized to describe.
                   </Empty>
                 }
               />

@@ -32,22 +32,22 @@ const columnsOf = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
       </a>
     ),
   },
-  { title: 'Outlook', cell: row => <OutlookState outlook={row.outlook} /> },
+  { title: 'Status', cell: row => <OutlookState outlook={row.outlook} /> },
   {
     title: 'Lag, last 15 min',
     cell: row => <Sparkline values={row.curve} tone={wordsOf(row.outlook)[0]} />,
   },
-  { title: 'Records', isNumber: true, cell: lagText },
+  { title: 'Consumer lag', isNumber: true, cell: lagText },
   {
-    title: 'Behind by',
+    title: 'Time lag',
     hint: 'The age of the oldest unread record',
     isNumber: true,
     cell: behindText,
   },
   { title: 'Members', isNumber: true, cell: row => count(row.members) },
   {
-    title: 'Owned',
-    hint: "The share of its topics' partitions that a member has",
+    title: 'Assigned',
+    hint: "The percentage of the group's partitions that are assigned to a member",
     isNumber: true,
     cell: row => percent(row.owned / row.partitions),
   },
@@ -59,7 +59,7 @@ export const typeText = ({ type, protocolType }: Pick<GroupRow, 'type' | 'protoc
   ['', 'consumer', type].includes(protocolType) ? type : `${type}, ${protocolType}`
 
 const orders = [
-  ['worst', 'Worst first'],
+  ['worst', 'By status'],
   ['lag', 'By lag'],
   ['name', 'By name'],
 ] as const
@@ -71,19 +71,21 @@ function NoGroups({
   readonly search: string
   readonly topic: string | undefined
 }): VNode {
-  if (search !== '') return <Empty title={`No group has "${search}" in its name`} />
+  if (search !== '') return <Empty title={`No group matches "${search}"`} />
   return (
     <Empty
-      title={topic === undefined ? 'No groups yet' : `No group reads ${topic}`}
+      title={topic === undefined ? 'No groups yet' : `No group consumes ${topic}`}
       command={`trimaran consume ${topic ?? 'TOPIC'} --group my-group`}
     >
-      A group shows here once a consumer has joined it or committed an offset, and if you may
-      describe it.
+      A group appears here once a consumer joins it or commits an offset, provided that you are
+      authorized to describe it.
     </Empty>
   )
 }
 
-/** With a topic, this is the tab of its page, and the lags are those in that topic. */
+/**
+ * Lists groups. With a topic, it is a tab of the topic page and shows the lag in that topic only.
+ */
 export function GroupList({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
   const [chosen] = useQuery('order', 'worst')
@@ -93,7 +95,7 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
     <>
       {filter('Filter groups')}
       <Choice
-        label="Order"
+        label="Sort order"
         value={order}
         options={orders}
         onChange={next => setQuery({ order: next, from: null })}
@@ -107,7 +109,7 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
           <>
             <Silent nodes={silent} />
             {loading.length > 0 && (
-              <Notice tone="warn">{`The groups of node ${listed(loading)} are still being loaded.`}</Notice>
+              <Notice tone="warn">{`Node ${listed(loading)} is still loading its groups.`}</Notice>
             )}
             <Table
               label="Groups"
@@ -126,7 +128,7 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
 
 export const Groups = (): VNode => (
   <>
-    <Title name="Groups" note="Curves and trends begin with the first visit of the console." />
+    <Title name="Groups" note="Lag history starts when the console is first opened." />
     <GroupList />
   </>
 )

@@ -5,28 +5,28 @@ import { count, counted, duration, roughly, unknown } from '../format.ts'
 import { State, type Tone } from '../kit/index.ts'
 
 const words = {
-  fallsBehind: ['warn', 'Falls further behind'],
-  staysBehind: ['warn', 'Stays behind'],
-  keepsUp: ['good', 'Keeps up'],
-  rebalancing: ['warn', 'Rebalances'],
-  behind: ['plain', 'Behind; no trend yet'],
-  noCommits: ['plain', 'Commits nothing'],
-  idle: ['plain', 'Nobody reads'],
+  fallsBehind: ['warn', 'Lag increasing'],
+  staysBehind: ['warn', 'Lag steady'],
+  keepsUp: ['good', 'Keeping up'],
+  rebalancing: ['warn', 'Rebalancing'],
+  behind: ['plain', 'Lagging; no trend yet'],
+  noCommits: ['plain', 'Not committing'],
+  idle: ['plain', 'No active consumers'],
   noOffsets: ['plain', 'No offsets'],
-  denied: ['plain', 'Needs DESCRIBE on the group'],
-  unknown: ['warn', 'A node gives no answer'],
+  denied: ['plain', 'Requires DESCRIBE on the group'],
+  unknown: ['warn', 'Node not responding'],
 } as const
 
 export function wordsOf(outlook: Outlook): readonly [Tone, string] {
   switch (outlook.kind) {
     case 'overtaken':
-      return ['bad', `${counted(outlook.records, 'record')} deleted unread`]
+      return ['bad', `${counted(outlook.records, 'record')} deleted before consumption`]
     case 'stuck':
-      return ['bad', `Has not moved for ${roughly(outlook.forMs)}`]
+      return ['bad', `Stalled for ${roughly(outlook.forMs)}`]
     case 'held':
-      return ['bad', 'Waits for an open transaction']
+      return ['bad', 'Blocked by open transaction']
     case 'catchesUp':
-      return ['good', `Catches up in about ${roughly(outlook.inMs)}`]
+      return ['good', `Catching up, about ${roughly(outlook.inMs)} left`]
     default:
       return words[outlook.kind]
   }
@@ -37,11 +37,14 @@ export function OutlookState({ outlook }: { readonly outlook: Outlook }): VNode 
   return <State tone={tone}>{text}</State>
 }
 
-/** `≤ 50` where the group has committed nothing, so that every record may wait. */
+/**
+ * Shows an upper bound (`≤ 50`) if the group has no committed offset, since any record may be
+ * unread.
+ */
 export const lagText = ({ lag, lagMax }: Pick<GroupRow, 'lag' | 'lagMax'>): string =>
   lag === null && lagMax !== null && lagMax > 0 ? `≤ ${count(lagMax)}` : count(lag ?? lagMax)
 
 export const behindText = (
   row: Pick<GroupRow, 'behindMs'> & { readonly isAgeDenied?: boolean },
 ): string =>
-  row.behindMs === null ? (row.isAgeDenied ? 'needs READ' : unknown) : duration(row.behindMs)
+  row.behindMs === null ? (row.isAgeDenied ? 'requires READ' : unknown) : duration(row.behindMs)

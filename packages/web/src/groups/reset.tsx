@@ -6,11 +6,11 @@ import { ListField, numberIn, TextField } from '../inputs.tsx'
 import { ActionDialog, Table } from '../kit/index.ts'
 
 const targets = [
-  ['earliest', 'the first record'],
-  ['latest', 'the end'],
-  ['time', 'a time'],
-  ['offset', 'an offset'],
-  ['by', 'so many records further'],
+  ['earliest', 'Earliest'],
+  ['latest', 'Latest'],
+  ['time', 'Timestamp'],
+  ['offset', 'Offset'],
+  ['by', 'Shift by'],
 ] as const
 type Target = (typeof targets)[number][0]
 
@@ -35,11 +35,11 @@ function PositionFields({
   readonly chosen: Goal
   readonly onChange: (goal: Goal) => void
 }): VNode {
-  const labels = { time: `Time, in ${zone()}`, offset: 'Offset', by: 'Records; negative goes back' }
+  const labels = { time: `Time (${zone()})`, offset: 'Offset', by: 'Shift by (negative rewinds)' }
   return (
     <div class="fields">
       <ListField
-        label="Go on at"
+        label="Reset to"
         value={target}
         options={targets}
         onChange={next => onChange({ target: next, value: '' })}
@@ -64,18 +64,18 @@ const NewOffsets = ({ offsets }: PreviewOf<'actions/reset-group'>): VNode => (
       rowKey={row => `${row.topic}-${row.partition}`}
       columns={[
         { title: 'Partition', cell: row => `${row.topic}-${row.partition}` },
-        { title: 'Now', isNumber: true, cell: row => count(row.current) },
-        { title: 'Then', isNumber: true, cell: row => count(row.offset) },
+        { title: 'Current offset', isNumber: true, cell: row => count(row.current) },
+        { title: 'New offset', isNumber: true, cell: row => count(row.offset) },
       ]}
     />
   </div>
 )
 
 interface ResetProps {
-  /** Without a group, the dialog offers those of the topic. */
+  /** If omitted, the dialog lets the user choose among the topic's groups. */
   readonly group?: string
   readonly topics: readonly string[]
-  /** A record to go back to. */
+  /** The record to rewind to. */
   readonly record?: { readonly partition: number; readonly offset: number }
   readonly onClose: () => void
 }
@@ -99,7 +99,7 @@ export function ResetGroup({ group: given, topics, record, onClose }: ResetProps
   const place = topic === undefined ? {} : { topic, partition: numberIn(partition) }
   return (
     <ActionDialog
-      title={given === undefined ? 'Rewind a group' : `Reset the offsets of ${given}`}
+      title={given === undefined ? 'Reset offsets' : `Reset the offsets of ${given}`}
       action="actions/reset-group"
       input={group === undefined || position === null ? null : { group, ...place, ...position }}
       verb="Reset offsets"
@@ -120,7 +120,7 @@ export function ResetGroup({ group: given, topics, record, onClose }: ResetProps
           label="Topic"
           value={topic}
           options={[
-            ...(topics.length === 1 ? [] : [[undefined, 'all of the group'] as const]),
+            ...(topics.length === 1 ? [] : [[undefined, "All of the group's topics"] as const]),
             ...topics.map(each => [each, each] as const),
           ]}
           onChange={setTopic}

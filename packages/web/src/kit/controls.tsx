@@ -2,7 +2,10 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { classes, safe, UserText, visible } from './text.tsx'
 
-/** A page on plain HTTP has no clipboard, unless it is on loopback. */
+/**
+ * The Clipboard API requires a secure context (HTTPS or loopback), so plain HTTP falls back to
+ * `execCommand`.
+ */
 async function copy(text: string): Promise<void> {
   if (isSecureContext) return navigator.clipboard.writeText(text)
   const put = (event: ClipboardEvent): void => {
@@ -12,7 +15,7 @@ async function copy(text: string): Promise<void> {
   document.addEventListener('copy', put, { once: true })
   const hasCopied = document.execCommand('copy')
   document.removeEventListener('copy', put)
-  if (!hasCopied) throw new Error('The browser refuses to copy.')
+  if (!hasCopied) throw new Error('The browser denied clipboard access.')
 }
 
 interface CopyProps {
@@ -31,7 +34,7 @@ export function CopyButton({ text, children = 'Copy', class: look = 'small' }: C
   const onClick = (): void =>
     void copy(text).then(
       () => say('Copied'),
-      () => say('Not allowed'),
+      () => say('Copy failed'),
     )
   return (
     <button type="button" class={look} aria-live="polite" onClick={onClick}>
@@ -40,14 +43,14 @@ export function CopyButton({ text, children = 'Copy', class: look = 'small' }: C
   )
 }
 
-/** Copies the present address, or one that `href` has made. */
+/** Copies the current URL, or one built with `href`. */
 export const CopyLink = ({ to = location.hash }: { readonly to?: string }): VNode => (
   <CopyButton text={new URL(to, location.href).href} class="plain">
     Copy link
   </CopyButton>
 )
 
-/** A browser would break a line between the dashes of an option. */
+/** Matches command-line options, which a browser would otherwise wrap between their dashes. */
 const option = /(?<= )(--?[a-z][a-z-]{0,24})(?= |$)/
 
 export const Command = ({ children }: { readonly children: string }): VNode => (
@@ -74,7 +77,7 @@ interface OneOf<T> {
   readonly onChange: (value: T) => void
 }
 
-/** A few options side by side. The label is for screen readers. */
+/** A segmented control. The label is for screen readers. */
 export const Choice = <T,>({ label, value, options, onChange }: OneOf<T>): VNode => (
   <div class="choice" role="group" aria-label={label}>
     {options.map(([each, text]) => (
@@ -85,7 +88,7 @@ export const Choice = <T,>({ label, value, options, onChange }: OneOf<T>): VNode
   </div>
 )
 
-/** A button that reads `From the last 3 h ▾` and opens the browser's own list. */
+/** A native select, styled as a button such as `From last 3 h ▾`. */
 export function Select<T>({ label, value, options, onChange }: OneOf<T>): VNode {
   const at = options.findIndex(([each]) => each === value)
   const choose = (index: number): void => {
@@ -108,7 +111,10 @@ export function Select<T>({ label, value, options, onChange }: OneOf<T>): VNode 
 interface FieldProps {
   readonly label: string
   readonly hint?: ComponentChildren
-  /** One `input`, `select` or `textarea`. Put fields into `<div class="fields">` to have them side by side. */
+  /**
+   * One `input`, `select` or `textarea`. Put fields into `<div class="fields">` to have them side
+   * by side.
+   */
   readonly children: ComponentChildren
 }
 
@@ -145,7 +151,7 @@ interface FilterProps {
   readonly onChange: (value: string) => void
 }
 
-/** The box above a list that narrows it. */
+/** A search box that filters a list. */
 export const Filter = ({ label, value, onChange }: FilterProps): VNode => (
   <input
     type="search"

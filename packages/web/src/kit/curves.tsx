@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { clock } from '../format.ts'
 import type { Tone } from './state.tsx'
 
-/** Samples at equal distances, the oldest first. Null is a gap. */
+/** Evenly spaced samples, oldest first. Null is a gap. */
 export type Samples = readonly (number | null)[]
 
 export const highest = (values: Samples): number =>
@@ -31,10 +31,13 @@ interface SparklineProps {
   readonly tone?: Tone | undefined
 }
 
-/** A curve for a table's cell. The number beside it speaks for it. */
+/**
+ * A small chart for a table cell. It is hidden from screen readers, which read the adjacent number
+ * instead.
+ */
 export function Sparkline({ values, tone = 'good' }: SparklineProps): VNode {
   const known = values.filter(value => value !== null)
-  // A steady value runs through the middle of its row.
+  // Scale so that a constant value is drawn in the middle of the row.
   const top = highest(values) + Math.min(highest(values), ...known)
   const path =
     known.length === 0
@@ -47,7 +50,7 @@ export function Sparkline({ values, tone = 'good' }: SparklineProps): VNode {
   )
 }
 
-/** The width of an element in pixels, so that a drawing's text is not stretched. */
+/** Tracks an element's width in pixels, so that an SVG can be drawn without stretching its text. */
 export function useWidth<E extends Element = HTMLDivElement>(): readonly [RefObject<E>, number] {
   const element = useRef<E>(null)
   const [width, setWidth] = useState(0)
@@ -70,7 +73,7 @@ interface ChartProps extends SparklineProps {
   readonly height?: number
 }
 
-/** A curve over time that tells the value under the pointer. */
+/** A time series chart that shows the value under the pointer. */
 export function Chart(props: ChartProps): VNode {
   const { label, values, fromMs, toMs, format, tone = 'good', height = 120 } = props
   const [frame, width] = useWidth()
@@ -85,7 +88,7 @@ export function Chart(props: ChartProps): VNode {
         width="100%"
         height={height + 40}
         role="img"
-        aria-label={`${label}: now ${format(values.at(-1) ?? 0)}, at most ${format(top)}`}
+        aria-label={`${label}: current ${format(values.at(-1) ?? 0)}, maximum ${format(top)}`}
         onPointerMove={({ clientX, currentTarget }) =>
           point(Math.round(((clientX - currentTarget.getBoundingClientRect().left) / width) * last))
         }

@@ -24,14 +24,14 @@ interface DialogProps {
   readonly children: ComponentChildren
 }
 
-/** Is open as long as it is drawn: `{isOpen && <Dialog … />}`. */
+/** A modal dialog that is open while it is mounted: `{isOpen && <Dialog … />}`. */
 export function Dialog({ title, onClose, children, hidesTitle, class: look }: DialogProps): VNode {
   const id = useId()
   const element = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => {
     const dialog = element.current
     dialog?.showModal()
-    // This gives the focus back to the button that has opened it.
+    // Closing returns the focus to the button that opened the dialog.
     return () => dialog?.close()
   }, [])
   return (
@@ -52,7 +52,7 @@ export function Dialog({ title, onClose, children, hidesTitle, class: look }: Di
 const typingMs = 200
 
 interface Asked<P extends ActionPath> {
-  /** The input that this is the answer to. */
+  /** Identifies the input that this preview belongs to. */
   readonly key?: string
   readonly shown?: PreviewOf<P>
   readonly error?: string
@@ -95,7 +95,7 @@ const PreviewText = ({
       <Notice tone="warn">{warning}</Notice>
     ))}
     {shown.refusal !== null && <Notice tone="bad">{shown.refusal}</Notice>}
-    <small>The same in a terminal</small>
+    <small>Equivalent command</small>
     <Command>{shown.command}</Command>
   </div>
 )
@@ -103,11 +103,13 @@ const PreviewText = ({
 interface ActionDialogProps<P extends ActionPath> {
   readonly title: string
   readonly action: P
-  /** What the form says at present; null while it is incomplete. Each change asks for a new preview. */
+  /**
+   * The current form values; null while the form is incomplete. Each change requests a new preview.
+   */
   readonly input: InputOf<P> | null
-  /** The words on the button: `Create topic`. */
+  /** The label of the submit button, such as `Create topic`. */
   readonly verb: string
-  /** Draws what this action's preview has besides its sentences. */
+  /** Renders the action-specific part of the preview. */
   readonly details?: (preview: PreviewOf<P>) => ComponentChildren
   readonly onDone?: (outcome: AnswerOf<P>) => void
   readonly onClose: () => void
@@ -116,7 +118,10 @@ interface ActionDialogProps<P extends ActionPath> {
   readonly children?: ComponentChildren
 }
 
-/** Every change goes through this: its button works only while the preview is that of the present input. */
+/**
+ * The dialog for every action that changes the cluster. Submit is enabled only while the preview
+ * matches the current input.
+ */
 export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
   const { action, input, onClose } = props
   const asked = usePreview(action, input)
@@ -137,7 +142,7 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
       onClose()
     } catch (thrown) {
       const { message, status } = asApiError(thrown)
-      const doubt = status === 0 ? ' The change may have been made.' : ''
+      const doubt = status === 0 ? ' The change may have been applied.' : ''
       setFailure({ key: asked.key, sentence: message + doubt })
       setRunning(false)
     }
@@ -200,7 +205,10 @@ interface OpensProps {
   readonly label: string
   /** `main`, `small`, `bad`, or several. */
   readonly class?: string
-  /** Why the user may not do it. The button then says so, and opens nothing. */
+  /**
+   * The reason why the user cannot perform the action. If set, a click shows it instead of the
+   * dialog.
+   */
   readonly whyNot?: string | null | undefined
   readonly children: (close: () => void) => ComponentChildren
 }

@@ -1,4 +1,4 @@
-/** What screens are made of. Every string that a component gets is shown as `UserText`. */
+/** The UI components. They render every string prop as `UserText`. */
 export * from './controls.tsx'
 export * from './curves.tsx'
 export * from './dialog.tsx'

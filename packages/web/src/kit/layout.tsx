@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks'
 import { Command } from './controls.tsx'
 import { classes, safe, visible } from './text.tsx'
 
-/** Names the browser's tab. */
+/** Sets the title of the browser tab. */
 export function useTitle(title: string): void {
   useEffect(() => {
     document.title = `${visible(title)} · Trimaran`
@@ -12,14 +12,14 @@ export function useTitle(title: string): void {
 
 interface TitleProps {
   readonly name: string
-  /** The list that this page belongs to: `Topics /`. */
+  /** The breadcrumb to the parent list, such as `Topics /`. */
   readonly parent?: { readonly label: string; readonly href: string }
   readonly note?: ComponentChildren
   /** Buttons, at the right. */
   readonly children?: ComponentChildren
 }
 
-/** The first line of a screen, with its only `h1`. */
+/** The header of a screen, which contains its only `h1`. */
 export function Title({ name, parent, note, children }: TitleProps): VNode {
   useTitle(name)
   return (
@@ -35,14 +35,14 @@ export function Title({ name, parent, note, children }: TitleProps): VNode {
 
 interface CardProps {
   readonly title?: ComponentChildren
-  /** Grey words after the title. */
+  /** Secondary text after the title. */
   readonly note?: ComponentChildren
   /** Tags after the title. */
   readonly tags?: ComponentChildren
   /** A link or controls, at the right of the title. */
   readonly end?: ComponentChildren
   readonly foot?: ComponentChildren
-  /** Gives the children the card's margin. A table brings its own. */
+  /** Adds padding around the children. Tables have their own. */
   readonly padded?: boolean
   readonly class?: string | undefined
   readonly children?: ComponentChildren
@@ -103,7 +103,7 @@ export type Fact = readonly [label: string, value: ComponentChildren]
 const known = (facts: readonly Fact[]): Fact[] =>
   facts.filter(([, value]) => value !== null && value !== undefined && value !== false)
 
-/** Labels with their values beside them. */
+/** A list of labels with their values alongside. */
 export const Facts = ({ facts }: { readonly facts: readonly Fact[] }): VNode => (
   <dl class="facts">
     {known(facts).flatMap(([label, value]) => [<dt>{safe(label)}</dt>, <dd>{safe(value)}</dd>])}
@@ -142,7 +142,10 @@ export const Empty = ({ title, children, action, command }: EmptyProps): VNode =
 
 interface LegendProps {
   readonly lead?: string
-  /** A class of the style sheet's drawings (`leads`, `follows`, `absent`, …), and what it means. */
+  /**
+   * Pairs of a class from the drawings style sheet (`leads`, `follows`, `absent`, …) and its
+   * meaning.
+   */
   readonly keys: readonly (readonly [paint: string, meaning: string])[]
 }
 

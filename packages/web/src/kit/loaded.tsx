@@ -7,7 +7,7 @@ import { Notice } from './state.tsx'
 
 export const Loading = (): VNode => (
   <p class="loading" role="status">
-    Asking the cluster…
+    Loading…
   </p>
 )
 
@@ -16,31 +16,31 @@ interface LoadedProps<T> {
   readonly children: (data: T) => ComponentChildren
 }
 
-/** Draws an answer of `useApi` or `useStream`, or the sentence that came in its place. */
+/** Renders the result of `useApi` or `useStream`, including the loading and error states. */
 export function Loaded<T>({ answer: { data, error }, children }: LoadedProps<T>): VNode {
   if (data === undefined) return error === undefined ? <Loading /> : <Empty title={error.message} />
   return (
     <>
-      {/* The banner speaks for a server that does not answer at all. */}
+      {/* Status 0 (no response) is already reported by the connection banner. */}
       {error !== undefined && error.status !== 0 && (
-        <Notice tone="warn">{`${error.message} What follows is the last answer.`}</Notice>
+        <Notice tone="warn">{`${error.message} Showing the last successful response.`}</Notice>
       )}
       {children(data)}
     </>
   )
 }
 
-/** Names the nodes that an answer did not wait for. */
+/** Warns that a response lacks the data of unresponsive nodes. */
 export const Silent = ({ nodes }: { readonly nodes: readonly number[] }): VNode | null =>
   nodes.length === 0 ? null : (
     <Notice tone="warn">
       {nodes.length === 1
-        ? `Node ${nodes[0]} does not answer, so what only it knows is missing.`
-        : `Nodes ${listed(nodes)} do not answer, so what only they know is missing.`}
+        ? `Node ${nodes[0]} is not responding, so its data is missing.`
+        : `Nodes ${listed(nodes)} are not responding, so their data is missing.`}
     </Notice>
   )
 
-/** A component whose code is fetched when it is first drawn. */
+/** Wraps a component whose code is fetched on first render. */
 export function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
 ): (props: Props) => VNode {
@@ -64,7 +64,7 @@ export function lazy<Props extends object>(
         title="This screen could not be loaded"
         action={<button onClick={() => location.reload()}>Reload</button>}
       >
-        Its server does not answer, or has been upgraded since the page was opened.
+        The console server is not responding, or was upgraded after this page was opened.
       </Empty>
     )
   }

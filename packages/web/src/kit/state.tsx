@@ -1,7 +1,10 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { safe } from './text.tsx'
 
-/** `good` is a teal circle, `plain` a grey one, `warn` (fragile) a triangle, and `bad` (clients are hurt) a square. */
+/**
+ * `good` is a teal circle, `plain` a grey circle, `warn` (degraded) a triangle, and `bad` (clients
+ * are affected) a square.
+ */
 export type Tone = 'good' | 'plain' | 'warn' | 'bad'
 
 interface Toned {
@@ -22,7 +25,7 @@ export const Tag = ({ tone = 'plain', children }: Toned): VNode => (
   <span class={`tag ${tone}`}>{safe(children)}</span>
 )
 
-/** A sentence on a coloured ground: a warning, an error, or the nodes that were silent. */
+/** A message on a colored background, such as a warning or an error. */
 export const Notice = ({ tone = 'plain', children }: Toned): VNode => (
   <div class={`notice ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
     <Sign tone={tone} />

@@ -9,16 +9,19 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren
   /** Aligns to the right, and sorts the largest first. */
   readonly isNumber?: boolean
-  /** Lets a sentence take several lines. Not for a table that `isLong`. */
+  /** Allows the cell to wrap. Must not be used in a table with `isLong`. */
   readonly wraps?: boolean
-  /** Keeps the title for screen readers alone, as above buttons. */
+  /** Shows the title to screen readers only, for example above a column of buttons. */
   readonly hidesTitle?: boolean
   readonly hint?: string
-  /** In pixels. If any column has one, those without share the rest and cut their text. */
+  /**
+   * In pixels. If any column has a width, the others share the remaining space and truncate their
+   * text.
+   */
   readonly width?: number
   /** The table sorts its rows by this when the title is clicked. */
   readonly sortBy?: (row: Row) => string | number | null | undefined
-  /** For a paged list, which the server sorts: the `by` that `onSort` is told. */
+  /** For lists that the server sorts and pages: the `by` value passed to `onSort`. */
   readonly sortKey?: string
 }
 
@@ -32,19 +35,22 @@ interface TableProps<Row> {
   readonly columns: readonly (Column<Row> | false | null | undefined)[]
   readonly rows: readonly Row[]
   readonly rowKey: (row: Row) => string | number
-  /** Shown in the place of a table without rows. */
+  /** Shown instead of the table if there are no rows. */
   readonly empty?: ComponentChildren
-  /** The key of the chosen row. With `onChoose`, a click or an arrow key chooses another. */
+  /** The key of the selected row. With `onChoose`, a click or an arrow key selects another. */
   readonly chosen?: string | number | null | undefined
   readonly onChoose?: (row: Row) => void
   readonly sort?: Sort | null | undefined
   readonly onSort?: (sort: Sort) => void
-  /** Scrolls within the window, and draws only the rows in sight: for up to 100,000 rows of one line each. */
+  /**
+   * Enables virtual scrolling, which renders only the visible rows. Supports up to 100,000
+   * single-line rows.
+   */
   readonly isLong?: boolean
 }
 
 const rowPx = 34
-/** More rows than the tallest window shows, with some above and below for a fast wheel. */
+/** Enough rows for the tallest window, plus overscan for fast scrolling. */
 const rowsDrawn = 80
 const rowsAbove = 10
 
@@ -62,7 +68,7 @@ function sorted<Row>(rows: readonly Row[], columns: readonly Column<Row>[], sort
   })
 }
 
-/** Puts rows into the order of `keys`. Rows that are new come last. */
+/** Sorts rows in the order of `keys`. Rows with unknown keys come last. */
 export function inOrderOf<Row, Key>(
   keys: readonly Key[],
   rows: readonly Row[],
@@ -123,7 +129,10 @@ const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
     </tr>
   )
 
-/** Rows keep their order while the pointer is over them, so that a click hits the row that was meant. */
+/**
+ * Rows keep their order while the pointer is over them, so that a refresh does not move a row just
+ * before a click.
+ */
 export function Table<Row>(props: TableProps<Row>): VNode {
   const { label, rowKey, chosen, onChoose, isLong = false } = props
   const columns = props.columns.filter(column => !!column)
@@ -196,7 +205,7 @@ interface PagerProps {
   readonly onChange: (offset: number) => void
 }
 
-/** The foot of a paged list. A list of one page has none. */
+/** Pagination controls. Renders nothing if the list fits on one page. */
 export function Pager({ offset, limit, total, onChange }: PagerProps): VNode | null {
   if (offset === 0 && total <= limit) return null
   const end = Math.min(total, offset + limit)

@@ -1,14 +1,14 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { clock, type Precision } from '../format.ts'
 
-/** Control characters, and those that turn the direction of text or cannot be seen. */
+/** Control characters, bidirectional overrides and invisible characters. */
 const unseen =
   /([\p{Cc}\u061c\u200b\u200e\u200f\u2028\u2029\u202a-\u202e\u2060\u2066-\u2069\ufeff])/u
 
 const codeOf = (character: string): string =>
   `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
 
-/** The same as `UserText`, for a place that takes no element: a title, an option, a text in a drawing. */
+/** Like `UserText`, for contexts that accept only strings: titles, options and SVG text. */
 export const visible = (text: string): string =>
   text
     .split(unseen)
@@ -17,11 +17,14 @@ export const visible = (text: string): string =>
 
 interface UserTextProps {
   readonly children: string
-  /** Leaves line breaks and tabs as they are, for a `pre`. */
+  /** Preserves line breaks and tabs, for use in a `pre`. */
   readonly keepsLines?: boolean
 }
 
-/** Shows a name, a key, a value or a sentence that holds one. It cannot change the direction of the text around it. */
+/**
+ * Renders untrusted text such as a name, key or value. Control characters are escaped, and the text
+ * cannot change the direction of its surroundings.
+ */
 export function UserText({ children, keepsLines = false }: UserTextProps): VNode {
   const parts = children
     .split(unseen)

@@ -7,7 +7,7 @@ const shownMax = 3
 
 const toasts = signal<readonly { readonly sentence: string; readonly tone: Tone }[]>([])
 
-/** Tells for a few seconds what has happened, also if the screen changes. */
+/** Shows a notification for a few seconds. It survives navigation to another screen. */
 export function toast(sentence: string, tone: Tone = 'good'): void {
   const added = { sentence, tone }
   toasts.value = [...toasts.value, added].slice(-shownMax)

@@ -1,4 +1,4 @@
-/** The lab's controls, under every screen. */
+/** The lab's controls, docked below every screen. */
 import type { LabAction, LabState, LessonState, Pace } from '@trimaran/console/lab'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
@@ -16,14 +16,14 @@ const labels: Readonly<Record<LabAction, string>> = {
   start: 'Start',
   pause: 'Pause',
   resume: 'Resume',
-  cut: 'Cut off',
+  cut: 'Isolate',
   reconnect: 'Reconnect',
-  'slow-disk': 'Slow it down',
-  'fill-disk': 'Fill it',
+  'slow-disk': 'Slow disk',
+  'fill-disk': 'Fill disk',
   'repair-disk': 'Repair disk',
 }
 
-/** A fault and its remedy share a place, so that no button moves under the pointer. */
+/** A fault and its recovery action share a slot, so that buttons do not shift under the pointer. */
 const places: readonly (readonly [fault: LabAction, remedy?: LabAction])[] = [
   ['kill', 'start'],
   ['stop'],
@@ -47,7 +47,7 @@ function Faults({ lab }: { readonly lab: LabState }): VNode {
   const options = lab.nodes.map(({ id }) => [id, `Node ${id}`] as const)
   return (
     <>
-      <Choice label="The node to strike" value={node} options={options} onChange={choose} />
+      <Choice label="Target node" value={node} options={options} onChange={choose} />
       <div class="row">
         {places.map(([fault, remedy]) =>
           remedy && can.includes(remedy) ? button(remedy, true) : button(fault),
@@ -148,7 +148,7 @@ function Lessons({ lab }: { readonly lab: LabState }): VNode {
         disabled={lab.busyWith !== null}
         onClick={() => press('actions/lab-mend', {})}
       >
-        End every fault
+        Clear all faults
       </button>
     </Menu>
   )
@@ -180,7 +180,7 @@ export function Dock(): VNode | null {
       <div class="row end tally">
         {figure(acknowledged, 'acknowledged', false)}
         {figure(lost, 'lost')}
-        {figure(duplicated, 'twice')}
+        {figure(duplicated, 'duplicated')}
       </div>
       <Lessons lab={lab} />
     </aside>

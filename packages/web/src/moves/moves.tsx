@@ -43,10 +43,10 @@ const Cancel = ({
   <Opens label={label} class="small">
     {close => (
       <ActionDialog
-        title="Cancel the move"
+        title="Cancel reassignment"
         action="actions/cancel-moves"
         input={scope}
-        verb="End the move"
+        verb="Cancel reassignment"
         onClose={close}
       />
     )}
@@ -64,13 +64,13 @@ function ChangeThrottle({
   const throttle = numberIn(text, megabyte) ?? null
   return (
     <ActionDialog
-      title="Throttle of moves"
+      title="Reassignment throttle"
       action="actions/throttle-moves"
       input={{ throttle }}
       verb={throttle === null ? 'Remove throttle' : 'Set throttle'}
       onClose={onClose}
     >
-      <TextField label="MB/s for each node" placeholder="none" value={text} onChange={setText} />
+      <TextField label="MB/s per node" placeholder="none" value={text} onChange={setText} />
     </ActionDialog>
   )
 }
@@ -89,8 +89,12 @@ const partitionLink = ({
 
 function MoveState({ down, waitsFor }: Move): VNode {
   if (down.length > 0)
-    return <State tone="warn">{`Waits for node ${listed(down)}, which is down`}</State>
-  return <State>{waitsFor.length === 0 ? 'Finishes' : `Copies to node ${listed(waitsFor)}`}</State>
+    return <State tone="warn">{`Waiting for node ${listed(down)}, which is down`}</State>
+  return (
+    <State>
+      {waitsFor.length === 0 ? 'Completing' : `Replicating to node ${listed(waitsFor)}`}
+    </State>
+  )
 }
 
 const moveColumns: Column<Move>[] = [
@@ -133,7 +137,7 @@ function UnderWay({ status, pager }: { readonly status: Status; readonly pager: 
   )
   return (
     <Card
-      title="Under way"
+      title="In progress"
       note={
         total > 0 &&
         `${counted(total, 'partition')}, ${bytes(copiedBytes)} of ${bytes(totalBytes)} copied`
@@ -141,17 +145,17 @@ function UnderWay({ status, pager }: { readonly status: Status; readonly pager: 
       end={buttons}
     >
       {total === 0 && throttle !== undefined && (
-        <Notice tone="warn">{`A throttle of ${bytesPerSecond(throttle)} is still set. It also slows a throttled replica that has to catch up after a restart.`}</Notice>
+        <Notice tone="warn">{`A throttle of ${bytesPerSecond(throttle)} is still set. It also slows throttled replicas that are catching up after a restart.`}</Notice>
       )}
       <Table
-        label="Moves"
+        label="Reassignments"
         rows={status.rows}
         rowKey={row => `${row.topic}-${row.partition}`}
         columns={moveColumns}
         empty={
-          <Empty title="Nothing is moving">
-            A move copies partitions to other nodes while clients go on. Its plan says first how
-            much that is.
+          <Empty title="No reassignments in progress">
+            A reassignment moves replicas to other nodes without interrupting clients. The plan
+            shows how much data will be copied before you start.
           </Empty>
         }
       />
@@ -161,9 +165,9 @@ function UnderWay({ status, pager }: { readonly status: Status; readonly pager: 
 }
 
 const Nodes = ({ nodes }: Status): VNode => (
-  <Card title="Spread" note="of the topics that you may describe">
+  <Card title="Replica distribution" note="for the topics visible to you">
     <Table
-      label="Replicas and leaders of each node"
+      label="Replicas and leaders per node"
       rows={nodes}
       rowKey={row => row.id}
       columns={[
@@ -176,10 +180,10 @@ const Nodes = ({ nodes }: Status): VNode => (
         },
         nodes.some(row => row.rack !== null) && { title: 'Rack', cell: row => row.rack },
         { title: 'Replicas', isNumber: true, cell: row => count(row.replicas) },
-        { title: 'Leads', isNumber: true, cell: row => count(row.leaders) },
+        { title: 'Leaders', isNumber: true, cell: row => count(row.leaders) },
         {
-          title: 'Is to lead',
-          hint: 'The partitions whose first replica it has',
+          title: 'Preferred',
+          hint: 'Partitions for which this node is the preferred leader',
           isNumber: true,
           cell: row => count(row.preferred),
         },
@@ -190,10 +194,11 @@ const Nodes = ({ nodes }: Status): VNode => (
 )
 
 function scheduleText(schedule: Status['schedule']): string {
-  if (schedule === null) return 'The schedule of elections needs DESCRIBE_CONFIGS on the cluster.'
+  if (schedule === null)
+    return 'Viewing the automatic election schedule requires DESCRIBE_CONFIGS on the cluster.'
   return schedule.isOn
-    ? `The controller elects them every ${duration(schedule.intervalMs)} (leader.imbalance.check.interval.seconds).`
-    : 'The controller does not elect them by itself (auto.leader.rebalance.enable is false).'
+    ? `The controller elects preferred leaders every ${duration(schedule.intervalMs)} (leader.imbalance.check.interval.seconds).`
+    : 'Automatic preferred leader election is disabled (auto.leader.rebalance.enable=false).'
 }
 
 function LastElection(): VNode | null {
@@ -209,28 +214,28 @@ function LastElection(): VNode | null {
 const Leaders = ({ leaders, schedule }: Status): VNode => (
   <Card
     title="Preferred leaders"
-    note={`${count(leaders.partitionCount - leaders.unpreferredCount)} of ${count(leaders.partitionCount)} lead`}
+    note={`${count(leaders.partitionCount - leaders.unpreferredCount)} of ${count(leaders.partitionCount)} partitions`}
     end={<LastElection />}
     foot={scheduleText(schedule)}
   >
     <div class="excerpt">
       <Table
-        label="Partitions that their first replica does not lead"
+        label="Partitions not led by their preferred leader"
         rows={leaders.rows}
         rowKey={row => `${row.topic}-${row.partition}`}
         columns={[
           { title: 'Partition', cell: partitionLink },
           { title: 'Leader', cell: row => (row.leader < 0 ? 'none' : `node ${row.leader}`) },
           {
-            title: 'Preferred',
+            title: 'Preferred leader',
             cell: row => (
               <State
                 tone={row.isElectable ? 'good' : 'warn'}
-              >{`node ${row.replicas[0]}, ${row.isElectable ? 'in sync' : 'not in sync'}`}</State>
+              >{`node ${row.replicas[0]}, ${row.isElectable ? 'in sync' : 'out of sync'}`}</State>
             ),
           },
         ]}
-        empty={<Empty title="Every partition is led by its first replica" />}
+        empty={<Empty title="Every partition is led by its preferred leader" />}
       />
     </div>
   </Card>
@@ -244,14 +249,14 @@ export function Moves(): VNode {
   const whyNot = answer.data?.whyNot
   return (
     <>
-      <Title name="Moves">
+      <Title name="Reassignments">
         <Opens label="Elect preferred leaders…" whyNot={whyNot}>
           {close => <ElectPreferred onClose={close} />}
         </Opens>
-        <Opens label="Assign by hand…" whyNot={whyNot}>
+        <Opens label="Assign manually…" whyNot={whyNot}>
           {close => <AssignByHand onClose={close} />}
         </Opens>
-        <Opens label="Move replicas…" whyNot={whyNot} class="main">
+        <Opens label="Reassign partitions…" whyNot={whyNot} class="main">
           {close => <SpreadTopics onClose={close} />}
         </Opens>
       </Title>

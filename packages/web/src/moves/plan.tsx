@@ -11,7 +11,7 @@ const limit = 100
 
 interface NodesProps {
   readonly ids: readonly number[]
-  /** The nodes that are drawn as holding nothing yet, or nothing any more. */
+  /** The nodes whose replicas are drawn as missing: not yet copied, or already removed. */
   readonly absent?: readonly number[]
 }
 
@@ -29,16 +29,16 @@ const Changes = ({ changes, changeCount }: PreviewOf<'actions/move-partitions'>)
   <>
     <div class="excerpt">
       <Table
-        label="The plan"
+        label="Reassignment plan"
         rows={changes}
         rowKey={row => `${row.topic}-${row.partition}`}
         columns={[
           { title: 'Partition', cell: row => `${row.topic}-${row.partition}` },
-          { title: 'Now', cell: row => <Replicas ids={row.from} /> },
-          { title: 'Then', cell: row => <Replicas ids={row.to} /> },
-          { title: 'Copied to', cell: row => row.adding.join(', ') },
+          { title: 'Current', cell: row => <Replicas ids={row.from} /> },
+          { title: 'Proposed', cell: row => <Replicas ids={row.to} /> },
+          { title: 'Adding', cell: row => row.adding.join(', ') },
           {
-            title: 'To copy',
+            title: 'Data to copy',
             isNumber: true,
             cell: row => bytes(row.bytes === null ? null : row.bytes * row.adding.length),
           },
@@ -54,10 +54,10 @@ const Changes = ({ changes, changeCount }: PreviewOf<'actions/move-partitions'>)
 const Throttle = (props: {
   readonly value: string
   readonly onChange: (value: string) => void
-}): VNode => <TextField label="Throttle, MB/s for each node" placeholder="none" {...props} />
+}): VNode => <TextField label="Throttle (MB/s per node)" placeholder="none" {...props} />
 
 interface PlanProps {
-  /** The topic that is chosen at first. */
+  /** The initially selected topic. */
   readonly topic?: string | undefined
   readonly onClose: () => void
 }
@@ -89,17 +89,17 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
   }
   return (
     <ActionDialog
-      title="Move replicas"
+      title="Reassign partitions"
       action="actions/spread-topics"
       input={topics.length > 0 && nodes.length > 0 ? input : null}
-      verb="Start the move"
+      verb="Start reassignment"
       details={Changes}
       onDone={showMoves}
       onClose={onClose}
       isLarge
     >
       <Ticks
-        label={`Topics: ${count(topics.length)} chosen`}
+        label={`Topics: ${count(topics.length)} selected`}
         offered={offered}
         ticked={topics}
         onChange={setTopics}
@@ -118,16 +118,11 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
           </button>
         </div>
       </Ticks>
-      <Ticks
-        label="Spread them over the nodes"
-        offered={data?.nodes ?? []}
-        ticked={nodes}
-        onChange={setNodes}
-      />
+      <Ticks label="Target nodes" offered={data?.nodes ?? []} ticked={nodes} onChange={setNodes} />
       <div class="fields">
         <TextField
-          label="Replicas of each partition"
-          placeholder="as many as now"
+          label="Replication factor"
+          placeholder="unchanged"
           value={factor}
           onChange={setFactor}
         />
@@ -137,7 +132,7 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
   )
 }
 
-/** What has been typed for each partition. */
+/** The replica list entered for each partition. */
 type Edits = Readonly<Record<number, string>>
 
 interface InputsProps {
@@ -163,9 +158,9 @@ function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
         rowKey={row => row.partition}
         columns={[
           { title: 'Partition', cell: row => String(row.partition) },
-          { title: 'Now', cell: row => <Replicas ids={row.replicas} /> },
+          { title: 'Current replicas', cell: row => <Replicas ids={row.replicas} /> },
           {
-            title: 'Then; the first is to lead',
+            title: 'New replicas (preferred leader first)',
             cell: ({ partition, replicas }) => (
               <input
                 aria-label={`New replicas of ${visible(topic)}-${partition}`}
@@ -211,10 +206,10 @@ export function AssignByHand({ topic: given, onClose }: PlanProps): VNode {
   const offered = [...new Set([topic ?? [], names?.rows ?? []].flat())].toSorted()
   return (
     <ActionDialog
-      title="Assign replicas by hand"
+      title="Assign replicas manually"
       action="actions/move-partitions"
       input={moves.length === 0 ? null : { moves, throttle: numberIn(throttle, megabyte) }}
-      verb="Start the move"
+      verb="Start reassignment"
       onDone={showMoves}
       onClose={onClose}
       isLarge

@@ -27,7 +27,7 @@ const textOf = (value: unknown): string =>
     JSON.stringify(JSON.parse(list)).replaceAll(',', ', '),
   )
 
-/** The metadata under the paths that they had in ZooKeeper. */
+/** Shows the cluster metadata as a tree, using Kafka's ZooKeeper paths. */
 export function MetadataTree(): VNode {
   const [path] = useQuery('path', '/')
   const offset = Number(useQuery('offset', '0')[0]) || 0
@@ -37,7 +37,7 @@ export function MetadataTree(): VNode {
     <>
       <div class="row">
         <Filter
-          label="A path, such as /brokers/ids"
+          label="Path, such as /brokers/ids"
           value={path === '/' ? '' : path}
           onChange={text => setQuery({ path: text, offset: null })}
         />
@@ -46,7 +46,7 @@ export function MetadataTree(): VNode {
       <Loaded answer={answer}>
         {({ rows, total, value }) => (
           <div class="halves">
-            <Card title="Below it" note="read-only, with the paths that Kafka had in ZooKeeper">
+            <Card title="Children" note="read-only, using Kafka's ZooKeeper paths">
               <Table
                 label="Children"
                 rows={rows}
@@ -61,7 +61,7 @@ export function MetadataTree(): VNode {
                     ),
                   },
                 ]}
-                empty={<Empty title="Nothing is below this path" />}
+                empty={<Empty title="This path has no children" />}
               />
               <Pager
                 offset={offset}

@@ -16,7 +16,7 @@ function About({ node }: { readonly node: Described }): VNode {
   const { facts, replicas, disk } = node
   const lags = facts !== null && facts.quorum.highWatermark > facts.metadataOffset
   return (
-    <Card title="The node" padded>
+    <Card title="Details" padded>
       <Facts
         facts={[
           ['Address', node.address],
@@ -25,26 +25,26 @@ function About({ node }: { readonly node: Described }): VNode {
           [
             'Replicas',
             node.isBroker &&
-              `leads ${count(replicas.leads + replicas.refuses)}, follows ${count(replicas.follows)}, ${count(replicas.outOfSync)} out of sync`,
+              `${count(replicas.leads + replicas.refuses)} leader, ${count(replicas.follows)} in-sync follower, ${count(replicas.outOfSync)} out of sync`,
           ],
           [
-            'Refuses writes',
+            'Rejecting writes',
             replicas.refuses > 0 && `on ${counted(replicas.refuses, 'partition')}`,
           ],
           [
-            facts === null && node.lastHeardMs !== null ? 'Disk, then' : 'Disk',
+            facts === null && node.lastHeardMs !== null ? 'Disk (last known)' : 'Disk',
             disk && <Disk node={node} />,
           ],
           [
-            'Free',
+            'Free space',
             disk &&
-              `${bytes(disk.usableBytes)}${facts === null ? '' : `; producers are refused below ${bytes(facts.disk.reserveBytes)}`}`,
+              `${bytes(disk.usableBytes)}${facts === null ? '' : `; writes are rejected below ${bytes(facts.disk.reserveBytes)}`}`,
           ],
           [
-            'Oldest write',
+            'Oldest pending write',
             facts !== null &&
               facts.disk.waitMs > 100 &&
-              `waits for the disk for ${duration(facts.disk.waitMs)}`,
+              `waiting for the disk for ${duration(facts.disk.waitMs)}`,
           ],
           [
             'Quorum',
@@ -54,7 +54,7 @@ function About({ node }: { readonly node: Described }): VNode {
           [
             'Metadata',
             facts &&
-              `applied up to ${count(facts.metadataOffset)}${lags ? ` of ${count(facts.quorum.highWatermark)}` : ''}`,
+              `applied up to offset ${count(facts.metadataOffset)}${lags ? ` of ${count(facts.quorum.highWatermark)}` : ''}`,
           ],
           [
             'Connections',
@@ -69,7 +69,9 @@ function About({ node }: { readonly node: Described }): VNode {
 const Summary = ({ node }: { readonly node: Described }): VNode => (
   <>
     {!node.seesCluster && (
-      <Notice>Roles, traffic, disk and links need DESCRIBE on the cluster.</Notice>
+      <Notice>
+        Viewing roles, traffic, disk usage and links requires DESCRIBE on the cluster.
+      </Notice>
     )}
     {node.warnings.map(warning => (
       <Notice key={warning} tone="warn">
@@ -80,7 +82,7 @@ const Summary = ({ node }: { readonly node: Described }): VNode => (
       <Notice
         key={nodeId}
         tone="warn"
-      >{`It has not reached node ${nodeId} for ${roughly(forMs)}: ${reason}`}</Notice>
+      >{`Node ${nodeId} has been unreachable from this node for ${roughly(forMs)}: ${reason}`}</Notice>
     ))}
     <div class="halves">
       <About node={node} />
@@ -107,8 +109,7 @@ export function Node({
   const answer = useApi('node', { node: Number(id) })
   const { data } = answer
   const draw =
-    tabs.find(([each]) => each === tab)?.[2] ??
-    (() => <Empty title={`A node has no tab "${tab}"`} />)
+    tabs.find(([each]) => each === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
   const note = data && (
     <span class="row">
       <Roles node={data} />

@@ -42,13 +42,13 @@ export function NodeState({
       ? ` ${roughly(uptimeMs)}`
       : lastHeardMs === null
         ? ''
-        : `, last heard ${clock(lastHeardMs)}`
+        : `, last seen ${clock(lastHeardMs)}`
   return <State tone={state.tone}>{state.text + since}</State>
 }
 
 export const Roles = ({ node }: { readonly node: NodeRow }): VNode => (
   <>
-    {!node.isBroker && <Tag>no broker</Tag>} {node.isVoter && <Tag>voter</Tag>}{' '}
+    {!node.isBroker && <Tag>not a broker</Tag>} {node.isVoter && <Tag>voter</Tag>}{' '}
     {node.isActiveController && <Tag tone="good">controller</Tag>}
   </>
 )
@@ -89,11 +89,11 @@ const columnsOf = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => [
     cell: node => node.version,
   },
   {
-    title: 'Leads',
+    title: 'Leaders',
     isNumber: true,
     cell: ({ replicas }) => count(replicas.leads + replicas.refuses),
   },
-  { title: 'Follows', isNumber: true, cell: ({ replicas }) => count(replicas.follows) },
+  { title: 'Followers', isNumber: true, cell: ({ replicas }) => count(replicas.follows) },
   { title: 'Out of sync', isNumber: true, cell: ({ replicas }) => count(replicas.outOfSync) },
   rows.some(node => node.curve.length > 0) && {
     title: 'In, last 15 min',
@@ -115,36 +115,37 @@ function Link({
   quorum,
 }: Pick<LinksProps, 'quorum'> & { readonly from: NodeRow; readonly to: number }): VNode | null {
   if (from.nodeId === to) return null
-  if (from.uptimeMs === null) return <span class="soft">not known</span>
+  if (from.uptimeMs === null) return <span class="soft">unknown</span>
   const lost = from.unreachable.find(({ nodeId }) => nodeId === to)
   if (lost !== undefined)
     return (
       <span title={lost.reason}>
-        <State tone="bad">{`Lost ${roughly(lost.forMs)} ago`}</State>
+        <State tone="bad">{`Down for ${roughly(lost.forMs)}`}</State>
       </span>
     )
-  // A link that swallows its frames is not known as lost, but the quorum's fetches show it.
+  // A link that silently drops frames is not reported as down, but missing quorum fetches reveal
+  // it.
   const ends = [from.nodeId, to]
   if (
     quorum.leaderId === null ||
     !quorum.voters.some(voter => !voter.isWithLeader && ends.includes(voter.nodeId))
   )
-    return <State>No fault</State>
+    return <State>OK</State>
   return ends.includes(quorum.leaderId) ? (
-    <State tone="bad">No fetch arrives</State>
+    <State tone="bad">No quorum fetches</State>
   ) : (
-    <span class="soft">not known</span>
+    <span class="soft">unknown</span>
   )
 }
 
 const Links = ({ rows, quorum }: LinksProps): VNode => (
   <Card
-    title="Links"
-    note="as each node sees them"
-    foot="A link counts as lost after some seconds without an answer. Only brokers that answer the console tell of theirs."
+    title="Inter-node links"
+    note="as reported by each node"
+    foot="A link is considered down after several seconds without a response. Links are shown only for brokers that respond to the console."
   >
     <Table
-      label="Links"
+      label="Inter-node links"
       rows={rows}
       rowKey={node => node.nodeId}
       columns={[
@@ -160,7 +161,11 @@ const Links = ({ rows, quorum }: LinksProps): VNode => (
 
 const NodeList = ({ rows, quorum, seesCluster }: AnswerOf<'nodes'>): VNode => (
   <>
-    {!seesCluster && <Notice>Roles, traffic, disks and links need DESCRIBE on the cluster.</Notice>}
+    {!seesCluster && (
+      <Notice>
+        Viewing roles, traffic, disk usage and links requires DESCRIBE on the cluster.
+      </Notice>
+    )}
     {rows.flatMap(node =>
       node.warnings.map(warning => (
         <Notice tone="warn">{`Node ${node.nodeId}: ${warning}`}</Notice>
@@ -182,7 +187,7 @@ const NodeList = ({ rows, quorum, seesCluster }: AnswerOf<'nodes'>): VNode => (
 
 const tabs = [
   ['nodes', 'Nodes'],
-  ['settings', 'Settings of all nodes'],
+  ['settings', 'Cluster-wide settings'],
   ['metadata', 'Metadata'],
 ] as const
 
@@ -211,7 +216,7 @@ export function Nodes(): VNode {
       {tab === 'nodes' && <Loaded answer={answer}>{nodes => <NodeList {...nodes} />}</Loaded>}
       {tab === 'settings' && <Settings of="node" name="default" />}
       {tab === 'metadata' && <MetadataTree />}
-      {!tabs.some(([id]) => id === tab) && <Empty title={`There is no tab "${tab}"`} />}
+      {!tabs.some(([id]) => id === tab) && <Empty title={`Unknown tab "${tab}"`} />}
     </>
   )
 }

@@ -20,7 +20,7 @@ interface Placed extends Voter {
 const width = 384
 const height = 200
 
-/** Voters stand on an ellipse, the first two at its top. */
+/** Positions the voters on an ellipse, with the first two at the top. */
 function placesOf(voters: readonly Voter[]): Placed[] {
   const turn = (2 * Math.PI) / voters.length
   const [rx, ry, y] =
@@ -38,11 +38,11 @@ function placesOf(voters: readonly Voter[]): Placed[] {
 }
 
 function doingOf({ role, isWithLeader }: Voter, isLeader: boolean): string {
-  if (isLeader) return 'leads'
-  if (role === null) return 'is not heard'
-  if (isWithLeader) return 'follows'
-  if (role === 'leader') return 'believes it leads'
-  return role === 'prospective' || role === 'candidate' ? 'asks for votes' : 'finds no leader'
+  if (isLeader) return 'leader'
+  if (role === null) return 'unreachable'
+  if (isWithLeader) return 'follower'
+  if (role === 'leader') return 'stale leader'
+  return role === 'prospective' || role === 'candidate' ? 'requesting votes' : 'no leader'
 }
 
 function Link({
@@ -106,7 +106,7 @@ function Member({
   const { x, y, nodeId, isWithLeader, logEndOffset } = voter
   const side = x < width / 2 - 1 ? -1 : 1
   const doing = doingOf(voter, isLeader)
-  // Beside a voter there is room for eleven letters.
+  // Only eleven characters fit next to a voter, so longer labels wrap.
   const cut = doing.length > 11 && Math.abs(x - width / 2) > 30 ? doing.indexOf(' ', 5) : -1
   const words = cut < 0 ? [doing] : [doing.slice(0, cut), doing.slice(cut + 1)]
   const lines = logEndOffset === null ? words : [...words, `at ${count(logEndOffset)}`]
@@ -143,26 +143,23 @@ function sentencesOf({ voters, leaderId }: QuorumPicture): readonly [fact: strin
   const present = voters.length - away.length
   if (leaderId === null || present < majority)
     return [
-      'The quorum has no majority with a leader',
-      `. It takes ${majority} of ${voters.length} voters. Until then no leader of a partition can be elected.`,
+      'The quorum has no leader with a majority',
+      `. It requires ${majority} of ${voters.length} voters. Until it recovers, no partition leader can be elected.`,
     ]
   if (voters.length === 1)
-    return [
-      `Node ${leaderId} is the only voter`,
-      ', so the metadata cannot change while it is away.',
-    ]
+    return [`Node ${leaderId} is the only voter`, ', so metadata cannot change while it is down.']
   const spare = present - majority
   const margin =
     spare === 0
-      ? `No ${away.length > 0 ? 'further ' : ''}voter may fail.`
-      : `${spare === 1 ? 'Any one' : `Any ${spare}`} may fail.`
+      ? `The quorum cannot tolerate ${away.length > 0 ? 'another' : 'a'} voter failure.`
+      : `The quorum can tolerate ${spare === 1 ? 'one voter failure' : `${spare} voter failures`}.`
   if (away.length === 0)
     return [
       `All ${voters.length} voters agree on node ${leaderId}`,
       `, which is the controller. ${margin}`,
     ]
   return [
-    `${present} of ${voters.length} voters are a majority`,
+    `${present} of ${voters.length} voters form a majority`,
     `, so leaders can still be elected without ${formatNodes(away)}. ${margin}`,
   ]
 }
@@ -189,7 +186,7 @@ export function QuorumCard({
   return (
     <Card
       title="Quorum"
-      note={`epoch ${epoch} · metadata committed up to ${count(highWatermark)}`}
+      note={`epoch ${epoch} · committed offset ${count(highWatermark)}`}
       foot={foot}
     >
       <div class="body">
@@ -202,7 +199,7 @@ export function QuorumCard({
           viewBox={`0 0 ${width} ${height}`}
           role="img"
           aria-label={voters
-            .map(each => `Node ${each.nodeId} ${doingOf(each, each.nodeId === leaderId)}.`)
+            .map(each => `Node ${each.nodeId}: ${doingOf(each, each.nodeId === leaderId)}.`)
             .join(' ')}
         >
           {voters.flatMap((a, at) =>

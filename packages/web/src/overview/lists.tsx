@@ -35,11 +35,15 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
     )
   const create = (
     <a class="button main" href={href(['topics'])}>
-      Create one in Topics
+      Create a topic
     </a>
   )
   return (
-    <Card title="Topics" note="worst first" end={<All folder="topics" total={topics.total} />}>
+    <Card
+      title="Topics"
+      note="least healthy first"
+      end={<All folder="topics" total={topics.total} />}
+    >
       <Table
         label="Topics"
         rows={topics.rows}
@@ -63,7 +67,7 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
   )
 }
 
-const sinceFirstVisit = 'Curves begin with the first visit to the console.'
+const sinceFirstVisit = 'History starts when the console is first opened.'
 
 export function WorstGroups({ overview: { groups } }: { readonly overview: Overview }): VNode {
   if ('failure' in groups)
@@ -74,16 +78,16 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
     )
   const empty =
     groups.silent.length + groups.loading.length > 0 ? (
-      <Empty title="No group can be seen now">
-        A node that may coordinate some does not answer.
+      <Empty title="Groups are unavailable">
+        A group coordinator is not responding or is still loading.
       </Empty>
     ) : (
-      <Empty title="No groups yet">A group appears with its first consumer.</Empty>
+      <Empty title="No groups yet">A group appears when its first consumer joins.</Empty>
     )
   return (
     <Card
       title="Groups"
-      note="furthest behind first"
+      note="most lagging first"
       end={<All folder="groups" total={groups.total} />}
     >
       <Table
@@ -93,21 +97,21 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
         empty={empty}
         columns={[
           { title: 'Name', cell: ({ id }) => <Name folder="groups" name={id} /> },
-          { title: 'Outlook', cell: ({ outlook }) => <OutlookState outlook={outlook} /> },
+          { title: 'Status', cell: ({ outlook }) => <OutlookState outlook={outlook} /> },
           {
             title: 'Lag, last 15 min',
             hint: sinceFirstVisit,
             cell: ({ curve, outlook }) => <Sparkline values={curve} tone={wordsOf(outlook)[0]} />,
           },
-          { title: 'Records', isNumber: true, cell: lagText },
-          { title: 'Behind by', isNumber: true, cell: behindText },
+          { title: 'Lag', isNumber: true, cell: lagText },
+          { title: 'Time lag', isNumber: true, cell: behindText },
         ]}
       />
     </Card>
   )
 }
 
-/** Stands in the place of the remedies while nothing needs one. */
+/** Shown instead of the suggested fixes while the cluster is healthy. */
 export const Lately = ({
   incidents,
   nowMs,
@@ -115,7 +119,7 @@ export const Lately = ({
   readonly incidents: Overview['lately']
   readonly nowMs: number
 }): VNode => (
-  <Card title="What happened last" end={<a href={href(['why'])}>Why →</a>}>
+  <Card title="Recent incidents" end={<a href={href(['why'])}>Why →</a>}>
     <ol class="body lately">
       {incidents.map(({ mainId, severity, title, startMs }) => (
         <li key={mainId}>

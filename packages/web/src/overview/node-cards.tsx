@@ -10,20 +10,23 @@ type Overview = AnswerOf<'overview'>
 const rows = 3
 const columnsMax = 35
 const pitch = 12
-/** Each of the four kinds may be rounded up by one square. */
+/** The number of squares that fit in a card. Each of the four kinds is rounded up separately. */
 const squaresMax = rows * columnsMax
 
 const kinds = [
-  ['refuses', 'refuses', 'leads and refuses writes'],
-  ['leads', 'leads', 'leads'],
-  ['follows', 'follows', 'follows, in sync'],
+  ['refuses', 'refuses', 'leader, rejecting writes'],
+  ['leads', 'leads', 'leader'],
+  ['follows', 'follows', 'in-sync follower'],
   ['outOfSync', 'absent', 'out of sync'],
 ] as const
 
 const squaresOf = (replicas: ReplicaCounts, each: number): string[] =>
   kinds.flatMap(([kind, paint]) => Array<string>(Math.ceil(replicas[kind] / each)).fill(paint))
 
-/** Returns how many replicas a square stands for: 1, 2, 5, 10, 20 and so on. A single bad one still gets its square. */
+/**
+ * Returns how many replicas one square represents: 1, 2, 5, 10, 20 and so on. Counts are rounded
+ * up, so a single unhealthy replica is still visible.
+ */
 function replicasPerSquare(nodes: readonly NodeRow[]): number {
   const need = (each: number, { replicas }: NodeRow): number =>
     kinds.reduce((sum, [kind]) => sum + Math.ceil(replicas[kind] / each), 0)
@@ -84,13 +87,13 @@ function diskOf(node: NodeRow): VNode | null {
 
 function figuresOf(node: NodeRow): Fact[] {
   const { replicas, rates, lastHeardMs } = node
-  const leads: Fact = ['Leads', count(replicas.leads + replicas.refuses)]
+  const leads: Fact = ['Leaders', count(replicas.leads + replicas.refuses)]
   if (isAway(node))
     return [
       leads,
       ['Out of sync', count(replicas.outOfSync)],
-      ['Last heard', clock(lastHeardMs)],
-      ['Disk, then', diskOf(node)],
+      ['Last seen', clock(lastHeardMs)],
+      ['Disk (last known)', diskOf(node)],
     ]
   return [
     leads,
@@ -111,7 +114,8 @@ function stateText(node: NodeRow, nowMs: number): string {
 function QuorumState({ quorum, nodes }: Pick<Overview, 'quorum' | 'nodes'>): VNode | null {
   if (quorum === null) return null
   const all = quorum.voters.length
-  // The leader counts a voter for some seconds after its last fetch.
+  // The quorum leader still counts a voter for several seconds after its last fetch, so exclude
+  // nodes known to be down.
   const away = new Set(nodes.filter(isAway).map(({ nodeId }) => nodeId))
   const present = quorum.voters.filter(
     voter => voter.isWithLeader && !away.has(voter.nodeId),

@@ -13,10 +13,10 @@ import { NodeCards } from './node-cards.tsx'
 export type OverviewAnswer = AnswerOf<'overview'>
 
 const urgencies = {
-  bad: 'Needs you',
-  warn: 'Look at it soon',
-  plain: 'For your information',
-  good: 'Nothing needs you',
+  bad: 'Action required',
+  warn: 'Warning',
+  plain: 'Information',
+  good: 'No action required',
 }
 
 function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
@@ -43,7 +43,7 @@ function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
       </p>
       {verdict.unchecked.length > 0 && <small>Not checked: {verdict.unchecked.join('; ')}.</small>}
       {others.length > 0 && (
-        <ul class="others" aria-label="Also wrong">
+        <ul class="others" aria-label="Other problems">
           {others.map(other => (
             <li>
               <State tone={other.severity}>{other.sentence}</State>
@@ -56,7 +56,7 @@ function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
 }
 
 const Remedies = ({ verdict }: { readonly verdict: Verdict }): VNode => (
-  <Card title="What ends it">
+  <Card title="Suggested fix">
     <ol class="body remedies">
       {verdict.remedies.map(({ text, command }) => (
         <li>
@@ -70,24 +70,25 @@ const Remedies = ({ verdict }: { readonly verdict: Verdict }): VNode => (
 
 const linksMax = 5
 
-/** A long chain keeps its first causes and its last effects. */
+/** Shows the chain of causes. A long chain is shortened to its first and last events. */
 function Chain({
   overview: { verdict, eventCount },
 }: {
   readonly overview: OverviewAnswer
 }): VNode {
   const { chain } = verdict
-  // Writes are refused from the moment the ISR is too small, but an event tells of that only when a producer tries.
+  // Writes are rejected as soon as the ISR is too small, but the event is emitted only when a
+  // producer attempts one.
   const endsEarly = verdict.severity === 'bad' && chain.at(-1)?.severity !== 'bad'
   const times = timesOf(chain)
   const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)
   const all = (
     <a href={href(['why'], { event: chain.at(-1)?.event.id })}>
-      {eventCount > 1 ? `All ${counted(eventCount, 'event')}` : 'The event'} →
+      {eventCount > 1 ? `All ${counted(eventCount, 'event')}` : 'View event'} →
     </a>
   )
   return (
-    <Card title="How it came to this" end={all}>
+    <Card title="Root cause" end={all}>
       <ol class="body chain">
         {chain.map(({ event, severity, sentence, detail, isOngoing }, index) => {
           const isLast = index === chain.length - 1
@@ -99,12 +100,12 @@ function Chain({
                   <Sign tone={severity} />
                   <time>
                     {times[index]}
-                    {isLast && isOngoing && ', still going on'}
+                    {isLast && isOngoing && ', ongoing'}
                     {leftOut > 0 && `, then ${leftOut} more`}
                   </time>
                 </span>
                 <a href={href(['why'], { event: event.id })}>
-                  {chain[index]?.isProbable && <span class="unseen">Probably therefore: </span>}
+                  {chain[index]?.isProbable && <span class="unseen">Probable effect: </span>}
                   <UserText>{sentence}</UserText>
                 </a>
                 {detail && (

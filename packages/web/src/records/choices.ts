@@ -1,4 +1,7 @@
-/** What the user has chosen above the list. It lives in the address, so that a link shows the same records. */
+/**
+ * The search options of the record browser. They are stored in the URL, so that a shared link shows
+ * the same records.
+ */
 import type { InputOf } from '../api.ts'
 
 export type Search = InputOf<'records/search'>
@@ -7,15 +10,15 @@ const minuteMs = 60_000
 const hourMs = 60 * minuteMs
 
 export const starts = [
-  ['newest', 'the newest'],
-  ['15m', 'the last 15 min'],
-  ['1h', 'the last hour'],
-  ['3h', 'the last 3 h'],
-  ['24h', 'the last 24 h'],
-  ['7d', 'the last 7 days'],
-  ['oldest', 'the oldest'],
-  ['time', 'a time…'],
-  ['offset', 'an offset…'],
+  ['newest', 'newest'],
+  ['15m', 'last 15 min'],
+  ['1h', 'last hour'],
+  ['3h', 'last 3 h'],
+  ['24h', 'last 24 h'],
+  ['7d', 'last 7 days'],
+  ['oldest', 'oldest'],
+  ['time', 'timestamp…'],
+  ['offset', 'offset…'],
 ] as const
 
 const lengthsMs = new Map([
@@ -29,7 +32,7 @@ const lengthsMs = new Map([
 export interface Choices {
   readonly filter: string
   readonly from: string
-  /** The milliseconds or the offset, if `from` asks for one. */
+  /** The timestamp in milliseconds or the offset, if `from` requires one. */
   readonly start: number | undefined
   readonly partitions: readonly number[] | undefined
   readonly committed: boolean
@@ -65,7 +68,7 @@ export function searchOf(topic: string, choices: Choices, nowMs: number): Search
   }
 }
 
-/** The value of an `input` for a local time. */
+/** Formats a time as the value of a `datetime-local` input. */
 export function localTime(timeMs: number): string {
   const shifted = new Date(timeMs - new Date(timeMs).getTimezoneOffset() * minuteMs)
   return shifted.toJSON()?.slice(0, 19) ?? ''

@@ -31,7 +31,7 @@ const formatNames: Readonly<Record<string, string>> = {
   kafka: 'Fields',
   binary: 'Fields?',
 }
-/** More pieces than these are drawn without colours. */
+/** Tokens beyond this limit are rendered without syntax highlighting. */
 const colouredMax = 6000
 
 function Json({
@@ -92,7 +92,8 @@ function Content({
   const isCut =
     view === 'json' || (view === 'text' && isOwnText) ? shown.isCut : stored.length < shown.bytes
   const size = shown.bytes < 10_000 ? counted(shown.bytes, 'byte') : bytes(shown.bytes)
-  const note = schema ?? (view === 'json' && format === 'json' ? 'shown digit for digit' : null)
+  const note =
+    schema ?? (view === 'json' && format === 'json' ? 'numbers shown exactly as stored' : null)
   return (
     <>
       <div class="row">
@@ -116,7 +117,7 @@ function Content({
         {view === 'hex' && hexLines(stored)}
       </pre>
       {isCut && (
-        <Notice>{`The ${part} has ${size}, and this is its beginning. Download has all of it.`}</Notice>
+        <Notice>{`The ${part} is ${size}, so only its beginning is shown. Download it to see the rest.`}</Notice>
       )}
     </>
   )
@@ -125,7 +126,7 @@ function Content({
 const inline = ({ text, format, isCut }: Excerpt): string =>
   `${format === 'binary' ? '0x' : ''}${text.slice(0, 300)}${isCut || text.length > 300 ? '…' : ''}`
 
-/** Returns null for a key that a filter cannot name. */
+/** Returns null if the key cannot be expressed in a filter. */
 function filterForKey({ text, format, isCut }: Shown): string | null {
   const literal =
     format === 'binary'
@@ -139,11 +140,11 @@ function filterForKey({ text, format, isCut }: Shown): string | null {
 const transactionWords = {
   committed: 'Committed',
   aborted: 'Aborted. Consumers with read_committed skip it.',
-  open: 'Undecided: it is open, or waits behind one that is. Consumers with read_committed do not get it yet.',
+  open: 'Pending: the transaction is open, or follows an open one. Consumers with read_committed do not receive it yet.',
 } as const
 
 function writtenText({ timeMs, timestampType, producerId, compression }: RecordDetail): string {
-  const time = `${clock(timeMs, 'ms')}${timestampType === 'logAppendTime' ? " (the broker's clock)" : ''}`
+  const time = `${clock(timeMs, 'ms')}${timestampType === 'logAppendTime' ? ' (log append time)' : ''}`
   return `${time}${producerId === null ? '' : ` by producer ${producerId}`}${compression === 'none' ? '' : `, ${compression}`}`
 }
 
@@ -220,7 +221,7 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
         <UserText>{inline(key)}</UserText>
       </code>{' '}
       {filter !== null && (
-        <a href={href(['topics', topic, 'records'], { filter })}>All with this key</a>
+        <a href={href(['topics', topic, 'records'], { filter })}>Search for this key</a>
       )}{' '}
       {(key.format !== 'text' || key.bytes > 300 || showsKey) && (
         <button type="button" class="plain" onClick={() => showKey(!showsKey)}>
@@ -242,14 +243,14 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
         facts={[
           ['Key', keyFact ?? 'None'],
           ['Headers', record.headerCount > 0 && <Headers record={record} />],
-          ['Written', writtenText(record)],
+          ['Produced', writtenText(record)],
           ['Transaction', transaction && transactionWords[transaction]],
           [
             'Groups',
             hasReaders && (
               <>
-                {readersText(readers.past, 'is past it', 'are past it')}
-                {readersText(readers.before, 'has not read it yet', 'have not read it yet')}
+                {readersText(readers.past, 'has consumed it', 'have consumed it')}
+                {readersText(readers.before, 'has not consumed it yet', 'have not consumed it yet')}
               </>
             ),
           ],
@@ -265,7 +266,7 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
           {close => <ProduceAgain topic={topic} record={record} onClose={close} />}
         </Opens>
         {hasReaders && (
-          <Opens label="Rewind a group…">
+          <Opens label="Reset offsets…">
             {close => <ResetGroup topics={[topic]} record={record} onClose={close} />}
           </Opens>
         )}

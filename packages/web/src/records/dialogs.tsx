@@ -1,4 +1,4 @@
-/** The dialogs that change the records of a topic. */
+/** Dialogs that produce and delete records. */
 import type { RecordDetail } from '@trimaran/console/records/one-record'
 import type { Excerpt } from '@trimaran/console/records/rows'
 import { signal } from '@preact/signals'
@@ -8,7 +8,7 @@ import { ActionDialog, Check, Choice, Field } from '../kit/index.ts'
 import { wholeNumber } from './choices.ts'
 import { bytesOf } from './json-layout.ts'
 
-/** Counts the changes, after each of which the list is read again. */
+/** Incremented after each change, which reloads the record list. */
 export const recordChanges = signal(0)
 const changed = (): void => void recordChanges.value++
 
@@ -33,7 +33,7 @@ const blank: Typed = { text: '', encoding: 'text' }
 interface TypedProps {
   readonly label: string
   readonly typed: Typed | null
-  /** What null is called here. */
+  /** The label for a null value, such as `Tombstone`. */
   readonly none: string
   readonly rows?: number
   readonly onChange: (typed: Typed | null) => void
@@ -58,7 +58,7 @@ function TypedField({ label, typed, none, rows = 1, onChange }: TypedProps): VNo
         />
       </Field>
       <Choice<Typed['encoding'] | null>
-        label={`${label} is written as`}
+        label={`${label} encoding`}
         value={typed?.encoding ?? null}
         options={options}
         onChange={encoding => onChange(encoding && { ...(typed ?? blank), encoding })}
@@ -133,7 +133,7 @@ function DraftFields({
   )
 }
 
-/** An empty box is undefined, and one that holds no number is null. */
+/** Returns undefined for an empty field, and null for text that is not a whole number. */
 const numberIn = (text: string): number | undefined | null =>
   text.trim() === '' ? undefined : (wholeNumber(text.replaceAll(/[,\s]/g, '')) ?? null)
 
@@ -170,7 +170,7 @@ export function Produce({ topic, onClose }: DialogProps): VNode {
       onClose={onClose}
     >
       <DraftFields draft={draft} onChange={setDraft} />
-      <NumberField label="Partition" placeholder="that of the key" text={text} onChange={setText} />
+      <NumberField label="Partition" placeholder="chosen by key" text={text} onChange={setText} />
     </ActionDialog>
   )
 }
@@ -178,7 +178,10 @@ export function Produce({ topic, onClose }: DialogProps): VNode {
 const hexOf = (bytes: Uint8Array): string =>
   Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('')
 
-/** Returns undefined where the page does not have every byte. A text box would drop a carriage return. */
+/**
+ * Converts a key or value to editable form, or returns undefined if it was truncated. Text with a
+ * carriage return becomes hex, since a text area would drop that character.
+ */
 function typedOf(
   part: (Excerpt & { base64?: string; schema?: string | null }) | null,
 ): Typed | null | undefined {
@@ -234,16 +237,11 @@ export function ProduceAgain({
             onInput={event => setTarget(event.currentTarget.value.trim())}
           />
         </Field>
-        <NumberField
-          label="Partition"
-          placeholder="that of the key"
-          text={text}
-          onChange={setText}
-        />
+        <NumberField label="Partition" placeholder="chosen by key" text={text} onChange={setText} />
       </div>
       {editable && (
         <Check checked={draft !== null} onChange={isOn => setDraft(isOn ? editable : null)}>
-          Change it first
+          Edit before producing
         </Check>
       )}
       {draft && <DraftFields draft={draft} onChange={setDraft} />}
@@ -282,7 +280,7 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
       onClose={onClose}
     >
       <Choice<typeof which>
-        label="Which records"
+        label="Records to delete"
         value={which}
         options={options}
         onChange={setWhich}
@@ -296,14 +294,14 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
         />
         {which === 'offset' && (
           <NumberField
-            label="The first offset that stays"
+            label="First offset to keep"
             placeholder=""
             text={offsetText}
             onChange={setOffset}
           />
         )}
         {which === 'time' && (
-          <Field label="The time, in this browser's zone">
+          <Field label="Time (browser time zone)">
             <input
               type="datetime-local"
               step="1"

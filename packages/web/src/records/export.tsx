@@ -16,10 +16,13 @@ interface Progress {
   readonly isDone: boolean
 }
 
-/** The file is held by the browser until it is saved. */
+/** The browser buffers the whole file until it is saved. */
 const fileBytesMax = 1_000_000_000
 
-/** Goes from cursor to cursor, and saves what it has, also if it is stopped or fails. */
+/**
+ * Pages through the export by cursor and saves the result, even a partial one after a stop or a
+ * failure.
+ */
 async function save(
   job: Job,
   stop: AbortSignal,
@@ -58,14 +61,14 @@ async function save(
     )
     if (state.end?.pause != null && state.end.pause !== 'unread')
       notices.add(
-        `An export ends at ${count(rowsMax)} rows or ${bytes(fileBytesMax)}. trimaran consume -f json has no limit.`,
+        `Exports are limited to ${count(rowsMax)} rows or ${bytes(fileBytesMax)}. Use trimaran consume -f json for more.`,
       )
   } catch (error) {
     notices.add(
-      `${stop.aborted ? 'The export was stopped.' : asApiError(error).message} It is not complete.`,
+      `${stop.aborted ? 'The export was stopped.' : asApiError(error).message} The file is incomplete.`,
     )
   }
-  // Without the mark in front, Excel does not read CSV as UTF-8.
+  // Excel reads CSV as UTF-8 only if it starts with a byte order mark.
   if (state.rows > 0 && stop.reason !== 'closed')
     download(`${job.topic}.${job.format}`, job.format === 'csv' ? '\ufeff' : '', ...parts)
   report(true)
@@ -79,7 +82,7 @@ function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () =
     return () => stop.abort('closed')
   }, [])
   const amount = `${counted(progress.rows, 'record')}, ${bytes(progress.bytes)}`
-  const outcome = progress.rows === 0 ? 'No record was exported.' : `Saved ${amount}.`
+  const outcome = progress.rows === 0 ? 'No records were exported.' : `Saved ${amount}.`
   return (
     <Dialog title="Export" onClose={onClose}>
       <div class="body stack">
@@ -117,7 +120,7 @@ export function Export({
         disabled={found.whyEmpty !== null}
         onClick={() => setJob({ ...range, format, found: cursor })}
       >
-        {what} as {format === 'csv' ? 'CSV' : 'JSON lines'}
+        {what} as {format === 'csv' ? 'CSV' : 'JSON Lines'}
       </button>
     ))
   return (
@@ -126,8 +129,8 @@ export function Export({
         {found.rows.length > 0 &&
           items(`${counted(found.rows.length, 'row')}`, found.coverage?.cursor)}
         {(found.pause !== null || found.rows.length === 0) &&
-          items(search.filter === undefined ? 'The whole range' : 'All matches')}
-        <p class="note">JSON lines are exact, and can be produced again.</p>
+          items(search.filter === undefined ? 'Entire range' : 'All matches')}
+        <p class="note">JSON Lines exports are lossless and can be produced again.</p>
       </Menu>
       {job && <Exporting job={job} onClose={() => setJob(null)} />}
     </>

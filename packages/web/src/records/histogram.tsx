@@ -6,11 +6,14 @@ import type { Found } from './reading.ts'
 
 const barPx = 10
 const heightPx = 34
-/** Where the end of the range is not known, what is left of it takes at most this share of the width. */
+/** The maximum share of the width given to the unsearched range when its time span is unknown. */
 const unsearchedShareMax = 0.4
 const labelPx = 130
 
-/** Counts the rows of each bar. `left` bars stand for what is not searched, back to `startMs` if that is known. */
+/**
+ * Counts the rows in each bar. `left` bars represent the unsearched range, which extends back to
+ * `startMs` if that is known.
+ */
 function barsOf(found: Found, search: Search, bars: number) {
   const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}
   const times = found.rows.map(row => row.timeMs)
@@ -34,7 +37,7 @@ function barsOf(found: Found, search: Search, bars: number) {
   return { counts, left, firstMs, lastMs, startMs: byTime ? startMs : null }
 }
 
-/** The matches over time, beside what is not searched yet. */
+/** A histogram of matches over time, alongside the range that has not been searched yet. */
 export function Histogram({
   found,
   search,

@@ -1,15 +1,17 @@
-/** Indents JSON without parsing it, so that every digit, escape and repeated key stays as it is stored. */
+/**
+ * Pretty-prints JSON without parsing it, to preserve number precision, escapes and duplicate keys.
+ */
 import type { Step } from '@trimaran/console/records/filter-parser'
 
 export interface Piece {
   readonly text: string
   readonly kind: 'name' | 'number' | 'plain'
-  /** True if the piece lies at one of the marked paths, or within it. */
+  /** True if the token is at or below one of the highlighted paths. */
   readonly isMarked: boolean
 }
 
 const token = /"(?:[^"\\]|\\.)*(?:"|\\?$)|[[\]{},:]|[^\s"[\]{},:]+/gs
-/** A small list or object without others in it stays on one line. */
+/** Matches a short array or object without nested containers, which stays on one line. */
 const small = /\{[^{}[\]]{0,36}\}|\[[^{}[\]]{0,36}\]/y
 const indentMax = 16
 
@@ -21,9 +23,12 @@ function nameOf(quoted: string): string {
   }
 }
 
-/** The text may be cut off. */
+/** Splits JSON into indented tokens. The input may be truncated. */
 export function* layOut(json: string, marks: readonly (readonly Step[])[] = []): Generator<Piece> {
-  /** An index for each open list, and a name for each open object; null before its name. */
+  /**
+   * The current index of each open array and the current key of each open object (null before the
+   * key).
+   */
   const path: (string | number | null)[] = []
   let inlineDepth = Infinity
   const gap = (): string =>
@@ -66,7 +71,7 @@ export function* layOut(json: string, marks: readonly (readonly Step[])[] = []):
   }
 }
 
-/** Eight bytes in a line fit beside the list, with their offset and their letters. */
+/** Formats a hex dump with eight bytes per line, which fits next to the record list. */
 export function hexLines(bytes: Uint8Array): string {
   const lines: string[] = []
   for (let at = 0; at < bytes.length; at += 8) {

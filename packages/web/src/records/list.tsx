@@ -8,10 +8,13 @@ import type { Listed } from './reading.ts'
 export const placeOf = ({ partition, offset }: Pick<RecordRow, 'partition' | 'offset'>): string =>
   `${partition}-${offset}`
 
-/** No cell is wider than this many letters. */
+/** The maximum number of characters in a cell. */
 const lettersMax = 200
 const letterPx = 7.6
-/** The widths of the columns follow the first rows and the last, so that they seldom jump while a list grows. */
+/**
+ * Column widths are measured on the first rows and the last one, so they rarely change as the list
+ * grows.
+ */
 const measuredRows = 100
 
 const shortOf = ({ text, format }: Excerpt): string =>
@@ -30,13 +33,13 @@ const Value = ({ row: { value, transaction, gap } }: { readonly row: RecordRow }
     {gap > 0 && (
       <span
         class="tag"
-        title="Compaction has removed the offsets between this record and the one that was read before it in its partition."
+        title="Compaction removed the offsets between this record and the previously read record of its partition."
       >
         gap of {count(gap)}
       </span>
     )}
     {transaction === 'aborted' && <Tag tone="warn">aborted</Tag>}
-    {transaction === 'open' && <Tag tone="warn">undecided</Tag>}
+    {transaction === 'open' && <Tag tone="warn">pending</Tag>}
     {value === null && <Tag>tombstone</Tag>}
     {value?.bytes === 0 && <Tag>empty</Tag>}
     {value !== null && value.bytes >= 100_000 && <Tag>{bytes(value.bytes)}</Tag>}
@@ -89,7 +92,7 @@ function columnsOf({ rows, columns }: Listed): (Column<RecordRow> | false)[] {
   ]
 }
 
-/** On a phone the record lies below the list, out of sight. */
+/** On a phone the detail pane is below the list, so scroll it into view. */
 function choose(row: RecordRow): void {
   setQuery({ at: placeOf(row) })
   if (matchMedia('(width <= 700px)').matches)

@@ -1,4 +1,4 @@
-/** The rows of a search, which grow from cursor to cursor, and those of a topic that is followed. */
+/** Hooks that load records: a search that pages by cursor, and a live tail of a topic. */
 import type { Column, RecordRow } from '@trimaran/console/records/rows'
 import type { Coverage, Ending, SearchLine } from '@trimaran/console/records/search'
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -9,7 +9,7 @@ export interface Listed {
   readonly rows: readonly RecordRow[]
   readonly columns: readonly Column[]
   readonly notices: readonly string[]
-  /** The records that were looked at. */
+  /** The number of records scanned. */
   readonly records: number
   readonly error?: ApiError | undefined
 }
@@ -17,7 +17,7 @@ export interface Listed {
 export interface Found extends Listed {
   readonly isRunning: boolean
   readonly whyEmpty: string | null
-  /** These two are of the last request, and `bytes` is of all. */
+  /** `coverage` and `pause` describe the last request; `bytes` is the total of all requests. */
   readonly coverage?: Coverage
   readonly pause?: Ending['pause'] | undefined
   readonly bytes: number
@@ -38,10 +38,10 @@ const searchedRows = 500
 export const rowsMax = 100_000
 const followedRowsMax = 2000
 
-/** `before` is what was found when the request began. */
+/** Adds a response line to the results. `before` holds the results from before this request. */
 function withLine(found: Found, before: Found, line: SearchLine): Found {
   if (line.kind === 'begin') return { ...found, columns: line.columns, whyEmpty: line.whyEmpty }
-  // A partition that could not be read is tried again, so only the last request speaks of it.
+  // Unreadable partitions are retried, so keep only the latest request's notices about them.
   const earlier = before.notices.filter(notice => !notice.startsWith('Partition'))
   return {
     ...found,
@@ -54,7 +54,7 @@ function withLine(found: Found, before: Found, line: SearchLine): Found {
   }
 }
 
-/** Searches anew whenever `search` is another object. */
+/** Restarts the search whenever the identity of `search` changes. */
 export function useSearch(search: Search) {
   const [found, setFound] = useState(nothing)
   const running = useRef<AbortController | null>(null)
@@ -63,7 +63,7 @@ export function useSearch(search: Search) {
     const stop = (running.current = new AbortController())
     let now: Found = { ...before, isRunning: true, pause: undefined, error: undefined }
     setFound(now)
-    // After a pause, a partition may have records that belong between those that are shown.
+    // After a pause, a partition may return records that sort between those already shown.
     const sign =
       before.pause === 'rows' || before.rows.length === 0 ? 0 : search.order === 'newest' ? -1 : 1
     const take = (lines: readonly SearchLine[]): void => {
@@ -96,7 +96,7 @@ export interface Followed extends Listed {
   readonly unread: readonly string[]
 }
 
-/** Its component is drawn anew for each input. */
+/** Tails a topic. The calling component must be remounted when the input changes. */
 export function useFollowed(
   input: InputOf<'records/follow'>,
   isPaused: boolean,
@@ -111,7 +111,7 @@ export function useFollowed(
             const again =
               last.records === 0
                 ? []
-                : ['Following has rested. What came meanwhile is not in this list.']
+                : ['Following was interrupted. Records produced in the meantime are not listed.']
             return {
               ...last,
               columns: line.columns,

@@ -1,4 +1,4 @@
-/** The tab Records of a topic. */
+/** The Records tab of a topic page. */
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { bytes } from '../format.ts'
@@ -24,7 +24,7 @@ type ModeProps = RecordsProps & { readonly choices: Choices }
 interface PanesProps {
   readonly topic: string
   readonly listed: Listed
-  /** The record that is shown while the address names none. */
+  /** The record to show if the URL does not select one. */
   readonly first?: string | undefined
   readonly empty: ComponentChildren
   readonly children: ComponentChildren
@@ -34,7 +34,7 @@ function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
   const at = /^\d+-\d+$/.exec(place.value.query.get('at') ?? '')?.[0] ?? first
   return (
     <div class={at === undefined ? 'stack' : 'split'}>
-      <Card class="records" foot="Reading here joins no group and commits no offset.">
+      <Card class="records" foot="Browsing does not join a consumer group or commit offsets.">
         {children}
         <List
           listed={listed}
@@ -62,14 +62,14 @@ function Nothing({
     )
     return <Empty title={found.whyEmpty} action={action} />
   }
-  if (choices.filter.trim() === '') return <Empty title="No record was read." />
+  if (choices.filter.trim() === '') return <Empty title="No records were read." />
   return (
     <Empty
       title={
-        found.pause === null ? 'No record matches.' : `No match in ${bytes(found.bytes)} so far.`
+        found.pause === null ? 'No matching records.' : `No match in ${bytes(found.bytes)} so far.`
       }
     >
-      Text is matched with its case. A field is named by its path, as in value.customer.id = 7.
+      Matching is case-sensitive. Refer to a field by its path, as in value.customer.id = 7.
     </Empty>
   )
 }
@@ -110,8 +110,8 @@ function Following({ topic, choices: { filter, partitions, committed } }: ModePr
   const [isPaused, setPaused] = useState(false)
   const followed = useFollowed({ topic, filter, partitions, committed }, isPaused)
   const empty = (
-    <Empty title={filter === '' ? 'No record has come yet.' : 'No new record has matched yet.'}>
-      New records appear here, the newest on top.
+    <Empty title={filter === '' ? 'No new records yet.' : 'No matching records yet.'}>
+      New records appear here, newest first.
     </Empty>
   )
   return (

@@ -5,7 +5,7 @@ import type { Search } from './choices.ts'
 import { Histogram } from './histogram.tsx'
 import { type Followed, type Found, rowsMax } from './reading.ts'
 
-/** A few rows, or those of one second, are read faster than a picture of them. */
+/** A histogram is not useful for a few rows, or for rows within the same second. */
 const isWorthDrawing = ({ rows }: Found): boolean =>
   rows.length >= 5 && rows.some(row => Math.abs(row.timeMs - (rows[0]?.timeMs ?? 0)) >= 1000)
 
@@ -87,11 +87,11 @@ export const FollowSummary = ({ followed, isPaused, setPaused }: FollowSummaryPr
         <span class="soft">
           read{followed.rows.length < followed.records && `, ${count(followed.rows.length)} shown`}.
           {followed.skipped > 0 &&
-            ` Up to ${count(followed.skipped)} were skipped: they came faster than 200 rows or 4 MB in a second.`}
+            ` Up to ${count(followed.skipped)} were skipped because the rate exceeded 200 rows or 4 MB per second.`}
         </span>
       </p>
       <button type="button" class="end" onClick={() => setPaused(!isPaused)}>
-        {isPaused ? 'Follow again' : 'Pause'}
+        {isPaused ? 'Resume' : 'Pause'}
       </button>
     </div>
   </div>

@@ -10,7 +10,7 @@ const filterToken =
 const lookOf = (token: string): string =>
   /^["']/.test(token) ? '' : /^-?\d/.test(token) ? 'sea' : 'soft'
 
-/** The input's own letters are transparent, and the same text lies under it in colours. */
+/** A filter input with syntax highlighting: its text is transparent, over a colored copy. */
 function FilterBox({
   filter,
   onSubmit,
@@ -53,7 +53,7 @@ function FilterBox({
   )
 }
 
-/** A topic with more partitions gets a box for their numbers. */
+/** Topics with more partitions get a text field instead of checkboxes. */
 const checksMax = 64
 
 function Partitions({
@@ -122,7 +122,7 @@ function Start({ from, start }: Choices): VNode {
         <input
           type="datetime-local"
           step="1"
-          aria-label="The time to begin at"
+          aria-label="Start time"
           value={start === undefined ? '' : localTime(start)}
           onChange={({ currentTarget: { value } }) =>
             Date.parse(value) >= 0 && setQuery({ start: Date.parse(value) })
@@ -133,7 +133,7 @@ function Start({ from, start }: Choices): VNode {
         <input
           inputMode="numeric"
           size={10}
-          aria-label="The offset to begin at"
+          aria-label="Start offset"
           placeholder="0"
           value={start ?? ''}
           onChange={event =>
@@ -148,7 +148,7 @@ function Start({ from, start }: Choices): VNode {
 interface ToolbarProps {
   readonly choices: Choices
   readonly partitionCount: number
-  /** Enter searches again, also if nothing has changed. */
+  /** Repeats the search when Enter is pressed and the filter is unchanged. */
   readonly onAgain: () => void
   readonly children?: ComponentChildren
 }

@@ -22,21 +22,24 @@ import { useQuery } from '../location.ts'
 
 interface Owner {
   readonly of: 'topic' | 'node'
-  /** A topic, the id of a node, or `default` for all nodes. */
+  /** A topic name, a node ID, or `default` for all nodes. */
   readonly name: string
 }
 
 const sources: Readonly<Record<Source, string>> = {
   topic: 'this topic',
   group: 'this group',
-  broker: 'the node',
-  allBrokers: 'all nodes',
-  file: "the node's file",
+  broker: 'this node',
+  allBrokers: 'cluster-wide',
+  file: 'config file',
   default: 'default',
   unknown: 'unknown',
 }
 
-/** Returns `7 days` for 604800000 of a key in milliseconds; null if the digits say it best. */
+/**
+ * Formats a millisecond or byte value for people, such as `7 days` for 604800000. Returns null if
+ * the raw value is clearer.
+ */
 function meaningOf(key: string, value: string | null): string | null {
   const format = key.endsWith('.ms') ? duration : key.endsWith('.bytes') ? bytes : null
   if (format === null || value === null || !/^-?\d+$/.test(value)) return null
@@ -68,7 +71,7 @@ function Value({
 }
 
 interface ChangeProps extends Owner {
-  /** Without a row, the user names the key. */
+  /** If omitted, the user enters the key. */
   readonly row?: SettingRow
   readonly onDone: (wayBack: string | null) => void
   readonly onClose: () => void
@@ -115,7 +118,7 @@ function Change({ of, name, row, onDone, onClose }: ChangeProps): VNode {
       </Field>
       {row?.isOwn && (
         <Check checked={isRemoved} onChange={setRemoved}>
-          Remove it, so that the default holds
+          Remove this override and use the default
         </Check>
       )}
     </ActionDialog>
@@ -133,7 +136,7 @@ const shownColumns: readonly Column<SettingRow>[] = [
   },
   { title: 'Value', cell: row => <Value {...row} /> },
   {
-    title: 'From',
+    title: 'Source',
     cell: ({ source, isOwn }) =>
       source === 'default' ? (
         <span class="soft">default</span>
@@ -142,7 +145,7 @@ const shownColumns: readonly Column<SettingRow>[] = [
       ),
   },
   {
-    title: 'Otherwise',
+    title: 'Overrides',
     cell: ({ name, fallback, isSecret }) =>
       fallback && <Value name={name} value={fallback.value} isSecret={isSecret} />,
   },
@@ -155,18 +158,14 @@ export function Settings(owner: Owner): VNode {
   const whyNot = answer.data?.whyNotChange
   const change = (row: SettingRow): VNode =>
     row.isReadOnly ? (
-      <span class="soft">needs a restart</span>
+      <span class="soft">requires a restart</span>
     ) : (
       <Opens label="Change…" class="small" whyNot={whyNot}>
         {close => <Change {...owner} row={row} onDone={setWayBack} onClose={close} />}
       </Opens>
     )
   const empty = (
-    <Empty
-      title={
-        filter === '' ? 'Nothing is set for all nodes' : `No setting has "${filter}" in its name`
-      }
-    />
+    <Empty title={filter === '' ? 'No cluster-wide settings' : `No setting matches "${filter}"`} />
   )
   return (
     <>
@@ -179,7 +178,7 @@ export function Settings(owner: Owner): VNode {
         </div>
       </div>
       {wayBack !== null && (
-        <Card title="The way back" note="restores what was there before your last change" padded>
+        <Card title="Rollback" note="reverts your last change" padded>
           <Command>{wayBack}</Command>
         </Card>
       )}

@@ -27,7 +27,7 @@ const CountField = ({ label, value, placeholder, onChange }: CountProps): VNode 
   </Field>
 )
 
-/** What is no number is sent as 0, for which the console has a sentence. */
+/** Non-numeric text is sent as 0, which the API rejects with a validation message. */
 const countIn = (text: string): number | undefined =>
   text.trim() === '' ? undefined : Number(text) || 0
 
@@ -74,18 +74,18 @@ export function CreateTopic({ onClose }: Closes): VNode {
       <div class="fields">
         <CountField
           label="Partitions"
-          placeholder="the cluster's default"
+          placeholder="cluster default"
           value={partitions}
           onChange={setPartitions}
         />
         <CountField
-          label="Replicas of each"
-          placeholder="the cluster's default"
+          label="Replication factor"
+          placeholder="cluster default"
           value={replicas}
           onChange={setReplicas}
         />
       </div>
-      <Field label="Settings" hint="One key=value on each line.">
+      <Field label="Settings" hint="One key=value per line.">
         <textarea
           rows={2}
           spellcheck={false}
@@ -120,7 +120,7 @@ export function AddPartitions({ topics, onClose, onDone = () => {} }: GrowProps)
       onDone={onDone}
       onClose={onClose}
     >
-      <CountField label="Partitions afterwards" value={total} onChange={setTotal} />
+      <CountField label="Total partitions" value={total} onChange={setTotal} />
     </ActionDialog>
   )
 }

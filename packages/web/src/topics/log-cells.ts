@@ -1,10 +1,10 @@
-/** Cuts the ends of a partition's copies into the cells of one drawing. */
+/** Divides the log tails of a partition's replicas into the cells of the replica diagram. */
 import type { Picture } from '@trimaran/console/topics/partitions'
 
 type Copy = Picture['copies'][number]
 type Replica = NonNullable<Copy['replica']>
 
-/** The offsets from `from` up to, and without, `to`. */
+/** An offset range: `from` is inclusive and `to` is exclusive. */
 export interface Span {
   readonly from: number
   readonly to: number
@@ -15,7 +15,7 @@ export interface Cell extends Span {
   readonly paint: 'older' | 'leads' | 'pending' | 'doomed'
 }
 
-/** So many records are shown before the first place at which the copies differ. */
+/** The number of records shown before the first offset at which the replicas differ. */
 const leadIn = 4
 
 export const epochAt = (replica: Replica | null | undefined, offset: number): number | null =>
@@ -24,13 +24,17 @@ export const epochAt = (replica: Replica | null | undefined, offset: number): nu
 export const leaderOf = ({ copies, leaderId }: Picture): Replica | null =>
   copies.find(({ nodeId }) => nodeId === leaderId)?.replica ?? null
 
-/** Without a leader's word, the highest one that any copy knows is a lower bound. */
+/**
+ * If the leader has not reported the high watermark, the highest value among the replicas is a
+ * lower bound.
+ */
 export const highWatermarkOf = ({ highWatermark, copies }: Picture): number =>
   highWatermark ?? Math.max(0, ...copies.map(({ replica }) => replica?.highWatermark ?? 0))
 
 /**
- * Returns at most `countMax` spans without gaps. Each log's end, the high watermark and each divergence lie on an edge,
- * so a cell is the same throughout. Short stretches keep one record a cell, and long ones share the rest.
+ * Returns at most `countMax` contiguous spans. Every log end offset, the high watermark and every
+ * divergence point fall on a span boundary, so all records in a cell have the same state. Short
+ * ranges get one cell per record, and long ranges share the remaining cells.
  */
 export function spansOf(picture: Picture, countMax: number): Span[] {
   const leader = leaderOf(picture)
@@ -70,7 +74,7 @@ export function spansOf(picture: Picture, countMax: number): Span[] {
   })
 }
 
-/** Returns one entry for each span, which is null where the copy has no records. */
+/** Returns one cell per span, or null where the replica has no records. */
 export function cellsOf(
   picture: Picture,
   { replica, logEndOffset, divergesAt }: Copy,

@@ -15,7 +15,10 @@ const cellsMax = 20
 const characterPx = 6.6
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 2 })
 
-/** A narrow drawing has each node's name above its cells instead of beside them. */
+/**
+ * The diagram's geometry. In a narrow diagram, node names are above their cells instead of to the
+ * left.
+ */
 interface Frame {
   readonly width: number
   readonly isNarrow: boolean
@@ -60,14 +63,14 @@ function marksOf(picture: Picture, readers: readonly Reader[], { spans }: Frame)
   if (leader !== null && leader.lastStableOffset < highWatermark)
     marks.push({
       offset: leader.lastStableOffset,
-      text: `A transaction is open from ${count(leader.lastStableOffset)}`,
+      text: `Open transaction from ${count(leader.lastStableOffset)}`,
     })
   const begins =
     leader?.epochs.find(({ epoch }) => epoch === leader.leaderEpoch)?.startOffset ??
     leader?.logEndOffset ??
     0
   if (leader !== null && begins > (spans[0]?.from ?? 0))
-    marks.push({ offset: begins, text: `Epoch ${leader.leaderEpoch} begins at ${count(begins)}` })
+    marks.push({ offset: begins, text: `Epoch ${leader.leaderEpoch} starts at ${count(begins)}` })
   for (const { group, offset } of readers) {
     const name = visible(group)
     marks.push({
@@ -78,7 +81,7 @@ function marksOf(picture: Picture, readers: readonly Reader[], { spans }: Frame)
   return marks
 }
 
-/** Gives each label the first line on which it touches no other. */
+/** Places each label on the first line where it overlaps no other label. */
 function placed(marks: readonly Mark[], { xOf, width, spans }: Frame) {
   const lines: (readonly [from: number, to: number])[][] = []
   return marks.map(mark => {
@@ -169,7 +172,7 @@ function Row({ picture, copy, frame, y }: RowProps): VNode {
       {cells.map((cell, at) => cell && <CellAt key={at} cell={cell} x={left + at * pitch} y={y} />)}
       {logEndOffset === null && (
         <text class="halo" x={left} y={y + 20}>
-          {isSilent ? 'Its log is not known.' : 'It does not tell of its log.'}
+          {isSilent ? 'Log state unknown.' : 'Log state not reported.'}
         </text>
       )}
       {logEndOffset !== null && (
@@ -247,7 +250,7 @@ export function LogPicture({
   const [element, width] = useWidth()
   const frame = frameOf(picture, width)
   const marks = placed(marksOf(picture, readers, frame), frame)
-  // Two lines are kept free, so that the rows do not jump while labels pass each other.
+  // Reserve two lines, so that the rows do not shift as labels pass each other.
   const rulerY = Math.max(2, ...marks.map(({ line }) => line + 1)) * 17 + 14
   const top = rulerY + (frame.isNarrow ? 26 : 8)
   const bottom = top + (picture.copies.length - 1) * frame.rowPx + 38
@@ -257,10 +260,11 @@ export function LogPicture({
   })
   const ends = picture.copies.map(
     copy =>
-      `Node ${copy.nodeId} ${roleOf(picture, copy)}; its log ends at ${count(copy.logEndOffset)}.`,
+      `Node ${copy.nodeId}: ${roleOf(picture, copy)}; log end offset ${count(copy.logEndOffset)}.`,
   )
   const note =
-    doomed && `Node ${doomed.nodeId} drops ${counted(doomed.all, 'record')} when it follows again.`
+    doomed &&
+    `Node ${doomed.nodeId} will truncate ${counted(doomed.all, 'record')} when it rejoins.`
   return (
     <div ref={element}>
       <svg

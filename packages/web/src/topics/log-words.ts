@@ -1,11 +1,14 @@
-/** What the picture of a partition says in words. */
+/** The labels and summary text of the replica diagram. */
 import { capitalize as capital, formatNodes as nodes } from '@trimaran/common/format'
 import type { Picture } from '@trimaran/console/topics/partitions'
 import { count, counted, roughly } from '../format.ts'
 
 type Copy = Picture['copies'][number]
 
-/** Returns the records of a copy that the leader does not have, and how many of them the copy knew as committed. */
+/**
+ * Returns a replica's divergent records, which the leader does not have, and how many of them are
+ * below the replica's high watermark.
+ */
 export function doomedOf({
   replica,
   divergesAt: from,
@@ -27,12 +30,12 @@ export function roleOf(
     return ageMs === null
       ? health === 'down'
         ? 'down'
-        : 'does not answer'
-      : `silent for ${roughly(ageMs)}`
-  if (nodeId === leaderId) return `leads, epoch ${leaderEpoch}`
-  if (health === 'cutOff') return `cut off, ${sync}`
-  if (replica?.role === 'leader') return 'believes it leads'
-  return leaderId === null ? 'has no leader' : `follows, ${sync}`
+        : 'not responding'
+      : `last seen ${roughly(ageMs)} ago`
+  if (nodeId === leaderId) return `leader, epoch ${leaderEpoch}`
+  if (health === 'cutOff') return `isolated, ${sync}`
+  if (replica?.role === 'leader') return 'stale leader'
+  return leaderId === null ? 'no leader' : `follower, ${sync}`
 }
 
 function doomText(picture: Picture): string {
@@ -44,29 +47,29 @@ function doomText(picture: Picture): string {
       const uncommitted =
         copy.replica?.role === 'leader'
           ? 'None was acknowledged with acks=all.'
-          : 'It knows none as committed.'
+          : 'None is known to be committed.'
       const fate =
         doomed.committed > 0
           ? `${count(doomed.committed)} of them were committed, and are lost.`
           : uncommitted
-      return `Node ${copy.nodeId} has ${counted(doomed.all, 'record')} that the leader has not. ${fate}`
+      return `Node ${copy.nodeId} has ${counted(doomed.all, 'record')} that the leader does not have. ${fate}`
     })
     .join(' ')
 }
 
-/** Returns the main fact, and what follows from it. */
+/** Returns the partition's state and its consequence, as two sentences. */
 export function sentencesOf(picture: Picture): readonly [fact: string, rest: string] {
   const { leaderId, isr, replicas, copies, state, minInSyncReplicas, lacks } = picture
   const doom = doomText(picture)
   if (leaderId === null)
     return [
-      'No node leads.',
-      'Nothing can be read or written until a replica with every committed record is back.',
+      'The partition has no leader.',
+      'It is offline until a replica with all committed records returns.',
     ]
   if (state.health === 'leaderSilent')
     return [
-      `Node ${leaderId} leads, but does not answer.`,
-      'Once the controller has fenced it, a replica that is in sync takes over.',
+      `Node ${leaderId} is the leader, but is not responding.`,
+      'Once the controller fences it, an in-sync replica takes over.',
     ]
   const deaf = copies.find(
     ({ nodeId, replica, isSilent }) =>
@@ -77,14 +80,14 @@ export function sentencesOf(picture: Picture): readonly [fact: string, rest: str
   )
   if (deaf !== undefined)
     return [
-      `Node ${leaderId} leads now, but node ${deaf.nodeId} has not heard of it.`,
-      doom || 'It can commit nothing, since no replica follows it.',
+      `Node ${leaderId} is the new leader, but node ${deaf.nodeId} still acts as leader.`,
+      doom || 'The stale leader cannot commit records, because no replica fetches from it.',
     ]
   if (state.health === 'refusing') {
     const required = minInSyncReplicas === null ? 'more are' : `${minInSyncReplicas} are`
     return [
-      `Node ${leaderId} refuses writes with acks=all.`,
-      `${counted(isr.length, 'replica is', 'replicas are')} in sync and ${required} required, so the high watermark stands still. ${doom}`,
+      `Node ${leaderId} rejects writes with acks=all.`,
+      `${counted(isr.length, 'replica is', 'replicas are')} in sync and ${required} required, so the high watermark cannot advance. ${doom}`,
     ]
   }
   if (lacks.length > 0) {
@@ -96,11 +99,11 @@ export function sentencesOf(picture: Picture): readonly [fact: string, rest: str
   }
   if (replicas.length === 1)
     return [
-      `Node ${leaderId} has the only copy.`,
+      `Node ${leaderId} has the only replica.`,
       'A record is committed as soon as it is written there.',
     ]
   return [
-    `Node ${leaderId} leads, and all ${replicas.length} replicas are in sync.`,
-    'A record is committed once each of them has it. Only then do consumers see it.',
+    `Node ${leaderId} is the leader, and all ${replicas.length} replicas are in sync.`,
+    'A record is committed, and visible to consumers, once all of them have it.',
   ]
 }

@@ -31,7 +31,7 @@ const ReplicaChips = ({
     {replicas.map(id => {
       const [look, role] =
         id === leaderId
-          ? ['leader', 'leads']
+          ? ['leader', 'leader']
           : leaderId !== null && isr.includes(id)
             ? ['', 'in sync']
             : ['out', 'out of sync']
@@ -87,14 +87,14 @@ function columnsOf(
     { title: 'Replicas', cell: row => <ReplicaChips row={row} /> },
     { title: 'State', cell: ({ state }) => <State tone={state.tone}>{state.text}</State> },
     {
-      title: 'Epoch',
+      title: 'Leader epoch',
       isNumber: true,
       cell: row => (row.leaderEpoch < 0 ? unknown : count(row.leaderEpoch)),
     },
-    { title: 'First offset', isNumber: true, cell: row => count(row.logStartOffset) },
+    { title: 'Start offset', isNumber: true, cell: row => count(row.logStartOffset) },
     { title: 'High watermark', isNumber: true, cell: row => count(row.highWatermark) },
     rows.some(row => row.uncommitted !== null) && {
-      title: 'Not committed',
+      title: 'Uncommitted',
       isNumber: true,
       cell: row => count(row.uncommitted),
     },
@@ -108,7 +108,7 @@ function columnsOf(
         rows.some(row => row.lacks.some(each => each.nodeId === nodeId && each.records !== null)),
       )
       .slice(0, 3)
-      .map(nodeId => ({ title: `Node ${nodeId} lacks`, isNumber: true, cell: lackOf(nodeId) })),
+      .map(nodeId => ({ title: `Node ${nodeId} lag`, isNumber: true, cell: lackOf(nodeId) })),
     (changes?.partitions.length ?? 0) > 0 && {
       title: 'Last change',
       cell: row => <LastChange changes={changes} partition={row.partition} />,
@@ -136,20 +136,20 @@ function Logs({
       {isDrawn ? (
         <div class="foot">
           <Legend
-            lead="A cell is one record, or × many, with its leader epoch:"
+            lead="A cell is one record (or ×N), labeled with its leader epoch:"
             keys={[
               ['older', 'committed earlier'],
               ['leads', 'committed in this epoch'],
-              ['pending', 'waits for a follower'],
-              ['doomed', 'will be dropped'],
+              ['pending', 'awaiting replication'],
+              ['doomed', 'will be truncated'],
             ]}
           />
         </div>
       ) : (
-        <Empty title="No node tells of its copy">
+        <Empty title="No replica state is available">
           {picture.copies.every(({ isSilent }) => isSilent)
-            ? 'None of the nodes that have one answers.'
-            : 'The ends of the logs come from a request that these brokers do not have.'}
+            ? 'None of the nodes that host a replica is responding.'
+            : 'These brokers do not support the request that reports log end offsets.'}
         </Empty>
       )}
     </>
@@ -176,14 +176,14 @@ function Live({
     <div class={quorum === null ? undefined : 'split'}>
       <Card
         title={`Partition ${partition}`}
-        note="the end of each copy of the log"
+        note="the log tail of each replica"
         end={
           <Choice
-            label="Picture"
+            label="Updates"
             value={isLive}
             options={[
               [true, 'Live'],
-              [false, 'Frozen'],
+              [false, 'Paused'],
             ]}
             onChange={setLive}
           />
@@ -217,7 +217,7 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
   return (
     <>
       <Live key={partition} topic={topic} partition={partition} changes={changes} />
-      <Card title="All partitions" note="replicas in their preferred order">
+      <Card title="All partitions" note="replicas in preferred order">
         <Loaded answer={answer}>
           {({ rows, total, offset }) => (
             <>

@@ -41,7 +41,7 @@ const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
     <Charts {...topic} />
     <div class="halves">
       <Meters rows={topic.meters} />
-      <Card title="Nodes" note="where its replicas are">
+      <Card title="Nodes" note="that host its replicas">
         <Table
           label="Nodes"
           rows={topic.nodes}
@@ -52,7 +52,7 @@ const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
               cell: ({ nodeId }) => <a href={href(['nodes', nodeId])}>Node {nodeId}</a>,
             },
             { title: 'Replicas', isNumber: true, cell: row => count(row.replicaCount) },
-            { title: 'Leads', isNumber: true, cell: row => count(row.leaderCount) },
+            { title: 'Leaders', isNumber: true, cell: row => count(row.leaderCount) },
             { title: 'Size', isNumber: true, cell: row => bytes(row.sizeBytes) },
           ]}
         />
@@ -80,7 +80,7 @@ const tabs: readonly (readonly [id: string, label: string, draw: (topic: Describ
 
 interface Deed {
   readonly label: string
-  /** It has a button of its own on this tab, and is in the menu elsewhere. */
+  /** The tab on which the action has its own button. On other tabs it is in the menu. */
   readonly tab?: string
   readonly whyNot?: string | null
   readonly dialog: (close: () => void) => ComponentChildren
@@ -94,7 +94,7 @@ const deedsOf = (described: Described, topic = described.name): Deed[] => [
     dialog: close => <Produce topic={topic} onClose={close} />,
   },
   {
-    label: 'Move replicas…',
+    label: 'Reassign partitions…',
     tab: 'replicas',
     whyNot: described.whyNot.move,
     dialog: close => <SpreadTopics topic={topic} onClose={close} />,
@@ -106,7 +106,7 @@ const deedsOf = (described: Described, topic = described.name): Deed[] => [
     dialog: close => <ElectPreferred topic={topic} onClose={close} />,
   },
   {
-    label: 'Assign replicas by hand…',
+    label: 'Assign replicas manually…',
     whyNot: described.whyNot.move,
     dialog: close => <AssignByHand topic={topic} onClose={close} />,
   },
@@ -128,7 +128,7 @@ const deedsOf = (described: Described, topic = described.name): Deed[] => [
 ]
 
 function Deeds({ topic, tab }: { readonly topic: Described; readonly tab: string }): VNode {
-  // A dialog within the menu would be hidden with it.
+  // Dialogs are rendered outside the menu, since closing the menu would hide them.
   const [opened, open] = useState<string | null>(null)
   const deeds = deedsOf(topic)
   return (
@@ -165,7 +165,7 @@ function Note({ topic }: { readonly topic: Described }): VNode {
   const parts = [
     counted(partitionCount, 'partition'),
     counted(replicationFactor, 'replica'),
-    minInSyncReplicas !== null && `${minInSyncReplicas} must be in sync`,
+    minInSyncReplicas !== null && `min ISR ${minInSyncReplicas}`,
     sizeBytes !== null && bytes(sizeBytes),
   ]
   return (
@@ -186,7 +186,7 @@ export function Topic({
   const answer = useApi('topic', { topic: name })
   const { data } = answer
   const draw =
-    tabs.find(([id]) => id === tab)?.[2] ?? (() => <Empty title={`A topic has no tab "${tab}"`} />)
+    tabs.find(([id]) => id === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
   return (
     <>
       <Title

@@ -72,9 +72,9 @@ const traffic: readonly Column<TopicRow>[] = [
   numeric('Out', 'bytesOut', row => bytesPerSecond(row.rates.bytesOut)),
   {
     ...numeric('Records', 'records', row => count(row.records)),
-    hint: 'The offsets from the start to the high watermark. Compacted records and the markers of transactions count too.',
+    hint: 'Offsets between the log start and the high watermark, including compacted records and transaction markers',
   },
-  { ...numeric('Size', 'size', row => bytes(row.sizeBytes)), hint: 'All replicas together' },
+  { ...numeric('Size', 'size', row => bytes(row.sizeBytes)), hint: 'Total across all replicas' },
 ]
 
 const share = (
@@ -97,35 +97,35 @@ const share = (
 
 const balance: readonly Column<TopicRow>[] = [
   { title: 'Nodes', isNumber: true, cell: row => count(row.brokerIds.length) },
-  share('Spread', 'spread', 1, 'The share of all brokers that have a replica'),
+  share('Spread', 'spread', 1, 'Percentage of brokers that host a replica'),
   share(
     'Skew',
     'skew',
     0,
-    'The share of its brokers that have more replicas than an even split gives',
+    "Percentage of the topic's brokers with more replicas than an even distribution",
   ),
   share(
     'Leader skew',
     'leaderSkew',
     0,
-    'The share of its brokers that lead more partitions than an even split gives',
+    "Percentage of the topic's brokers with more leaders than an even distribution",
   ),
-  share('Preferred', 'preferred', 1, 'The share of its partitions that their first replica leads'),
+  share('Preferred', 'preferred', 1, 'Percentage of partitions led by their preferred leader'),
   share(
     'Under-replicated',
     'underReplicated',
     0,
-    'The share of its partitions with a replica out of sync',
+    'Percentage of partitions with an out-of-sync replica',
   ),
 ]
 
 const marking = (marked: Marked, setMarked: (marked: Marked) => void): Column<TopicRow> => ({
-  title: 'Marked',
+  title: 'Selected',
   hidesTitle: true,
   cell: row => (
     <input
       type="checkbox"
-      aria-label={`Mark ${visible(row.name)}`}
+      aria-label={`Select ${visible(row.name)}`}
       checked={marked.has(row.name)}
       onChange={({ currentTarget }) =>
         setMarked(
@@ -155,15 +155,15 @@ function Nothing({
   readonly filter: string
   readonly node: number | undefined
 }): VNode {
-  if (filter !== '') return <Empty title={`No topic has "${filter}" in its name`} />
-  if (node !== undefined) return <Empty title={`Node ${node} has no replica of a topic`} />
+  if (filter !== '') return <Empty title={`No topic matches "${filter}"`} />
+  if (node !== undefined) return <Empty title={`Node ${node} hosts no replicas`} />
   return (
     <Empty
       title="No topics yet"
       action={<Create whyNot={list.whyNotCreate} />}
       command={list.createCommand}
     >
-      Topics that you may not describe are not listed.
+      Only topics that you are authorized to describe are listed.
     </Empty>
   )
 }
@@ -173,9 +173,9 @@ const Deletions = ({ list: { deletions } }: { readonly list: List }): VNode => (
     {deletions.slice(0, 5).map(({ name, awaited }) => (
       <Notice
         key={name}
-      >{`${name} is deleted. Its files are still on ${formatNodes(awaited)}.`}</Notice>
+      >{`${name} was deleted. Its files are pending removal on ${formatNodes(awaited)}.`}</Notice>
     ))}
-    {deletions.length > 5 && <Notice>Further deleted topics wait for a node.</Notice>}
+    {deletions.length > 5 && <Notice>More deleted topics are pending removal.</Notice>}
   </>
 )
 
@@ -218,7 +218,7 @@ const Rows = ({ list, sort, view, marks, empty }: RowsProps): VNode => (
       foot={
         view === 'traffic' &&
         list.total > 0 &&
-        `Curves begin at ${clock(list.curvesSinceMs)}, when the console began to look.`
+        `History starts at ${clock(list.curvesSinceMs)}, when the console began sampling.`
       }
     >
       <Table

@@ -14,8 +14,8 @@ interface TrafficProps {
 
 const charts = [
   ['records', 'Records in', (value: number | null): string => `${rate(value)}/s`],
-  ['bytesIn', 'From producers', bytesPerSecond],
-  ['bytesOut', 'To consumers', bytesPerSecond],
+  ['bytesIn', 'Bytes in', bytesPerSecond],
+  ['bytesOut', 'Bytes out', bytesPerSecond],
 ] as const
 
 export function Charts({ rates, curves, curvesFromMs, sampledMs }: TrafficProps): VNode {
@@ -23,9 +23,8 @@ export function Charts({ rates, curves, curvesFromMs, sampledMs }: TrafficProps)
   if (drawn.length === 0) {
     return (
       <Card>
-        <Empty title="No curve yet">
-          Curves begin with the console's first visit and the first traffic after it, and reach back
-          an hour.
+        <Empty title="No traffic history yet">
+          History starts with the first traffic after the console is opened, and covers one hour.
         </Empty>
       </Card>
     )
@@ -56,29 +55,29 @@ const meterNames: Readonly<Record<MeterRow['name'], string>> = {
   messagesIn: 'Records in',
   bytesIn: 'Bytes in',
   bytesOut: 'Bytes out',
-  bytesRejected: 'Bytes refused as too large',
-  failedProduceRequests: 'Failed produces',
-  failedFetchRequests: 'Failed fetches',
+  bytesRejected: 'Bytes rejected (too large)',
+  failedProduceRequests: 'Failed produce requests',
+  failedFetchRequests: 'Failed fetch requests',
 }
 
 const isBytes = (row: MeterRow): boolean => row.name.startsWith('bytes')
 
 export const Meters = ({ rows }: { readonly rows: readonly MeterRow[] }): VNode => (
-  <Card title="Averages" note="per second, as the nodes count them">
+  <Card title="Average rates" note="per second, as reported by the nodes">
     <Table
-      label="Averages"
+      label="Average rates"
       rows={rows}
       rowKey={row => row.name}
-      empty={<Empty title="These brokers do not tell their averages" />}
+      empty={<Empty title="These brokers do not report average rates" />}
       columns={[
-        { title: 'What', cell: row => meterNames[row.name] },
+        { title: 'Metric', cell: row => meterNames[row.name] },
         ...['1 min', '5 min', '15 min'].map((title, at) => ({
           title,
           isNumber: true,
           cell: (row: MeterRow) => (isBytes(row) ? bytes : rate)(row.rates[at]),
         })),
         {
-          title: 'Since the start',
+          title: 'Total since startup',
           isNumber: true,
           cell: row => (isBytes(row) ? bytes : count)(row.count),
         },

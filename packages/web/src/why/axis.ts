@@ -1,4 +1,4 @@
-/** Where the timeline puts its ticks and its labels. */
+/** Tick and label placement for the timeline. */
 
 const secondMs = 1000
 const stepsMs = [
@@ -6,7 +6,7 @@ const stepsMs = [
   172_800, 432_000, 864_000,
 ].map(seconds => seconds * secondMs)
 
-/** Returns round times of the browser's zone, no more than fit. */
+/** Returns at most about `countMax` ticks, at round times in the browser's time zone. */
 export function ticksOf(
   fromMs: number,
   toMs: number,
@@ -28,7 +28,7 @@ export function ticksOf(
 
 export interface Wish {
   readonly x: number
-  /** The end of a span. Its label stays within it, or stands before it and points at it. */
+  /** The end of a span. The label is placed inside the span, or before it with an arrow. */
   readonly endX?: number
   readonly label: string
 }
@@ -39,12 +39,15 @@ export interface Label {
   readonly isLeft: boolean
 }
 
-/** The mean width of a character at 12 px, taken generously. */
+/** A generous estimate of the average character width at 12 px. */
 export const characterPx = 6.3
 const gapPx = 12
 const charactersMin = 10
 
-/** Gives each wish, the first ones first, the room that no dot and no other label has. Null is no room. */
+/**
+ * Places labels in priority order, avoiding dots and labels already placed. Returns null for a
+ * label that does not fit.
+ */
 export function labelsOf(wishes: readonly Wish[], width: number): (Label | null)[] {
   const taken: (readonly [from: number, to: number])[] = []
   return wishes.map(({ x, endX = width, label }, index) => {

@@ -1,4 +1,7 @@
-/** The layout of an incident's tree, whose steps come from top to bottom, each followed by its effects. */
+/**
+ * Layout of an incident's causal tree. Steps are in depth-first order, each followed by its
+ * effects.
+ */
 import { clock, duration } from '../format.ts'
 
 interface Placed {
@@ -6,7 +9,10 @@ interface Placed {
   readonly event: { readonly time: number }
 }
 
-/** Effects within this time after a cause show their distance from it. Later ones show their own time. */
+/**
+ * Effects within this interval of their cause show a relative time; later ones show an absolute
+ * time.
+ */
 const closeMs = 10_000
 
 /** Returns the index of each step's cause; -1 for the first. */
@@ -23,7 +29,7 @@ export function timesOf(steps: readonly Placed[]): string[] {
   const bases: number[] = []
   return steps.map(({ event: { time } }, index) => {
     const base = bases[causes[index] ?? -1]
-    // The clocks of two nodes differ, so an effect may seem to come before its cause.
+    // Clock skew between nodes can make an effect appear to precede its cause.
     const isClose = base !== undefined && Math.abs(time - base) < closeMs
     bases.push(isClose ? base : time)
     if (!isClose) return clock(time, 'ms')
@@ -31,7 +37,10 @@ export function timesOf(steps: readonly Placed[]): string[] {
   })
 }
 
-/** Returns for each step, and each level above it, whether the line of that level goes on to a later step. */
+/**
+ * Returns, for each step and each of its ancestor levels, whether that level's guide line continues
+ * to a later step.
+ */
 export function linesOf(steps: readonly Placed[]): boolean[][] {
   let goesOn: boolean[] = []
   const lines = steps.toReversed().map(({ depth }) => {

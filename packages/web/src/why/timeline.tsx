@@ -24,7 +24,7 @@ interface Scale {
 }
 
 interface Chosen {
-  /** The events of the incident that is shown, and the one of them that is selected. */
+  /** The event IDs of the displayed incident. `id` is the selected one. */
   readonly ids: ReadonlySet<string>
   readonly id: string | undefined
   readonly onChoose: (eventId: string) => void
@@ -38,7 +38,7 @@ function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Chosen): Mark[] {
     Number(isSpan(item) && item.endMs === null) * 8 +
     Number(chosen.ids.has(item.eventId)) * 4 +
     ranks[item.severity]
-  // The most important item stands for all that share its few pixels.
+  // Among items within a few pixels of each other, draw only the most important.
   const items: Mark[] = []
   for (const item of [...lane.spans, ...lane.marks].sort(
     (a, b) => weightOf(b) - weightOf(a) || b.time - a.time,
@@ -169,7 +169,10 @@ function Axis({
   )
 }
 
-/** Curves begin with the first visit, so this one may cover only the end of the axis. */
+/**
+ * Draws the write rate. Sampling starts when the console is first opened, so it may cover only the
+ * end of the axis.
+ */
 function Writes({
   why: { writes, lanes, toMs },
   scale: { width, xOf },
@@ -183,7 +186,7 @@ function Writes({
   const refusals = lanes
     .flatMap(({ key, spans }) => (key === 'inSync' || key === 'leaders' ? spans : []))
     .filter(({ severity }) => severity === 'bad')
-  const since = x > 320 ? `, watched since ${clock(writes.fromMs)}` : ''
+  const since = x > 320 ? `, sampled since ${clock(writes.fromMs)}` : ''
   return (
     <>
       <path class="grid" d={`M0 ${writesPx}H${width}`} />
@@ -233,7 +236,7 @@ export function Timeline({ why, chosen, markedMs }: TimelineProps): VNode {
           width="100%"
           height={height + 2}
           role="img"
-          aria-label="The timeline. The lists below have the same events."
+          aria-label="Timeline. The same events are listed below."
         >
           {lanes.map(({ name }, index) => (
             <text class="ink" y={topPx + index * lanePx + 4}>

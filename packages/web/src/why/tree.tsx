@@ -7,7 +7,7 @@ import { Card, classes, Command, CopyLink, Facts, Sign, Tag, Time, UserText } fr
 import { href, hrefWith } from '../location.ts'
 import { causesOf, linesOf, timesOf } from './steps.ts'
 
-/** Deeper steps are drawn at this depth, so that their sentences keep some room. */
+/** The maximum indentation level, which leaves space for the text of deeper steps. */
 const depthMax = 9
 
 const Hints = (): VNode => (
@@ -69,7 +69,7 @@ export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
     const step = steps[targets[event.key as keyof typeof targets] ?? -1]
     if (step !== undefined) onChoose(step.event.id)
   }
-  const tags = incident.isOngoing && <Tag tone={incident.severity}>still going on</Tag>
+  const tags = incident.isOngoing && <Tag tone={incident.severity}>ongoing</Tag>
   return (
     <Card title={incident.title} tags={tags} end={steps.length > 1 && <Hints />} foot={foot}>
       <ol
@@ -95,8 +95,8 @@ export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
             <time>{times[index]}</time>
             <Guides step={step} lines={lines[index] ?? []} hasEffects={causes.includes(index)} />
             <p>
-              <UserText>{step.sentence}</UserText> {step.isProbable && <Tag>probably follows</Tag>}
-              {step.omitted > 0 && <Tag>{`and ${count(step.omitted)} like it`}</Tag>}
+              <UserText>{step.sentence}</UserText> {step.isProbable && <Tag>probable effect</Tag>}
+              {step.omitted > 0 && <Tag>{`and ${count(step.omitted)} similar`}</Tag>}
             </p>
             <small
               class={classes(
@@ -132,12 +132,12 @@ function Because({
         .
       </>
     )
-  if (step.event.by !== null) return <UserText>{`${step.event.by} asked for it.`}</UserText>
+  if (step.event.by !== null) return <UserText>{`Requested by ${step.event.by}.`}</UserText>
   return (
     <>
       {step.event.cause === null
-        ? 'The journal knows no earlier cause.'
-        : 'Its cause is in no journal that can be read now.'}
+        ? 'No earlier cause is recorded.'
+        : 'The cause is not in any journal that is currently available.'}
     </>
   )
 }
@@ -188,10 +188,10 @@ export function Detail({ incident: { steps }, step, command }: DetailProps): VNo
         </h2>
         <Facts
           facts={[
-            ['Because', <Because step={step} cause={cause} />],
+            ['Cause', <Because step={step} cause={cause} />],
             ['Rule', step.rule],
-            ['Lost', step.loss],
-            ['Cost', step.cost],
+            ['Data loss', step.loss],
+            ['Impact', step.cost],
             [
               topics.some(topic => topic.partitions) ? 'Partitions' : 'Topics',
               topics.length > 0 && <Partitions topics={topics} />,
@@ -206,13 +206,13 @@ export function Detail({ incident: { steps }, step, command }: DetailProps): VNo
             ],
             ['Transaction', transactionalId],
             offset === undefined || event.kind === 'node.away'
-              ? ['Told by', `Node ${event.node}`]
+              ? ['Reported by', `Node ${event.node}`]
               : ['Decided by', `Node ${event.node}, at metadata offset ${count(offset)}`],
-            ['Next', step.next],
+            ['Next step', step.next],
           ]}
         />
         <details>
-          <summary class="note">The event as JSON</summary>
+          <summary class="note">Event JSON</summary>
           <pre class="event" tabIndex={0}>
             <UserText keepsLines>{JSON.stringify(event, null, 2).slice(0, 20_000)}</UserText>
           </pre>

@@ -22,7 +22,7 @@ import { Detail, Tree } from './tree.tsx'
 
 type Answer = AnswerOf<'why'>
 
-/** What the screen is about; nothing is the whole cluster. */
+/** The filter of the screen. An empty filter selects the whole cluster. */
 interface About {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
@@ -43,11 +43,11 @@ const nodesText = formatNodes
 
 function sourcesOf({ incident, silent, unable, isCut }: Answer): string {
   return [
-    `Told by ${nodesText(incident?.tellers ?? [])}.`,
+    `Reported by ${nodesText(incident?.tellers ?? [])}.`,
     silent.length > 0 &&
-      `The journal of ${nodesText(silent)} cannot be read now; what it holds is added when it can.`,
-    unable.length > 0 && `The release of ${nodesText(unable)} keeps no journal.`,
-    isCut && 'Older events are left out.',
+      `The journal of ${nodesText(silent)} is unavailable; its events will appear once it can be read.`,
+    unable.length > 0 && `The version running on ${nodesText(unable)} has no event journal.`,
+    isCut && 'Older events are omitted.',
   ]
     .filter(Boolean)
     .join(' ')
@@ -55,7 +55,7 @@ function sourcesOf({ incident, silent, unable, isCut }: Answer): string {
 
 const Incidents = ({ why }: { readonly why: Answer }): VNode => (
   <Card
-    title="Everything that happened"
+    title="All incidents"
     note={
       why.incidentCount > why.incidents.length
         ? `the newest ${why.incidents.length} of ${count(why.incidentCount)}`
@@ -69,19 +69,19 @@ const Incidents = ({ why }: { readonly why: Answer }): VNode => (
       chosen={why.incident?.id}
       onChoose={({ mainId }) => setQuery({ event: mainId })}
       columns={[
-        { title: 'Began', cell: ({ startMs }) => <time class="soft">{clock(startMs)}</time> },
+        { title: 'Started', cell: ({ startMs }) => <time class="soft">{clock(startMs)}</time> },
         {
-          title: 'What',
+          title: 'Incident',
           wraps: true,
           cell: ({ severity, title }) => <State tone={severity}>{title}</State>,
         },
         { title: 'Events', isNumber: true, cell: ({ eventCount }) => count(eventCount) },
         {
-          title: 'Took',
+          title: 'Duration',
           isNumber: true,
           cell: ({ isOngoing, severity, startMs, lastMs }) =>
             isOngoing ? (
-              <Tag tone={severity}>still going on</Tag>
+              <Tag tone={severity}>ongoing</Tag>
             ) : lastMs > startMs ? (
               duration(lastMs - startMs)
             ) : (
@@ -104,9 +104,9 @@ function Story({
   if (why.tellers.length === 0 && why.unable.length > 0)
     return (
       <Card>
-        <Empty title="This cluster keeps no journal">
-          Only the nodes of Trimaran note why a leader, an ISR or a group has changed. The other
-          screens work with any Kafka.
+        <Empty title="This cluster has no event journal">
+          Only Trimaran nodes record why a leader, an ISR or a group changed. The other screens work
+          with any Kafka cluster.
         </Empty>
       </Card>
     )
@@ -124,13 +124,13 @@ function Story({
       />
       {why.isEventMissing && (
         <Notice tone="warn">
-          The event of this address is in no journal that you can read now.
+          The linked event was not found in any journal that is currently available to you.
         </Notice>
       )}
       {incident === null || step === undefined ? (
         <Card>
-          <Empty title="Nothing has happened in this time" command={why.command}>
-            No event that you may see is this young. Choose a longer time to look further back.
+          <Empty title="No events in this time range" command={why.command}>
+            None of the events visible to you is this recent. Select a longer time range.
           </Empty>
         </Card>
       ) : (
@@ -150,7 +150,7 @@ function useWhy(about: About) {
   const [span, setSpan] = useQuery<'2m' | '15m' | '1h' | '24h' | '30d'>('span', '15m')
   const eventId = place.value.query.get('event') ?? undefined
   const spanMs = spans.get(span)?.[1] ?? 15 * minuteMs
-  // A step of the incident that is shown needs no new answer.
+  // Selecting another step of the displayed incident does not need a new request.
   const asked = useRef<{ event: string | undefined; why: Answer | undefined }>({
     event: eventId,
     why: undefined,
@@ -170,7 +170,7 @@ function useWhy(about: About) {
   const controls = (
     <>
       <Choice
-        label="Time"
+        label="Time range"
         value={span}
         options={[...spans].map(([key, [label]]) => [key, label] as const)}
         onChange={setSpan}
@@ -185,7 +185,7 @@ function useWhy(about: About) {
   }
 }
 
-/** The tab Why of a topic, a group or a node. */
+/** The Why tab of a topic, group or node page. */
 export function WhyOf(about: About): VNode {
   const { controls, story, answer } = useWhy(about)
   return (
@@ -219,7 +219,7 @@ function optionOf(about: About): readonly [value: string, label: string] {
     return [value, partition === undefined ? `topic ${topic}` : `partition ${topic}-${partition}`]
   if (group !== undefined)
     return [value, `group ${group.length > 60 ? `${group.slice(0, 60)}…` : group}`]
-  return [value, node === undefined ? 'the whole cluster' : `node ${node}`]
+  return [value, node === undefined ? 'entire cluster' : `node ${node}`]
 }
 
 export function Why(): VNode {
@@ -237,8 +237,8 @@ export function Why(): VNode {
     })
   return (
     <>
-      <Title name="Why" note="What happened, what caused it, and what it cost.">
-        <Select label="About" value={optionOf(about)[0]} options={options} onChange={choose} />
+      <Title name="Why" note="Cluster events, their causes and their impact.">
+        <Select label="Scope" value={optionOf(about)[0]} options={options} onChange={choose} />
         {controls}
       </Title>
       {story}
