@@ -139,12 +139,14 @@ describe('with a topic', { timeout: 30_000 }, () => {
     await fill(client, 'orders')
     await commit(client, 'billing', 'orders', 4, 0)
     const reset = (input: object) => api.preview('reset-group', { group: 'billing', ...input })
-    expect((await reset({ to: 'earliest' })).sentences[1]).toBe('It reads 4 records again.')
+    expect((await reset({ to: 'earliest' })).sentences[1]).toBe(
+      'The group will reprocess 4 records.',
+    )
     expect((await reset({ to: '99', topic: 'orders', partition: 0 })).warnings).toEqual([
-      'It skips 6 records that it has not read.',
-      expect.stringContaining('Offset 99 is outside of orders-0'),
+      'The group will skip 6 unread records.',
+      expect.stringContaining('Offset 99 is out of range for orders-0'),
     ])
-    expect(await reset({ to: '2026-12-01T10:00' })).toEqual(refusal(400, 'with its zone'))
+    expect(await reset({ to: '2026-12-01T10:00' })).toEqual(refusal(400, 'with a zone'))
     expect(await reset({ to: 'latest', by: 1 })).toEqual(refusal(400, 'either'))
     expect(await reset({ by: 1, topic: 'orders', partition: 2 })).toEqual(
       refusal(404, 'partition 2'),
@@ -179,7 +181,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     ])
     const abort = (startOffset: number, confirm?: string) =>
       api.run('abort-hanging', { topic: 'orders', partition: 0, startOffset }, confirm)
-    expect(await abort(1, 'orders')).toEqual(refusal(409, 'does not hang'))
+    expect(await abort(1, 'orders')).toEqual(refusal(409, 'is not hanging'))
     expect(await abort(0)).toEqual(refusal(409, 'Confirm'))
     await abort(0, 'orders')
     expect((await api.ask('transactions')).holds).toMatchObject([{ transactionalId: 'shop' }])
@@ -194,9 +196,9 @@ describe('with a topic', { timeout: 30_000 }, () => {
       throttle: 1000,
     }
     expect((await api.preview('move-partitions', input)).sentences).toEqual([
-      '1 partition of orders gets other replicas.',
+      'Reassigns 1 partition of orders.',
       '1 new replica: 3 MB to copy.',
-      'With this throttle it takes 51 minutes or more.',
+      'With this throttle, it will take at least 51 minutes.',
     ])
     await api.run('move-partitions', input)
     await expect
@@ -231,16 +233,16 @@ describe('with a topic', { timeout: 30_000 }, () => {
   test('an invalid plan is rejected, and one with fewer replicas warns', async () => {
     const move = (replicas: number[], partition = 0, topic = 'orders') =>
       api.preview('move-partitions', { moves: [{ topic, partition, replicas }] })
-    expect(await move([1, 1])).toEqual(refusal(400, 'names a node twice'))
-    expect(await move([1, 9])).toEqual(refusal(400, 'cannot go to node 9'))
+    expect(await move([1, 1])).toEqual(refusal(400, 'contains a duplicate node'))
+    expect(await move([1, 9])).toEqual(refusal(400, 'cannot be assigned to node 9'))
     expect(await move([1], 2)).toEqual(refusal(404, 'no partition orders-2'))
     expect(await move([1], 0, 'other')).toEqual(refusal(404, 'no topic other'))
     expect(await move(await replicasOf(0))).toEqual(refusal(409, 'already'))
     expect((await move([1])).warnings).toContain(
-      'With one replica, the loss of one disk loses the records.',
+      'With one replica, a single disk failure loses the records.',
     )
     expect(await api.preview('spread-topics', { topics: ['orders'], nodes: [1] })).toEqual(
-      refusal(400, '2 replicas do not fit on node 1'),
+      refusal(400, 'Cannot place 2 replicas on node 1'),
     )
   })
 
@@ -260,7 +262,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
       refusal(400, 'IP address'),
     )
     expect(await api.preview('create-acl', { ...acl, operations: ['cluster-action'] })).toEqual(
-      refusal(400, 'no operation'),
+      refusal(400, 'not a valid operation'),
     )
     await api.run('create-acl', input)
     await expect.poll(async () => (await api.ask('acls?topic=orders')).total).toBe(1)

@@ -158,7 +158,7 @@ test('aborted and open records are marked, or left out as for read_committed', a
   expect(await states({ order: 'oldest' })).toEqual(['0 committed 0', '2 aborted 0', '4 open 0'])
   expect(await states({ committed: true })).toEqual(['0 committed 0'])
   expect((await api.ask('record', { topic: 'payments', partition: 0, offset: 1 })).error).toMatch(
-    /a marker/,
+    /a transaction marker/,
   )
 })
 
@@ -195,7 +195,7 @@ test(
     expect(valuesOf(listed)).toEqual(['z', 'x'.repeat(1024), 'a'])
     expect(listed.end.notices).toEqual([
       expect.stringMatching(
-        /^The batch at offset 1 of partition 0 is left out: .* unpack to more than 16 MB\.$/,
+        /^Skipped the batch at offset 1 of partition 0: .* decompress to more than 16 MB\.$/,
       ),
     ])
     expect((await api.ask('record', { topic: 'huge', partition: 0, offset: 1 })).status).toBe(422)
@@ -203,7 +203,7 @@ test(
     expect([value.bytes, value.isCut, value.text.length]).toEqual([50_000_000, true, 128 * 1024])
     const exported = await read('records/export', { topic: 'huge', format: 'jsonl', fromOffset: 2 })
     expect(JSON.parse(exported.text).value).toBe('z')
-    expect(exported.end.notices).toEqual([expect.stringContaining('it has 50 MB')])
+    expect(exported.end.notices).toEqual([expect.stringContaining('its size of 50 MB')])
   },
 )
 
@@ -328,7 +328,7 @@ test(
     )
     expect(
       (await api.preview('delete-records', { topic: 'orders', beforeOffset: 5 })).error,
-    ).toMatch(/choose one partition/)
+    ).toMatch(/select exactly one partition/)
     await api.run('delete-records', { topic: 'old' }, 'old')
     expect((await read('records', { topic: 'old' })).begin.whyEmpty).toBe(
       'Retention or a deletion has removed everything before 4.',
@@ -380,11 +380,11 @@ test('a paused leader is reported without waiting, its partition resumes from th
     ...searches,
   ]).finally(() => cluster.resume(paused))
   expect(searched.flatMap(({ end }) => end.error ?? [])).toEqual([
-    expect.stringContaining('already runs 2 searches'),
+    expect.stringContaining('already running 2 searches'),
   ])
   expect(first.end).toMatchObject({
     pause: 'unread',
-    notices: [`Partition ${partition} is not read: node ${paused} does not answer.`],
+    notices: [`Partition ${partition} could not be read: node ${paused} is not responding.`],
   })
   const rest = await read('records', { topic: 'orders', limit: 500, cursor: first.end.cursor })
   expect([first.rows.length, rest.rows.length, rest.end.pause]).toEqual([200, 100, null])

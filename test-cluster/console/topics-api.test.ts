@@ -86,7 +86,7 @@ test('a topic is created, grown and deleted, and no preview changes anything', a
   const input = { topic: '-new', partitions: 2, settings: { 'min.insync.replicas': '3' } }
   expect(await api.preview('create-topic', { ...input, replicationFactor: 3 })).toMatchObject({
     sentences: ['Creates -new with 2 partitions, and 3 replicas of each.'],
-    warnings: [expect.stringContaining('stop whenever one of them is away')],
+    warnings: [expect.stringContaining('fail whenever one of them is down')],
     command: expect.stringMatching(/^trimaran topics create --partitions 2 .* -- -new$/),
   })
   expect(cluster.topicNames()).not.toContain('-new')
@@ -116,7 +116,7 @@ test('a setting shows its source and rollback command, and one that deletes reco
   const shorter = { ...orders, settings: { 'retention.ms': '3600000' } }
   expect(await api.preview('change-settings', shorter)).toMatchObject({
     sentences: ['retention.ms of orders changes from 604800000 to 3600000.'],
-    warnings: ['Records that are older than 1 h will be deleted.'],
+    warnings: ['Records older than 1 h will be deleted.'],
     wayBack: expect.stringContaining('configs alter topic orders --delete retention.ms'),
     confirm: 'orders',
   })
@@ -264,8 +264,8 @@ test('a node that is down is reported, with its replica lag and pending deletion
   })
   expect((await api.ask('topics')).rows.map(each => [each.name, each.state.text])).toEqual(
     expect.arrayContaining([
-      ['strict', expect.stringMatching(/^(\d) of \1 refuse writes$/)],
-      ['orders', 'No replica to spare'],
+      ['strict', expect.stringMatching(/^(\d) of \1 are under min ISR$/)],
+      ['orders', 'At min ISR'],
     ]),
   )
   const picture = await lineOf(
@@ -284,7 +284,7 @@ test('a node that is down is reported, with its replica lag and pending deletion
   ])
   const { partitions } = await api.ask('topic/changes?topic=orders&limit=1')
   expect(partitions).toMatchObject([
-    { what: `Leader left node ${victim}`, because: `because node ${victim} was fenced` },
+    { what: `Leader moved from node ${victim}`, because: `because node ${victim} was fenced` },
   ])
   await api.run('delete-topic', { topic: 'doomed' }, 'doomed')
   await expect

@@ -3,7 +3,7 @@
  *
  *     export const topicRoutes = {
  *       topics: get({ input: paging, answer: listTopics }),
- *       'records/follow': stream({ input: { topic: text() }, async *lines(context, { topic }) {} }),
+ *       'records/follow': stream({ input: { topic: text() }, lines: follow }),
  *       'actions/delete-topic': action({ input: { topic: text() }, needs, preview, run }),
  *     }
  *

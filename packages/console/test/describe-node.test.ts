@@ -118,7 +118,7 @@ test('a node that is not ready is shown with what it is waiting for', async () =
   const told = sight.node(1)
   sight.node = () => ({ ...told, facts: { ...told.facts, waitsFor: ['its vote in the quorum'] } })
   expect(nodeRowsOf(sight)).toMatchObject([
-    { state: { text: 'Not ready yet' }, warnings: ['It waits for its vote in the quorum.'] },
+    { state: { text: 'Not ready' }, warnings: ['Waiting for its vote in the quorum.'] },
   ])
 })
 

@@ -58,5 +58,5 @@ test('any JSON in a field is accepted, or rejected with a message that names the
 })
 
 test('a number that would lose precision is rejected', () => {
-  expect(() => long().read('9007199254740993', 'offset')).toThrow(/^offset must be a whole number/)
+  expect(() => long().read('9007199254740993', 'offset')).toThrow(/^offset must be an integer/)
 })

@@ -45,8 +45,8 @@ test('scripts get the events by kind, subject and time, in pages', async () => {
 })
 
 test.each([
-  ['why?topic=a&node=1', 'Name only one of topic, group and node.'],
-  ['events?partition=1', 'A partition needs its topic.'],
+  ['why?topic=a&node=1', 'Specify only one of topic, group and node.'],
+  ['events?partition=1', 'A partition requires a topic.'],
 ])('%s is rejected', async (path, error) => {
   const { api } = await open()
   expect(await api.ask(path)).toEqual({ status: 400, error })

@@ -83,11 +83,9 @@ test('a list comes in pages of at most 500 rows, and 64-bit numbers keep their d
   const last = { rows: ['9223372036854775808'], total: 3, offset: 2 }
   expect(await api.ask('numbers?offset=2')).toEqual(last)
   expect(await api.ask('numbers', { offset: 2 })).toEqual(last)
-  expect((await api.ask('numbers?limit=501')).error).toBe(
-    'limit must be a whole number from 1 to 500.',
-  )
+  expect((await api.ask('numbers?limit=501')).error).toBe('limit must be an integer from 1 to 500.')
   expect((await api.ask('numbers?page=1')).error).toBe(
-    'page is no field here. Known: offset, limit.',
+    'Unknown field page. Valid fields: offset, limit.',
   )
   expect(await api.ask('/api/test/a%2Fb/echo')).toEqual({ name: 'a/b' })
   expect((await api.ask('/api/test/%/echo')).status).toBe(400)
@@ -98,7 +96,7 @@ test('an error message names the missing ACL, and hides the details of internal 
   const { api, seen } = await start()
   expect(await api.ask('denied')).toEqual({
     status: 403,
-    error: 'You may not do this: it needs READ on topic orders.',
+    error: 'Not authorized: this requires READ on topic orders.',
     missing: 'READ on topic orders',
   })
   expect(await api.ask('away')).toMatchObject({
@@ -122,7 +120,7 @@ test('an action requires a login, a JSON POST, and the confirmation name', async
     refusal: null,
   })
   expect((await stranger.run('drop', input, "it's")).error).toMatch(
-    /^This needs a login\. Open the link/,
+    /^You must log in to do this\. Open the link/,
   )
   expect((await api.run('drop', input, 'its')).status).toBe(409)
   expect((await api.ask('actions/drop?name=a')).status).toBe(405)
@@ -135,7 +133,7 @@ test('an action requires a login, a JSON POST, and the confirmation name', async
 test('a read-only console runs no action, even with the console key', async () => {
   const { api } = await start({ settings: { isReadOnly: true } })
   expect((await api.run('drop', { name: 'a' }, 'a')).error).toBe(
-    'This console only reads (console.read.only).',
+    'This console is read-only (console.read.only).',
   )
 })
 
@@ -144,9 +142,9 @@ test('streams are limited to 16 in total and fewer per kind, and a disconnect ca
   const page = new AbortController()
   const open = (path: string) => api.send(path, undefined, { signal: page.signal })
   const responses = await Promise.all(['search', 'search'].map(open))
-  expect((await api.ask('search')).error).toMatch(/already runs 2 searches/)
+  expect((await api.ask('search')).error).toMatch(/already running 2 searches/)
   responses.push(...(await Promise.all(Array.from({ length: 14 }, () => open('endless')))))
-  expect((await api.ask('endless')).error).toMatch(/already runs 16 streams/)
+  expect((await api.ask('endless')).error).toMatch(/already running 16 streams/)
   expect(responses.every(response => response.ok)).toBe(true)
   page.abort()
   await expect.poll(() => seen.ended).toBe(16)
@@ -172,7 +170,7 @@ test('the console allows 128 concurrent requests, and still responds to the heal
   for (let count = 0; count < 128; count++)
     api.send('waiting', undefined, { signal: pages.signal }).catch(() => {})
   await expect.poll(() => seen.waiting).toBe(128)
-  expect((await api.ask('numbers')).error).toMatch(/too many requests/)
+  expect((await api.ask('numbers')).error).toMatch(/too many concurrent requests/)
   expect((await api.send('/api/health')).status).toBe(200)
   pages.abort()
   await expect.poll(() => api.ask('numbers')).toMatchObject({ total: 3 })

@@ -78,15 +78,15 @@ test('a login code works once, for 12 hours, and only for the process that was r
   const { world, sessions, ceilingOf } = start()
   const [code, late] = [newCode(key, world.nowMs), newCode(key, world.nowMs)]
   expect(() => sessions.logInByCode(newCode('another key', world.nowMs))).toThrow(
-    /not for this console/,
+    /not valid for this console/,
   )
-  expect(() => sessions.logInByCode(newCode(key, world.nowMs - 1))).toThrow(/too old/)
+  expect(() => sessions.logInByCode(newCode(key, world.nowMs - 1))).toThrow(/has expired/)
   expect(await ceilingOf(bearer(sessions.logInByCode(code)))).toBeNull()
-  expect(() => sessions.logInByCode(code)).toThrow(/was used/)
+  expect(() => sessions.logInByCode(code)).toThrow(/already been used/)
   world.nowMs += 12 * hourMs
-  expect(() => sessions.logInByCode(late)).toThrow(/too old/)
+  expect(() => sessions.logInByCode(late)).toThrow(/has expired/)
   expect(() => sessions.logInByCode(late.replace(/^\w+/, world.nowMs.toString(36)))).toThrow(
-    /not for/,
+    /not valid for/,
   )
 })
 
@@ -127,10 +127,12 @@ test('failed logins are throttled per user and address, and another user neither
 
 test("a Kafka user's password needs HTTPS or loopback, and the console's own does not", async () => {
   const open = { ...local, isPrivate: false }
-  await expect(start(sasl).logIn('alice', 'right', open)).rejects.toThrow(/needs HTTPS or loopback/)
+  await expect(start(sasl).logIn('alice', 'right', open)).rejects.toThrow(
+    /requires HTTPS or loopback/,
+  )
   const { logIn, ceilingOf } = start({ admits: 'nobody', account: { user: 'a', password: 'b:c' } })
   expect(await ceilingOf(bearer(await logIn('a', 'b:c', open)))).toBeNull()
-  await expect(logIn('a:b', 'c')).rejects.toThrow('The name or the password is wrong.')
+  await expect(logIn('a:b', 'c')).rejects.toThrow('Incorrect username or password.')
   expect(await ceilingOf(basic('a:b:c'))).toBeNull()
 })
 

@@ -154,7 +154,7 @@ function newAclsOf(input: Input<typeof createFields>): Acl[] {
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
     throw new Refusal(
       400,
-      `Operation ${operationWord(acl.operation)} is not valid for resource type ${input.resourceType}.`,
+      `${operationWord(acl.operation)} is not a valid operation for resource type ${input.resourceType}.`,
     )
   })
 }

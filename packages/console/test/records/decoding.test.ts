@@ -302,12 +302,12 @@ test('registry errors never reveal the password, and redirects are not followed'
   for (const id of [1, 2, 3, 4, 5, 6, 7])
     problems.push((await decoded(registry, framed(id, Buffer.of(99)))).problem)
   expect(problems).toEqual([
-    'The schema 1 cannot be used: the registry answers 302, and redirects are not followed.',
+    'The schema 1 cannot be used: the registry responded with status 302, and redirects are not followed.',
     'The schema 2 cannot be used: "A" has no list of fields.',
-    'The schema 3 cannot be used: the registry does not answer with JSON.',
-    'The schema 4 cannot be used: it has more than 1 MB.',
-    'It does not fit the schema 5: it ends in the middle of a field.',
-    expect.stringContaining('the registry gives no descriptors'),
+    "The schema 3 cannot be used: the registry's response is not JSON.",
+    'The schema 4 cannot be used: it is larger than 1 MB.',
+    'The data does not match schema 5: it ends in the middle of a field.',
+    expect.stringContaining('the registry does not return descriptors'),
     'The schema 7 is not in the registry.',
   ])
   expect(registry.asked.map(([url]) => url)).not.toContain('/elsewhere')
@@ -369,7 +369,7 @@ test('a missing schema shows its ID and the raw fields, and a long is not taken 
     format: 'protobuf',
     json: '{"1":7314510714175488123,"2":{"1":5}}',
     schema: 'schema 7',
-    problem: 'The schema 7 is not known: set console.schema.registry.url or console.schema.dir.',
+    problem: 'The schema 7 is unknown: set console.schema.registry.url or console.schema.dir.',
   })
   expect(await decoded({}, Buffer.from('0000019300000000', 'hex'))).toBeNull()
 })
@@ -379,7 +379,7 @@ test('the records of the offsets topic show their fields', async () => {
   const key = Buffer.from(encodeOffsetCommitKey('billing', 'orders', 3))
   const subject = await decoding.subjectOf(0, { key, value: Buffer.of(0), headers: [] })
   expect(subject.key.tree(false)).toMatchObject({ group: 'billing', partition: 3 })
-  expect(subject.value.decoded.problem).toMatch(/^It cannot be read/)
+  expect(subject.value.decoded.problem).toMatch(/^The record cannot be decoded/)
 })
 
 test.each([

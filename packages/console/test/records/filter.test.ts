@@ -70,16 +70,16 @@ test('a tombstone is null, and a non-JSON value has no fields', () => {
 })
 
 test.each([
-  ['status = "x"', /At character 1, before “status = "x"”, .* such as value\.status/],
-  ['value.a = ', /At its end the filter needs a number, or a text in quotes/],
-  ['(key = 1', /needs "\)"/],
-  ['key = "a', /whose quote is closed/],
+  ['status = "x"', /at character 1, before “status = "x"”: .* such as value\.status/],
+  ['value.a = ', /at the end: expected a number or a quoted string/],
+  ['(key = 1', /expected "\)"/],
+  ['key = "a', /with a closing quote/],
   ['key = a b', /"and", "or" or the end/],
   ['key ~= a', /one of = != /],
-  ['offset > many', /needs a number/],
+  ['offset > many', /expected a number/],
   ['time > yesterday', /a time such as/],
-  [`${'('.repeat(500)}key = 1`, /nested at most 20 deep/],
-  ['x'.repeat(2001), /at most 2000 characters/],
+  [`${'('.repeat(500)}key = 1`, /nested more than 20 levels deep/],
+  ['x'.repeat(2001), /not exceed 2000 characters/],
 ])('an invalid filter reports the position and the reason (%#)', (filter, sentence) => {
   expect(() => parseFilter(filter)).toThrow(sentence)
 })

@@ -209,7 +209,7 @@ test('a corrupt batch is reported and skipped, and a search continues after rete
   const scan = scanOf(log, [{ partition: 0, from: 0, at: 8, to: 8 }], {})
   expect((await rowsOf(scan)).map(row => row.offset)).toEqual([7, 6, 3, 2])
   expect(scan.notices).toEqual([
-    'The batch at offsets 4 to 5 of partition 0 is left out: its checksum is wrong.',
+    'Skipped the batch at offsets 4 to 5 of partition 0: checksum mismatch.',
   ])
   expect([scan.pause, scan.unread]).toEqual([null, []])
 })
@@ -233,7 +233,7 @@ test('a record with more than 10,000 headers is reported and skipped', () => {
   const headers = Array.from({ length: 10_001 }, () => ({ key: '', value: null }))
   const [batch] = batchesOf(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
   expect(Unpacked.of(batch, 3)).toBe(
-    'The batch at offset 0 of partition 3 is left out: a record has more than 10,000 headers.',
+    'Skipped the batch at offset 0 of partition 3: a record has more than 10,000 headers.',
   )
 })
 
@@ -247,7 +247,7 @@ test('a batch that is too large to relay is requested only once', async () => {
   const log = await TopicLog.open({ topic, broker: async () => ({ request }) }, 'orders')
   const { why } = await log.fetch(0, 7, { maxBytes: 1, isStable: true })
   expect([why, fetches]).toEqual([
-    'the batch at offset 7 has 70 MB, so only the console of node 2 can read it',
+    'the batch at offset 7 is 70 MB, too large to relay, so only the console of node 2 can read it',
     1,
   ])
 })
