@@ -8,12 +8,12 @@ import { ledPartitionsOf, logBounds } from '@trimaran/admin/partition-survey'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
-import { lookAtGroup } from './groups/detail.ts'
+import { requireGroup } from './groups/detail.ts'
 import { topicsOf } from './groups/rows.ts'
-import { watchGroups, type Look } from './groups/watch.ts'
+import { watchGroups, type GroupSnapshot } from './groups/watch.ts'
 import { oneOf, text } from './input.ts'
 import { nodeIdsOf, placedPartitionsOf, type PlacedPartition } from './moves/status.ts'
-import { Refusal } from './refusal.ts'
+import { HttpError } from './refusal.ts'
 import { get } from './route.ts'
 
 const ofCluster = { cluster: text() }
@@ -117,9 +117,13 @@ function topicSummary(
   }
 }
 
-async function summariesOf(group: SurveyedGroup, look: Look, names: readonly string[]) {
-  const topics = look.topics.filter(({ name }) => names.includes(name ?? ''))
-  const ends = await logBounds(look.round, [...ledPartitionsOf(topics).values()], 'end')
+async function summariesOf(
+  group: SurveyedGroup,
+  snapshot: GroupSnapshot,
+  names: readonly string[],
+) {
+  const topics = snapshot.topics.filter(({ name }) => names.includes(name ?? ''))
+  const ends = await logBounds(snapshot.round, [...ledPartitionsOf(topics).values()], 'end')
   return new Map(
     topics.map(({ name, partitions }) => [
       name ?? '',
@@ -186,10 +190,12 @@ export const cmakRoutes = {
   }),
   '/api/status/:cluster/:group/:topic/:type/topicSummary': get({
     input: { ...ofGroup, ...ofTopic },
-    async answer(visit, { group, topic }) {
-      const summary = (await summariesOf(...(await lookAtGroup(visit, group)), [topic])).get(topic)
+    async answer(context, { group, topic }) {
+      const summary = (await summariesOf(...(await requireGroup(context, group)), [topic])).get(
+        topic,
+      )
       if (summary !== undefined) return summary
-      throw new Refusal(
+      throw new HttpError(
         404,
         `There is no topic ${topic}, or you are not authorized to describe it.`,
       )
@@ -197,15 +203,17 @@ export const cmakRoutes = {
   }),
   '/api/status/:cluster/:group/:type/groupSummary': get({
     input: ofGroup,
-    async answer(visit, input) {
-      const [group, look] = await lookAtGroup(visit, input.group)
+    async answer(context, input) {
+      const [group, look] = await requireGroup(context, input.group)
       return Object.fromEntries(await summariesOf(group, look, topicsOf(group)))
     },
   }),
   '/api/status/:cluster/consumersSummary': get({
     input: ofCluster,
-    async answer(visit) {
-      const { groups, round, loading } = await visit.shared(watchGroups).lookAtAll(visit.client)
+    async answer(context) {
+      const { groups, round, loading } = await context
+        .shared(watchGroups)
+        .snapshotAll(context.client)
       const consumers = groups.map(group => {
         const topics = topicsOf(group)
         const lags = topics.map(topic => [topic, topicSummary(group, topic, 0).totalLag] as const)

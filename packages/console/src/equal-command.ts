@@ -14,9 +14,9 @@ export type CommandOptions = Readonly<
  * Names are untrusted: they may start with a dash, or contain control characters that a terminal
  * would interpret when the command is pasted.
  */
-export function equalCommand(
+export function equivalentCommand(
   { settings }: Pick<Scope, 'settings'>,
-  verb: string,
+  command: string,
   operands: readonly string[] = [],
   options: CommandOptions = {},
 ): string {
@@ -31,5 +31,5 @@ export function equalCommand(
   flags.push('-b', settings.bootstrapServers)
   const looksLikeOption = operands.some(each => each.startsWith('-'))
   const words = looksLikeOption ? [...flags, '--', ...operands] : [...operands, ...flags]
-  return ['trimaran', verb, ...words.map(printableWord)].join(' ')
+  return ['trimaran', command, ...words.map(printableWord)].join(' ')
 }

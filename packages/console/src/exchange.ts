@@ -32,7 +32,7 @@ export interface Reply {
 }
 
 /** Never rejects. `signal` is aborted when the response is complete or the client disconnects. */
-export type Answerer = (question: Question, signal: AbortSignal) => Promise<Reply>
+export type RequestHandler = (request: Question, signal: AbortSignal) => Promise<Reply>
 
 /** Each chunk of such a body consists of complete lines. Empty lines are keep-alives. */
 export const linesType = 'application/x-ndjson'
@@ -40,14 +40,14 @@ export const linesType = 'application/x-ndjson'
 export const jsonText = (value: unknown): string =>
   JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each))
 
-export const jsonReply = (status: number, value: unknown): Reply => ({
+export const jsonResponse = (status: number, value: unknown): Reply => ({
   status,
   headers: { 'content-type': 'application/json' },
   body: `${jsonText(value)}\n`,
 })
 
 export const failedReply = (status: number, error: string): Reply =>
-  jsonReply(status, { error, status })
+  jsonResponse(status, { error, status })
 
 export const isWhole = (body: Reply['body']): body is string | Uint8Array =>
   typeof body === 'string' || body instanceof Uint8Array

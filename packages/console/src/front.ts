@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/sites'
 import {
-  type Answerer,
+  type RequestHandler,
   failedReply,
   isWhole,
   linesType,
@@ -18,17 +18,17 @@ import {
 const requestsMax = 128
 /** Fits a 1 MB record in base64, or a reassignment plan for 10,000 partitions. */
 const bodyBytesMax = 4 << 20
-const strangersBodyBytesMax = 64 << 10
+const guestBodyBytesMax = 64 << 10
 const allBodiesBytesMax = 16 << 20
 /** A client that reads nothing for this long is disconnected. */
 const stalledMs = 60_000
 /** The keep-alive interval. Proxies typically close connections that are idle for 30 or 60 s. */
-const emptyLineMs = 20_000
+const keepAliveMs = 20_000
 
 export const contentSecurityPolicy =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 
-const everyAnswersHeaders = {
+const commonHeaders = {
   'content-security-policy': contentSecurityPolicy,
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
@@ -37,13 +37,13 @@ const everyAnswersHeaders = {
 }
 
 export class Front {
-  readonly #answer: Answerer
+  readonly #handle: RequestHandler
   readonly #hasAnonymousWrite: boolean
   #requests = 0
   #bodyBytes = 0
 
-  constructor(answer: Answerer, { hasAnonymousWrite } = { hasAnonymousWrite: false }) {
-    this.#answer = answer
+  constructor(answer: RequestHandler, { hasAnonymousWrite } = { hasAnonymousWrite: false }) {
+    this.#handle = answer
     this.#hasAnonymousWrite = hasAnonymousWrite
   }
 
@@ -59,7 +59,7 @@ export class Front {
     if (response.destroyed) return
     const ended = new AbortController()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
-    const refusal = this.#refusalOf(request, sizeBytes)
+    const refusal = this.#rejectionOf(request, sizeBytes)
     const share = refusal === null ? 1 : 0
     this.#requests += share
     this.#bodyBytes += share * sizeBytes
@@ -70,16 +70,16 @@ export class Front {
     })
     try {
       const reply =
-        refusal ?? (await this.#answer(await questionOf(request, trustsLoopback), ended.signal))
+        refusal ?? (await this.#handle(await httpRequestOf(request, trustsLoopback), ended.signal))
       await send(response, reply, ended.signal)
     } catch {
       response.destroy()
     }
   }
 
-  #refusalOf({ headers }: IncomingMessage, sizeBytes: number): Reply | null {
+  #rejectionOf({ headers }: IncomingMessage, sizeBytes: number): Reply | null {
     const mayWrite = headers.authorization !== undefined || this.#hasAnonymousWrite
-    const bytesMax = mayWrite ? bodyBytesMax : strangersBodyBytesMax
+    const bytesMax = mayWrite ? bodyBytesMax : guestBodyBytesMax
     if (headers['transfer-encoding'] !== undefined)
       return failedReply(411, 'A request with a body requires a Content-Length header.')
     if (sizeBytes > bytesMax)
@@ -106,7 +106,7 @@ function isPrivate(request: IncomingMessage): boolean {
   return isEncrypted(request) || isHttps || isAddressedToLocalhost(request)
 }
 
-async function questionOf(request: IncomingMessage, trustsLoopback: boolean): Promise<Question> {
+async function httpRequestOf(request: IncomingMessage, trustsLoopback: boolean): Promise<Question> {
   const { headers, method = 'GET', url = '/', socket } = request
   const address = (socket.remoteAddress ?? '').replace(/^::ffff:(?=\d+\.)/, '')
   return {
@@ -134,7 +134,7 @@ export async function send(
 ): Promise<void> {
   if (response.destroyed) return
   response.writeHead(status, {
-    ...everyAnswersHeaders,
+    ...commonHeaders,
     // After a Basic challenge, a browser would also send the password with cross-site requests.
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
     ...headers,
@@ -142,7 +142,7 @@ export async function send(
   if (!isWhole(body)) {
     response.flushHeaders()
     if (headers['content-type'] === linesType) {
-      const alive = setInterval(() => response.writableEnded || response.write('\n'), emptyLineMs)
+      const alive = setInterval(() => response.writableEnded || response.write('\n'), keepAliveMs)
       response.once('close', () => clearInterval(alive))
     }
     for await (const chunk of body) {

@@ -3,7 +3,7 @@
  * the handler and the web client. In a query, a list is a repeated parameter or JSON, and an object
  * is JSON.
  */
-import { Refusal } from './refusal.ts'
+import { HttpError } from './refusal.ts'
 
 /** A field that the client sends as `S` and the handler receives as `T`. */
 export interface Field<T, S = T> {
@@ -28,10 +28,10 @@ export type Sent<F extends Fields> = {
 const textBytesMax = 32_767
 const itemsMax = 100_000
 
-function refuse(name: string, wanted: string, value: unknown): never {
-  if (value === undefined) throw new Refusal(400, `${name} is missing: it must be ${wanted}.`)
+function invalid(name: string, wanted: string, value: unknown): never {
+  if (value === undefined) throw new HttpError(400, `${name} is missing: it must be ${wanted}.`)
   // The value may be a password, so it is not quoted.
-  throw new Refusal(400, `${name} must be ${wanted}.`)
+  throw new HttpError(400, `${name} must be ${wanted}.`)
 }
 
 export const text = ({ bytesMax = textBytesMax, mayBeEmpty = false } = {}): Field<string> => ({
@@ -40,7 +40,7 @@ export const text = ({ bytesMax = textBytesMax, mayBeEmpty = false } = {}): Fiel
     (mayBeEmpty || value !== '') &&
     Buffer.byteLength(value) <= bytesMax
       ? value
-      : refuse(name, `a string of ${mayBeEmpty ? 0 : 1} to ${bytesMax} bytes`, value),
+      : invalid(name, `a string of ${mayBeEmpty ? 0 : 1} to ${bytesMax} bytes`, value),
 })
 
 /** Accepts 0 to 2^31 − 1 by default. Use `long` for offsets and timestamps. */
@@ -49,7 +49,7 @@ export const integer = ({ min = 0, max = 0x7fffffff } = {}): Field<number> => ({
     const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
     return typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max
       ? number
-      : refuse(name, `an integer from ${min} to ${max}`, value)
+      : invalid(name, `an integer from ${min} to ${max}`, value)
   },
 })
 
@@ -61,7 +61,7 @@ export const decimal = ({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): Field<
     const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
     return typeof number === 'number' && number >= min && number <= max
       ? number
-      : refuse(name, `a number from ${min} to ${max}`, value)
+      : invalid(name, `a number from ${min} to ${max}`, value)
   },
 })
 
@@ -70,13 +70,13 @@ export const flag = (): Field<boolean, boolean | undefined> => ({
   read(value, name) {
     if (value === true || value === 'true') return true
     if (value === undefined || value === false || value === 'false') return false
-    return refuse(name, 'true or false', value)
+    return invalid(name, 'true or false', value)
   },
 })
 
 export const oneOf = <const W extends string>(...words: readonly W[]): Field<W> => ({
   read: (value, name) =>
-    words.find(word => word === value) ?? refuse(name, `one of ${words.join(', ')}`, value),
+    words.find(word => word === value) ?? invalid(name, `one of ${words.join(', ')}`, value),
 })
 
 export function optional<T, S>(field: Field<T, S>): Field<T | undefined, S | undefined>
@@ -89,7 +89,7 @@ export const nullable = <T, S>(field: Field<T, S>): Field<T | null, S | null> =>
   read: (value, name) => (value === null ? null : field.read(value, name)),
 })
 
-function unpacked(value: unknown, opening: '[' | '{'): unknown {
+function parsedIfJson(value: unknown, opening: '[' | '{'): unknown {
   if (typeof value !== 'string' || !value.startsWith(opening)) return value
   try {
     return JSON.parse(value)
@@ -103,19 +103,19 @@ export const listOf = <T, S>(
   { min = 0, max = itemsMax } = {},
 ): Field<readonly T[], readonly S[]> => ({
   read(value, name) {
-    const given = unpacked(value, '[')
+    const given = parsedIfJson(value, '[')
     const items: unknown = typeof given === 'string' ? [given] : given
     return Array.isArray(items) && items.length >= min && items.length <= max
       ? items.map((item, at) => field.read(item, `${name}[${at}]`))
-      : refuse(name, `a list of ${min} to ${max} items`, value)
+      : invalid(name, `a list of ${min} to ${max} items`, value)
   },
 })
 
 function entriesOf(value: unknown, name: string): [string, unknown][] {
-  const given = unpacked(value, '{')
+  const given = parsedIfJson(value, '{')
   return typeof given === 'object' && given !== null && !Array.isArray(given)
     ? Object.entries(given)
-    : refuse(name, 'a JSON object', value)
+    : invalid(name, 'a JSON object', value)
 }
 
 /** An object with arbitrary keys, such as configs. */
@@ -136,12 +136,12 @@ export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => 
   read(value, name) {
     const given = new Map(entriesOf(value, name || 'The input'))
     const nameOf = (key: string): string => (name === '' ? key : `${name}.${key}`)
-    const stranger = [...given.keys()].find(key => !Object.hasOwn(fields, key))
-    if (stranger !== undefined) {
+    const unknownKey = [...given.keys()].find(key => !Object.hasOwn(fields, key))
+    if (unknownKey !== undefined) {
       const known = Object.keys(fields).join(', ') || 'none'
-      throw new Refusal(
+      throw new HttpError(
         400,
-        `Unknown field ${nameOf(stranger.slice(0, 100))}. Valid fields: ${known}.`,
+        `Unknown field ${nameOf(unknownKey.slice(0, 100))}. Valid fields: ${known}.`,
       )
     }
     const read = Object.entries(fields).map(([key, field]) => [

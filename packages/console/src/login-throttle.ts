@@ -3,7 +3,7 @@
  * the same user name can cause a login to be rejected. Other failures can at most delay it.
  */
 import { createHash } from 'node:crypto'
-import { Refusal } from './refusal.ts'
+import { HttpError } from './refusal.ts'
 
 const freeFailures = 5
 const backoffMsMax = 30_000
@@ -72,7 +72,7 @@ export class LoginThrottle {
 
   /**
    * Counts the attempt as failed until it succeeds, so that concurrent attempts are limited too.
-   * @throws Refusal with status 429
+   * @throws HttpError with status 429
    */
   begin(user: string, { address, forwardedFor }: LoginSource, nowMs: number): LoginAttempt {
     const userKey = keyOf(user, address)
@@ -87,7 +87,7 @@ export class LoginThrottle {
     )
     if (waitMs > 0) {
       const seconds = Math.ceil(waitMs / 1000)
-      throw new Refusal(429, `Too many failed logins. Try again in ${seconds} s.`)
+      throw new HttpError(429, `Too many failed logins. Try again in ${seconds} s.`)
     }
     const delayMs = this.#byAddress.waitMs(address, nowMs) > 0 ? sprayingDelayMs : 0
     setBounded(this.#byClient, clientKey, { count: count + 1, lastMs: nowMs })

@@ -48,16 +48,16 @@ const earliest = -2
 
 /** Returns null if the broker does not support DescribeNode. */
 export async function sampleNode(connection: KafkaConnection): Promise<NodeSample | null> {
-  const told = await describeNode(connection, { topics: null, includeRates: true })
-  if (told === null) return null
-  const { node: facts, traffic, deletions } = told
+  const reported = await describeNode(connection, { topics: null, includeRates: true })
+  if (reported === null) return null
+  const { node: facts, traffic, deletions } = reported
   return {
     timeMs: Date.now(),
     // All users share the sample, including those who may not describe the affected topics.
     facts: facts && { ...facts, replicaProblems: [] },
     disk: facts === null || facts.disk.totalBytes < 0 ? null : facts.disk,
     traffic,
-    topics: new Map(told.topics.map(topic => [topic.name, topic])),
+    topics: new Map(reported.topics.map(topic => [topic.name, topic])),
     deletions,
   }
 }

@@ -6,10 +6,10 @@ import type { Asset, Assets } from './host.ts'
 const prepared = new WeakMap<Asset, { readonly etag: string; readonly gzipped: Uint8Array }>()
 
 /** Serves a static file. The path is only a key into `assets`, so path traversal is impossible. */
-export function pageFileReply(assets: Assets, path: string, question: Question): Reply {
+export function staticFileResponse(assets: Assets, path: string, request: Question): Reply {
   const asset = assets.get(path === '/' ? 'index.html' : path.slice(1))
   if (asset === undefined) return failedReply(404, 'There is no such file. The console is at /.')
-  if (question.method !== 'GET' && question.method !== 'HEAD')
+  if (request.method !== 'GET' && request.method !== 'HEAD')
     return failedReply(405, 'Static files accept only GET.')
   const { etag, gzipped } = prepared.get(asset) ?? {
     etag: `W/"${createHash('sha256').update(asset.body).digest('base64url').slice(0, 16)}"`,
@@ -17,9 +17,9 @@ export function pageFileReply(assets: Assets, path: string, question: Question):
   }
   prepared.set(asset, { etag, gzipped })
   const headers = { etag, 'cache-control': 'no-cache', vary: 'accept-encoding' }
-  if (question.ifNoneMatch === etag) return { status: 304, headers, body: '' }
+  if (request.ifNoneMatch === etag) return { status: 304, headers, body: '' }
   const typed = { ...headers, 'content-type': asset.type }
-  return question.acceptsGzip
+  return request.acceptsGzip
     ? { status: 200, headers: { ...typed, 'content-encoding': 'gzip' }, body: gzipped }
     : { status: 200, headers: typed, body: asset.body }
 }

@@ -3,7 +3,7 @@ import { detailsOf } from '@trimaran/client/error-details'
 import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
-import { type Need, needText, type ResourceType } from './rights.ts'
+import { type Permission, permissionText, type ResourceType } from './rights.ts'
 
 /** The body of every error response, and the last line of a failed stream. */
 export interface Failure {
@@ -18,8 +18,8 @@ export interface Failure {
  * An error with an HTTP status and a message for the user. Routes may also let errors from `client`
  * and `admin` propagate.
  */
-export class Refusal extends Error {
-  override readonly name = 'Refusal'
+export class HttpError extends Error {
+  override readonly name = 'HttpError'
   readonly status: number
   readonly missing: string | undefined
 
@@ -30,8 +30,8 @@ export class Refusal extends Error {
   }
 }
 
-export const denied = (need: Need): Refusal =>
-  new Refusal(403, `Not authorized: this requires ${needText(need)}.`, needText(need))
+export const denied = (need: Permission): HttpError =>
+  new HttpError(403, `Not authorized: this requires ${permissionText(need)}.`, permissionText(need))
 
 const deniedTypes: ReadonlyMap<number, ResourceType> = new Map([
   [errorCodes.TOPIC_AUTHORIZATION_FAILED, 'topic'],
@@ -58,23 +58,28 @@ function statusOf(error: Error): number {
  * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `needs` are
  * the route's required permissions.
  */
-export function refusalOf(error: unknown, needs: readonly Need[] = []): Refusal | null {
-  if (error instanceof Refusal) return error
+export function httpErrorOf(error: unknown, needs: readonly Permission[] = []): HttpError | null {
+  if (error instanceof HttpError) return error
   const isExpected =
     error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
   if (!isExpected) return null
   const { errorCode = errorCodes.NONE, topic } = detailsOf(error) ?? {}
   const type = deniedTypes.get(errorCode)
-  if (type === undefined) return new Refusal(statusOf(error), error.message)
+  if (type === undefined) return new HttpError(statusOf(error), error.message)
   const candidates = needs.filter(need => need[1] === type)
   const named = candidates.filter(([, , name]) => type === 'topic' && name && name === topic)
-  const missing = (named.length > 0 ? named : candidates).slice(0, 3).map(needText).join(' and ')
-  if (missing === '') return new Refusal(403, error.message)
-  return new Refusal(403, `Not authorized: this requires ${missing}.`, missing)
+  const missing = (named.length > 0 ? named : candidates)
+    .slice(0, 3)
+    .map(permissionText)
+    .join(' and ')
+  if (missing === '') return new HttpError(403, error.message)
+  return new HttpError(403, `Not authorized: this requires ${missing}.`, missing)
 }
 
-export const failureOf = ({ message, status, missing }: Refusal): Failure => ({
+export const failureOf = ({ message, status, missing }: HttpError): Failure => ({
   error: message,
   status,
   ...(missing !== undefined && { missing }),
 })
+
+export { HttpError as Refusal }

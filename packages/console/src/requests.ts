@@ -1,6 +1,6 @@
 /** Matches a request to its route and extracts its input. */
 import type { Question } from './exchange.ts'
-import { Refusal } from './refusal.ts'
+import { HttpError } from './refusal.ts'
 import type { Route, RouteTable } from './route.ts'
 
 export const apiPrefix = '/api/v1/'
@@ -11,7 +11,7 @@ function decoded(segment: string): string {
   try {
     return decodeURIComponent(segment)
   } catch {
-    throw new Refusal(400, 'The path contains invalid percent-encoding.')
+    throw new HttpError(400, 'The path contains invalid percent-encoding.')
   }
 }
 
@@ -33,7 +33,7 @@ export function routeOf(table: RouteTable, path: string): [route: Route, segment
     const segments = segmentsOf(key.startsWith('/') ? key : apiPrefix + key, path)
     if (segments !== null) return [route, segments]
   }
-  throw new Refusal(404, 'The API has no such path.')
+  throw new HttpError(404, 'The API has no such path.')
 }
 
 /**
@@ -41,9 +41,9 @@ export function routeOf(table: RouteTable, path: string): [route: Route, segment
  * JSON.
  */
 export function bodyOf({ method, contentType, body }: Question): object {
-  if (method !== 'POST') throw new Refusal(405, 'This path accepts only POST.')
+  if (method !== 'POST') throw new HttpError(405, 'This path accepts only POST.')
   if (!/^application\/json\s*(?:;|$)/i.test(contentType))
-    throw new Refusal(415, 'A POST requires the header Content-Type: application/json.')
+    throw new HttpError(415, 'A POST requires the header Content-Type: application/json.')
   let value: unknown
   try {
     value = JSON.parse(body || '{}')
@@ -51,14 +51,14 @@ export function bodyOf({ method, contentType, body }: Question): object {
     // Discard the parser's message: it quotes the body, which may contain a password.
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value
-  throw new Refusal(400, 'The body must be a JSON object.')
+  throw new HttpError(400, 'The body must be a JSON object.')
 }
 
 /** Returns the input of a read-only route, merged from the query, the body and the path. */
-export function givenOf(question: Question, segments: Segments): object {
-  const { method, url } = question
+export function rawInputOf(request: Question, segments: Segments): object {
+  const { method, url } = request
   if (method !== 'GET' && method !== 'HEAD' && method !== 'POST')
-    throw new Refusal(405, 'This path accepts only GET and POST.')
+    throw new HttpError(405, 'This path accepts only GET and POST.')
   const query = new URLSearchParams(/\?(.*)$/s.exec(url)?.[1])
   const parameters = [...new Set(query.keys())].map(name => {
     const values = query.getAll(name)
@@ -66,7 +66,7 @@ export function givenOf(question: Question, segments: Segments): object {
   })
   return {
     ...Object.fromEntries(parameters),
-    ...(method === 'POST' && bodyOf(question)),
+    ...(method === 'POST' && bodyOf(request)),
     ...segments,
   }
 }

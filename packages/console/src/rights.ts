@@ -7,7 +7,7 @@ export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
 /**
  * A required permission. The name is omitted for the cluster, and may be omitted by list routes.
  */
-export type Need = readonly [operation: Operation, type: ResourceType, name?: string]
+export type Permission = readonly [operation: Operation, type: ResourceType, name?: string]
 
 /**
  * An upper bound on a user's permissions, regardless of ACLs. Each entry allows an operation on all
@@ -17,16 +17,16 @@ export type Ceiling = readonly (Operation | `${Operation} ${ResourceType}`)[] | 
 
 export const ceilings = {
   /** A remote guest on an unsecured cluster sees only names and metrics. */
-  stranger: ['describe'],
+  guest: ['describe'],
   /** Excludes READ on groups, which would allow offset commits. */
   reader: ['describe', 'describeConfigs', 'read topic'],
 } as const satisfies Record<string, Ceiling>
 
-export const isBelowCeiling = (ceiling: Ceiling, [operation, type]: Need): boolean =>
+export const isBelowCeiling = (ceiling: Ceiling, [operation, type]: Permission): boolean =>
   ceiling === null || ceiling.includes(operation) || ceiling.includes(`${operation} ${type}`)
 
 /** Returns, for example, `READ on topic orders`. */
-export function needText([operation, type, name]: Need): string {
+export function permissionText([operation, type, name]: Permission): string {
   const kind = type.replaceAll(/[A-Z]/g, ' $&').toLowerCase()
   const resource =
     type === 'cluster' ? 'the cluster' : name === undefined ? `${kind}s` : `${kind} ${name}`
@@ -34,7 +34,7 @@ export function needText([operation, type, name]: Need): string {
 }
 
 /** The value that brokers return when authorized operations are not reported (KIP-430). */
-const notTold = -2_147_483_648
+const notReported = -2_147_483_648
 
 /**
  * Returns the first permission that the broker reports as missing. It checks only existing topics
@@ -43,18 +43,20 @@ const notTold = -2_147_483_648
  */
 export async function firstDenied(
   client: ClusterClient,
-  needs: readonly Need[],
-): Promise<Need | null> {
+  needs: readonly Permission[],
+): Promise<Permission | null> {
   const names = needs.flatMap(([, type, name]) => (type === 'topic' && name ? [name] : []))
   const [topics, cluster] = await Promise.all([
     names.length === 0 ? null : topicOperations(client, names),
-    needs.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notTold,
+    needs.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notReported,
   ])
-  const isDenied = ([operation, type, name = '']: Need): boolean => {
+  const isDenied = ([operation, type, name = '']: Permission): boolean => {
     // CREATE on the cluster also allows creating a topic.
     if (operation === 'create') return false
     const bits = type === 'cluster' ? cluster : type === 'topic' ? topics?.get(name) : undefined
-    return bits !== undefined && bits !== notTold && (bits & (1 << aclOperations[operation])) === 0
+    return (
+      bits !== undefined && bits !== notReported && (bits & (1 << aclOperations[operation])) === 0
+    )
   }
   return needs.find(isDenied) ?? null
 }
@@ -65,17 +67,17 @@ async function topicOperations(client: ClusterClient, names: readonly string[]) 
     allowAutoTopicCreation: false,
     includeTopicAuthorizedOperations: true,
   })
-  const told = topics.filter(topic => topic.errorCode === 0)
-  return new Map(told.map(topic => [topic.name, topic.topicAuthorizedOperations]))
+  const reported = topics.filter(topic => topic.errorCode === 0)
+  return new Map(reported.map(topic => [topic.name, topic.topicAuthorizedOperations]))
 }
 
 async function clusterOperations(client: ClusterClient): Promise<number> {
-  if ((await client.anyBroker()).versionOf(apis.describeCluster) === null) return notTold
+  if ((await client.anyBroker()).versionOf(apis.describeCluster) === null) return notReported
   const { clusterAuthorizedOperations: bits } = await client.request(apis.describeCluster, {
     includeClusterAuthorizedOperations: true,
     endpointType: 1,
     includeFencedBrokers: false,
   })
   // A user without DESCRIBE on the cluster gets 0, but may still have other permissions on it.
-  return bits === 0 ? notTold : bits
+  return bits === 0 ? notReported : bits
 }

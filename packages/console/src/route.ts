@@ -15,7 +15,7 @@
 import type { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import type { Fields, Input, Sent } from './input.ts'
-import type { Ceiling, Need } from './rights.ts'
+import type { Ceiling, Permission } from './rights.ts'
 
 export interface ConsoleSettings {
   /** The node that serves the page; null for a standalone console. */
@@ -48,7 +48,7 @@ export interface Scope {
 }
 
 /** The context of one request by one user. */
-export interface Visit extends Scope {
+export interface RequestContext extends Scope {
   /**
    * The user's client, which the router closes. It retries for 3 s, or 30 s in an action. All `get`
    * routes of a user share one client, so they must not send blocking requests such as a fetch at
@@ -63,7 +63,7 @@ export interface Visit extends Scope {
    * Returns the message for a disabled button if the user lacks a permission; null if none is known
    * to be missing.
    */
-  whyNot(needs: readonly Need[]): Promise<string | null>
+  whyNot(needs: readonly Permission[]): Promise<string | null>
   /**
    * Returns the scope's single instance created by `make`. The function is the cache key, so pass
    * the same one each time.
@@ -77,16 +77,16 @@ interface Declared<F extends Fields> {
    * The required permissions. The router rejects any above the user's ceiling, and reports the
    * missing one if the cluster denies a request.
    */
-  needs?(input: Input<F>): readonly Need[]
+  needs?(input: Input<F>): readonly Permission[]
 }
 
 export interface Get<F extends Fields, Answer> extends Declared<F> {
   readonly kind: 'get'
-  answer(visit: Visit, input: Input<F>): Promise<Answer>
+  answer(context: RequestContext, input: Input<F>): Promise<Answer>
 }
 
 /** A concurrency limit, shared by all routes that reference the same object. */
-export interface AtOnce {
+export interface ConcurrencyLimit {
   readonly max: number
   /** The plural noun for the error message, such as `searches`. */
   readonly name: string
@@ -94,12 +94,12 @@ export interface AtOnce {
 
 export interface Stream<F extends Fields, Line> extends Declared<F> {
   readonly kind: 'stream'
-  readonly atOnce?: AtOnce
+  readonly concurrency?: ConcurrencyLimit
   /**
    * Yields one value per JSON line, with backpressure. No line may have the key `error`: an error
    * before the first line becomes an HTTP status, and a later one becomes a final `Failure` line.
    */
-  lines(visit: Visit, input: Input<F>): AsyncIterable<Line>
+  lines(context: RequestContext, input: Input<F>): AsyncIterable<Line>
 }
 
 export interface File {
@@ -111,8 +111,8 @@ export interface File {
 
 export interface Download<F extends Fields> extends Declared<F> {
   readonly kind: 'download'
-  readonly atOnce?: AtOnce
-  file(visit: Visit, input: Input<F>): Promise<File>
+  readonly concurrency?: ConcurrencyLimit
+  file(context: RequestContext, input: Input<F>): Promise<File>
 }
 
 export interface Preview {
@@ -128,7 +128,7 @@ export interface Preview {
   readonly confirm?: string
 }
 
-export interface Outcome {
+export interface ActionResult {
   /** What has happened. */
   readonly sentence: string
 }
@@ -138,13 +138,13 @@ export interface Outcome {
  * `{input, confirm}` and responds with the result. The router runs `preview` before every `run`, so
  * input that `preview` rejects is never run.
  */
-export interface Action<F extends Fields, P extends Preview, O extends Outcome> {
+export interface Action<F extends Fields, P extends Preview, O extends ActionResult> {
   readonly kind: 'action'
   readonly input: F
-  needs(input: Input<F>): readonly Need[]
+  needs(input: Input<F>): readonly Permission[]
   /** Must have no side effects. */
-  preview(visit: Visit, input: Input<F>): Promise<P>
-  run(visit: Visit, input: Input<F>, preview: P): Promise<O>
+  preview(context: RequestContext, input: Input<F>): Promise<P>
+  run(context: RequestContext, input: Input<F>, preview: P): Promise<O>
 }
 
 /** `refusal` is the reason, if any, why this user cannot run the action. */
@@ -154,7 +154,7 @@ export type Route =
   | Get<Fields, unknown>
   | Stream<Fields, unknown>
   | Download<Fields>
-  | Action<Fields, Preview, Outcome>
+  | Action<Fields, Preview, ActionResult>
 export type RouteTable = Readonly<Record<string, Route>>
 
 export const get = <F extends Fields, Answer>(
@@ -170,7 +170,7 @@ export const download = <F extends Fields>(route: Omit<Download<F>, 'kind'>): Do
   ...route,
 })
 
-export const action = <F extends Fields, P extends Preview, O extends Outcome>(
+export const action = <F extends Fields, P extends Preview, O extends ActionResult>(
   route: Omit<Action<F, P, O>, 'kind'>,
 ): Action<F, P, O> => ({ kind: 'action', ...route })
 
@@ -183,7 +183,7 @@ export type PathOf<Table, Kind extends Route['kind']> = {
 export type SentTo<R> = R extends { readonly input: infer F extends Fields } ? Sent<F> : never
 
 /** The response of a `get`, a line of a `stream`, or the result of an `action`. */
-export type AnswerFrom<R> = R extends { answer(...given: never): Promise<infer Answer> }
+export type ResponseFrom<R> = R extends { answer(...given: never): Promise<infer Answer> }
   ? Answer
   : R extends { lines(...given: never): AsyncIterable<infer Line> }
     ? Line

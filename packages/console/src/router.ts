@@ -4,19 +4,19 @@
  */
 import type { ClusterClient } from '@trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
-import { jsonReply, jsonText, linesType, type Question, type Reply } from './exchange.ts'
+import { jsonResponse, jsonText, linesType, type Question, type Reply } from './exchange.ts'
 import type { Host } from './host.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
-import { pageFileReply } from './page-files.ts'
-import { denied, type Failure, failureOf, Refusal, refusalOf } from './refusal.ts'
-import { apiPrefix, bodyOf, givenOf, routeOf } from './requests.ts'
-import { firstDenied, isBelowCeiling, type Need, needText } from './rights.ts'
-import type { AtOnce, Route, RouteTable, Visit } from './route.ts'
+import { staticFileResponse } from './page-files.ts'
+import { denied, type Failure, failureOf, HttpError, httpErrorOf } from './refusal.ts'
+import { apiPrefix, bodyOf, rawInputOf, routeOf } from './requests.ts'
+import { firstDenied, isBelowCeiling, type Permission, permissionText } from './rights.ts'
+import type { ConcurrencyLimit, Route, RouteTable, RequestContext } from './route.ts'
 import { alwaysOn, routes } from './routes.ts'
 import { clientOf, Scopes } from './scopes.ts'
-import { type Session, sessionHasEnded, Sessions, type Visitor } from './sessions.ts'
+import { type Session, sessionHasEnded, Sessions, type RequestUser } from './sessions.ts'
 
-const streams: AtOnce = { max: 16, name: 'streams' }
+const streams: ConcurrencyLimit = { max: 16, name: 'streams' }
 const anything: Field<unknown> = { read: value => value }
 const actionBody = shape({
   input: optional(anything, {}),
@@ -29,10 +29,10 @@ const loginBody = shape({ code: credential, user: credential, password: credenti
 /** The state of one request in the router. */
 interface Call {
   readonly path: string
-  readonly question: Question
+  readonly request: Question
   readonly signal: AbortSignal
   /** Set once the input has been parsed. */
-  needs: readonly Need[]
+  needs: readonly Permission[]
 }
 
 export class Router {
@@ -40,7 +40,7 @@ export class Router {
   readonly #routes: RouteTable
   readonly #sessions: Sessions
   readonly #scopes: Scopes
-  readonly #running = new Map<AtOnce, number>()
+  readonly #running = new Map<ConcurrencyLimit, number>()
 
   constructor(host: Host) {
     this.#host = host
@@ -50,13 +50,18 @@ export class Router {
     if (host.settings.isAlwaysOn) for (const make of alwaysOn) this.#scopes.observer?.shared(make)
   }
 
-  readonly answer = async (question: Question, signal: AbortSignal): Promise<Reply> => {
-    const call: Call = { path: question.url.split('?', 1)[0] ?? '', question, signal, needs: [] }
+  readonly answer = async (request: Question, signal: AbortSignal): Promise<Reply> => {
+    const call: Call = {
+      path: request.url.split('?', 1)[0] ?? '',
+      request,
+      signal,
+      needs: [],
+    }
     try {
-      return await this.#answer(call)
+      return await this.#dispatch(call)
     } catch (error) {
       const failure = this.#failureOf(call, error)
-      return jsonReply(failure.status, failure)
+      return jsonResponse(failure.status, failure)
     }
   }
 
@@ -65,105 +70,114 @@ export class Router {
   }
 
   #failureOf({ path, needs, signal }: Call, error: unknown): Failure {
-    const refusal = refusalOf(error, needs)
+    const refusal = httpErrorOf(error, needs)
     if (refusal !== null) return failureOf(refusal)
     if (!signal.aborted) this.#host.onMistake(path, error)
     return { status: 500, error: 'Internal error in the console. See its log for details.' }
   }
 
-  async #answer(call: Call): Promise<Reply> {
-    const { path, question } = call
-    if (!path.startsWith('/api/')) return pageFileReply(await this.#host.assets(), path, question)
-    if (path === `${apiPrefix}session`) return jsonReply(200, await this.#sessionOf(question))
-    if (path === `${apiPrefix}login`) return jsonReply(200, await this.#logIn(question))
+  async #dispatch(call: Call): Promise<Reply> {
+    const { path, request } = call
+    if (!path.startsWith('/api/'))
+      return staticFileResponse(await this.#host.assets(), path, request)
+    if (path === `${apiPrefix}session`) return jsonResponse(200, await this.#sessionOf(request))
+    if (path === `${apiPrefix}login`) return jsonResponse(200, await this.#logIn(request))
     if (path === `${apiPrefix}logout`) {
-      bodyOf(question)
-      this.#sessions.logOut(question)
-      return jsonReply(200, await this.#sessionOf({ ...question, authorization: '' }))
+      bodyOf(request)
+      this.#sessions.logOut(request)
+      return jsonResponse(200, await this.#sessionOf({ ...request, authorization: '' }))
     }
-    const visitor = await this.#sessions.visitorOf(question)
+    const identity = await this.#sessions.userOf(request)
     const [route, segments] = routeOf(this.#routes, path)
-    if (route.kind === 'action') return jsonReply(200, await this.#act(call, visitor, route))
-    const input = shape(route.input).read(givenOf(question, segments), '')
+    if (route.kind === 'action')
+      return jsonResponse(200, await this.#runAction(call, identity, route))
+    const input = shape(route.input).read(rawInputOf(request, segments), '')
     call.needs = route.needs?.(input) ?? []
-    const above = this.#aboveCeiling(visitor, call.needs)
+    const above = this.#aboveCeiling(identity, call.needs)
     if (above !== null) throw above
     if (route.kind === 'get') {
-      const visit = this.#visitOf(visitor, this.#scopes.of(visitor).client, call.signal)
-      return jsonReply(200, await route.answer(visit, input))
+      const context = this.#contextOf(identity, this.#scopes.of(identity).client, call.signal)
+      return jsonResponse(200, await route.answer(context, input))
     }
-    this.#takePlaces(call.signal, route.atOnce === undefined ? [streams] : [route.atOnce, streams])
-    const client = clientOf(this.#host, visitor)
+    this.#acquireSlots(
+      call.signal,
+      route.concurrency === undefined ? [streams] : [route.concurrency, streams],
+    )
+    const client = clientOf(this.#host, identity)
     call.signal.addEventListener('abort', () => void client.close())
-    const visit = this.#visitOf(visitor, client, call.signal)
-    if (route.kind === 'stream') return this.#stream(call, visitor, route.lines(visit, input))
-    const { name, type, chunks } = await route.file(visit, input)
+    const context = this.#contextOf(identity, client, call.signal)
+    if (route.kind === 'stream') return this.#stream(call, identity, route.lines(context, input))
+    const { name, type, chunks } = await route.file(context, input)
     const disposition = `attachment; filename="${name.replaceAll(/[^\w.-]/g, '_')}"`
     const headers = { 'content-type': type, 'content-disposition': disposition }
     return { status: 200, headers, body: this.#chunksOf(call, chunks) }
   }
 
-  async #sessionOf(question: Question): Promise<Session> {
+  async #sessionOf(request: Question): Promise<Session> {
     const { settings, policy, isLab = false } = this.#host
     const sessions = this.#sessions
     // A user whose session has expired may still have guest access.
-    const visitor = await sessions
-      .visitorOf(question)
-      .catch(() => sessions.visitorOf({ ...question, authorization: '' }))
+    const identity = await sessions
+      .userOf(request)
+      .catch(() => sessions.userOf({ ...request, authorization: '' }))
       .catch(() => null)
     return {
-      principal: visitor?.principal ?? null,
-      isLoggedIn: visitor?.isLoggedIn ?? false,
-      ceiling: visitor === null ? [] : visitor.ceiling,
+      principal: identity?.principal ?? null,
+      isLoggedIn: identity?.isLoggedIn ?? false,
+      ceiling: identity === null ? [] : identity.ceiling,
       login: sessions.login,
       howToLogIn: sessions.howToLogIn,
       needsPrivacy: policy.hasSasl,
       isReadOnly: settings.isReadOnly,
       nodeId: settings.nodeId,
-      version: visitor === null ? '' : productVersion,
+      version: identity === null ? '' : productVersion,
       lab: isLab,
     }
   }
 
-  async #logIn(question: Question): Promise<Session & { readonly token: string }> {
-    const { code, user = '', password = '' } = loginBody.read(bodyOf(question), '')
+  async #logIn(request: Question): Promise<Session & { readonly token: string }> {
+    const { code, user = '', password = '' } = loginBody.read(bodyOf(request), '')
     const token =
       code === undefined
-        ? await this.#sessions.logInByPassword({ user, password }, question)
+        ? await this.#sessions.logInByPassword({ user, password }, request)
         : this.#sessions.logInByCode(code)
-    return { token, ...(await this.#sessionOf({ ...question, authorization: `Bearer ${token}` })) }
+    return { token, ...(await this.#sessionOf({ ...request, authorization: `Bearer ${token}` })) }
   }
 
   /**
    * Enforces the ceiling, which brokers cannot do over TCP. Users with a ceiling can run no action,
    * whatever permissions it declares.
    */
-  #aboveCeiling(visitor: Visitor, needs: readonly Need[], isChange = false): Refusal | null {
-    const need = needs.find(each => !isBelowCeiling(visitor.ceiling, each))
-    if (visitor.ceiling === null || (need === undefined && !isChange)) return null
-    const missing = need && needText(need)
-    if (this.#host.settings.isReadOnly && (isChange || visitor.isLoggedIn))
-      return new Refusal(403, 'This console is read-only (console.read.only).', missing)
+  #aboveCeiling(
+    identity: RequestUser,
+    needs: readonly Permission[],
+    isChange = false,
+  ): HttpError | null {
+    const need = needs.find(each => !isBelowCeiling(identity.ceiling, each))
+    if (identity.ceiling === null || (need === undefined && !isChange)) return null
+    const missing = need && permissionText(need)
+    if (this.#host.settings.isReadOnly && (isChange || identity.isLoggedIn))
+      return new HttpError(403, 'This console is read-only (console.read.only).', missing)
     const lack =
       missing === undefined
         ? 'You must log in to do this.'
         : `You must log in, because this requires ${missing}.`
-    return new Refusal(403, `${lack} ${this.#sessions.howToLogIn}`, missing)
+    return new HttpError(403, `${lack} ${this.#sessions.howToLogIn}`, missing)
   }
 
-  #visitOf(visitor: Visitor, client: ClusterClient, signal: AbortSignal): Visit {
-    const scope = () => this.#scopes.observer ?? this.#scopes.of(visitor)
+  #contextOf(identity: RequestUser, client: ClusterClient, signal: AbortSignal): RequestContext {
+    const scope = () => this.#scopes.observer ?? this.#scopes.of(identity)
     return {
       client,
       signal,
       settings: this.#host.settings,
-      principal: visitor.principal,
-      ceiling: visitor.ceiling,
+      principal: identity.principal,
+      ceiling: identity.ceiling,
       isTrimaran: () => scope().isTrimaran(),
       moreEvents: () => scope().moreEvents(),
       shared: make => scope().shared(make),
       whyNot: async needs => {
-        const above = this.#aboveCeiling(visitor, needs)
+        const above = this.#aboveCeiling(identity, needs)
         if (above !== null) return above.message
         const need = await firstDenied(client, needs)
         return need && denied(need).message
@@ -171,32 +185,36 @@ export class Router {
     }
   }
 
-  async #act(call: Call, visitor: Visitor, route: Route & { kind: 'action' }): Promise<unknown> {
-    const body = actionBody.read(bodyOf(call.question), '')
+  async #runAction(
+    call: Call,
+    identity: RequestUser,
+    route: Route & { kind: 'action' },
+  ): Promise<unknown> {
+    const body = actionBody.read(bodyOf(call.request), '')
     const input = shape(route.input).read(body.input, '')
     call.needs = route.needs(input)
-    const above = this.#aboveCeiling(visitor, call.needs, true)
+    const above = this.#aboveCeiling(identity, call.needs, true)
     if (above !== null && !body.preview) throw above
-    const client = clientOf(this.#host, visitor, !body.preview)
+    const client = clientOf(this.#host, identity, !body.preview)
     // A started action continues after the client disconnects, to avoid a partial change.
     const signal = body.preview ? call.signal : new AbortController().signal
-    const visit = this.#visitOf(visitor, client, signal)
+    const context = this.#contextOf(identity, client, signal)
     try {
-      const preview = await route.preview(visit, input)
+      const preview = await route.preview(context, input)
       if (body.preview)
-        return { ...preview, refusal: above?.message ?? (await visit.whyNot(call.needs)) }
+        return { ...preview, refusal: above?.message ?? (await context.whyNot(call.needs)) }
       if (preview.confirm !== undefined && preview.confirm !== body.confirm)
-        throw new Refusal(
+        throw new HttpError(
           409,
           `This cannot be undone. Confirm it with the name ${preview.confirm}.`,
         )
-      return await route.run(visit, input, preview)
+      return await route.run(context, input, preview)
     } finally {
       void client.close()
     }
   }
 
-  #takePlaces(signal: AbortSignal, limits: readonly AtOnce[]): void {
+  #acquireSlots(signal: AbortSignal, limits: readonly ConcurrencyLimit[]): void {
     signal.throwIfAborted()
     const count = (change: number): void => {
       for (const limit of limits) this.#running.set(limit, (this.#running.get(limit) ?? 0) + change)
@@ -204,13 +222,13 @@ export class Router {
     const full = limits.find(limit => (this.#running.get(limit) ?? 0) >= limit.max)
     if (full !== undefined) {
       const sentence = `This console is already running ${full.max} ${full.name}. Try again when one has finished.`
-      throw new Refusal(429, sentence)
+      throw new HttpError(429, sentence)
     }
     count(1)
     signal.addEventListener('abort', () => count(-1))
   }
 
-  async #stream(call: Call, visitor: Visitor, lines: AsyncIterable<unknown>): Promise<Reply> {
+  async #stream(call: Call, identity: RequestUser, lines: AsyncIterable<unknown>): Promise<Reply> {
     const iterator = lines[Symbol.asyncIterator]()
     // The route's `finally` must run even if the body is never read.
     call.signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))
@@ -219,7 +237,7 @@ export class Router {
     async function* body(): AsyncGenerator<string> {
       try {
         for (let line = first; line.done !== true; line = await iterator.next()) {
-          if (visitor.hasEnded()) throw sessionHasEnded()
+          if (identity.hasEnded()) throw sessionHasEnded()
           yield `${jsonText(line.value)}\n`
         }
       } catch (error) {

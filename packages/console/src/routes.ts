@@ -9,7 +9,7 @@ import { overviewRoutes } from './overview/routes.ts'
 import { whyRoutes } from './overview/why.ts'
 import { recordRoutes } from './records/routes.ts'
 import type { labRoutes } from './lab.ts'
-import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
+import type { ResponseFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
 import { samplerOf } from './sampler.ts'
 import { settingRoutes } from './settings/routes.ts'
 import { topicRoutes } from './topics/routes.ts'
@@ -38,5 +38,5 @@ export type StreamPath = PathOf<Routes, 'stream'>
 export type DownloadPath = PathOf<Routes, 'download'>
 export type ActionPath = PathOf<Routes, 'action'>
 export type InputOf<P extends keyof Routes> = SentTo<Routes[P]>
-export type AnswerOf<P extends keyof Routes> = AnswerFrom<Routes[P]>
+export type ResponseOf<P extends keyof Routes> = ResponseFrom<Routes[P]>
 export type PreviewOf<P extends keyof Routes> = PreviewFrom<Routes[P]>

@@ -27,7 +27,7 @@ const freshMs = 2500
  */
 const brokerEveryMs = 4500
 const rateSpanMs = 5500
-const quorumPatienceMs = 400
+const quorumTimeoutMs = 400
 /** The maximum number of topics with traffic history. At three curves each, this uses 17 MB. */
 const topicCurvesMax = 2000
 
@@ -63,8 +63,8 @@ export class Sampler {
   #last: Sample | null = null
   #taking: Promise<Sample> | null = null
   #startedMs = -Infinity
-  #askedMs = -Infinity
-  #isAskingQuorum = false
+  #requestedMs = -Infinity
+  #isQuorumRequestPending = false
 
   constructor(scope: Scope) {
     this.#scope = scope
@@ -72,7 +72,7 @@ export class Sampler {
   }
 
   latest(): Promise<Sample> {
-    this.#askedMs = performance.now()
+    this.#requestedMs = performance.now()
     const last = this.#last
     return last !== null && Date.now() - last.timeMs < freshMs
       ? Promise.resolve(last)
@@ -91,7 +91,7 @@ export class Sampler {
   async #run(): Promise<void> {
     const { signal } = this.#scope
     while (!signal.aborted) {
-      const isWatched = performance.now() - this.#askedMs < watchedForMs
+      const isWatched = performance.now() - this.#requestedMs < watchedForMs
       const isDue =
         performance.now() - this.#startedMs >= (isWatched ? watchedEveryMs : curveStepMs - 500)
       // An unreachable cluster leaves a gap in the curves. A request that finds no fresh sample
@@ -134,8 +134,8 @@ export class Sampler {
       if (earlier !== undefined) nodes.set(nodeId, { ...earlier, isSilent: true })
     }
     const timeMs = Date.now()
-    this.#draw(timeMs, answers, brokers)
-    const quorum = await this.#quorumBeside(answers)
+    this.#recordRates(timeMs, answers, brokers)
+    const quorum = await this.#describeQuorumIfNeeded(answers)
     const sample = {
       timeMs,
       brokers,
@@ -154,34 +154,34 @@ export class Sampler {
    */
   #baseFor(nodeId: NodeId, now: NodeSample): NodeSample | undefined {
     const recent = this.#recent.get(nodeId) ?? []
-    const young = recent.filter(each => now.timeMs - each.timeMs < rateSpanMs)
-    this.#recent.set(nodeId, [...young, now])
-    return young[0] ?? recent.at(-1)
+    const inWindow = recent.filter(each => now.timeMs - each.timeMs < rateSpanMs)
+    this.#recent.set(nodeId, [...inWindow, now])
+    return inWindow[0] ?? recent.at(-1)
   }
 
   /**
    * DescribeQuorum blocks while there is no quorum, so it uses a separate connection and a short
    * timeout.
    */
-  async #quorumBeside(answers: ReadonlyMap<NodeId, SampledNode>): Promise<Quorum | null> {
+  async #describeQuorumIfNeeded(answers: ReadonlyMap<NodeId, SampledNode>): Promise<Quorum | null> {
     const [nodeId] = answers.keys()
     const views = [...answers.values()].flatMap(({ facts }) => facts?.quorum ?? [])
     const isNeedless =
       views.some(view => view.role === 'leader') ||
       (views.length > 0 && views.every(view => view.leaderId < 0))
-    if (nodeId === undefined || isNeedless || this.#isAskingQuorum) return null
-    this.#isAskingQuorum = true
+    if (nodeId === undefined || isNeedless || this.#isQuorumRequestPending) return null
+    this.#isQuorumRequestPending = true
     const asked = this.#scope.client
       .broker(nodeId)
       .then(broker =>
         broker.versionOf(apis.describeQuorum) === null ? null : describedQuorum(broker),
       )
       .catch(() => null)
-      .finally(() => (this.#isAskingQuorum = false))
-    return Promise.race([asked, sleep(quorumPatienceMs, null, { ref: false })])
+      .finally(() => (this.#isQuorumRequestPending = false))
+    return Promise.race([asked, sleep(quorumTimeoutMs, null, { ref: false })])
   }
 
-  #draw(
+  #recordRates(
     timeMs: number,
     answers: ReadonlyMap<NodeId, SampledNode>,
     brokers: readonly RegisteredBroker[],

@@ -20,7 +20,7 @@ export class OpenScope implements Scope {
   readonly settings: Scope['settings']
   readonly moreEvents: Scope['moreEvents']
   readonly #ended = new AbortController()
-  readonly #made = new Map<unknown, unknown>()
+  readonly #instances = new Map<unknown, unknown>()
   usedMs = performance.now()
 
   constructor(host: Host, identity: Identity) {
@@ -36,13 +36,13 @@ export class OpenScope implements Scope {
   async isTrimaran(): Promise<boolean> {
     if (this.settings.nodeId !== null) return true
     const broker = await this.client.quickestBroker()
-    const told = await broker.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName))
-    return told.privateApiKeys.length > 0
+    const reported = await broker.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName))
+    return reported.privateApiKeys.length > 0
   }
 
   shared<T>(make: (scope: Scope) => T): T {
-    if (!this.#made.has(make)) this.#made.set(make, make(this))
-    return this.#made.get(make) as T
+    if (!this.#instances.has(make)) this.#instances.set(make, make(this))
+    return this.#instances.get(make) as T
   }
 
   close(): Promise<void> {

@@ -108,7 +108,7 @@ function hostOf(options: ConsoleOptions): Host {
  * Handles health checks and rejects disallowed hosts and origins. Returns null for requests that go
  * to the router.
  */
-function ownReplyOf(request: IncomingMessage, sites: Sites): Reply | null {
+function earlyResponseOf(request: IncomingMessage, sites: Sites): Reply | null {
   const path = request.url?.split('?', 1)[0] ?? ''
   if (path === '/api/health' || path === '/healthz' || path === '/livez') {
     const body = path === '/api/health' ? 'healthy' : 'ok\n'
@@ -145,7 +145,7 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   const router = new Router(host)
   const front = new Front(router.answer)
   server.on('request', (request, response) => {
-    const reply = ownReplyOf(request, sites)
+    const reply = earlyResponseOf(request, sites)
     void (reply === null
       ? front.serve(request, response, isLoopback(address))
       : send(response, reply))

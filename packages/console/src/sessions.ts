@@ -5,7 +5,7 @@ import type { Question } from './exchange.ts'
 import type { Account, Host, Identity, Login } from './host.ts'
 import { madeMsOf, newSecret } from '@trimaran/security/link-codes'
 import { LoginThrottle } from './login-throttle.ts'
-import { Refusal } from './refusal.ts'
+import { HttpError } from './refusal.ts'
 import { type Ceiling, ceilings } from './rights.ts'
 
 const sessionsMax = 100
@@ -38,7 +38,7 @@ export interface Session {
   readonly lab: boolean
 }
 
-export interface Visitor extends Identity {
+export interface RequestUser extends Identity {
   readonly isLoggedIn: boolean
   /** Streams check this before each line. */
   hasEnded(): boolean
@@ -53,8 +53,8 @@ const schemeOf = (authorization: string): [scheme: string, value: string] => {
   return [scheme.toLowerCase(), value]
 }
 
-export const sessionHasEnded = (): Refusal =>
-  new Refusal(401, 'Your session has ended. Log in again.')
+export const sessionHasEnded = (): HttpError =>
+  new HttpError(401, 'Your session has ended. Log in again.')
 
 export class Sessions {
   readonly #host: Host
@@ -87,11 +87,11 @@ export class Sessions {
     return this.#host.settings.isReadOnly ? ceilings.reader : null
   }
 
-  /** @throws Refusal with status 401 or 429 */
-  async visitorOf(question: Question): Promise<Visitor> {
+  /** @throws HttpError with status 401 or 429 */
+  async userOf(request: Question): Promise<RequestUser> {
     const { policy, memory } = this.#host
-    const { authorization, address } = question
-    if (authorization === '') return this.#strangerOf(question)
+    const { authorization, address } = request
+    if (authorization === '') return this.#guestOf(request)
     const [scheme, value] = schemeOf(authorization)
     const user = {
       address,
@@ -102,10 +102,10 @@ export class Sessions {
       return { ...user, principal: policy.principal, hasEnded: () => false }
     // An authenticating proxy may forward its own Authorization header, which is ignored here.
     if (scheme !== 'bearer' && (scheme !== 'basic' || this.login !== 'password'))
-      return this.#strangerOf(question)
+      return this.#guestOf(request)
     const id = digestOf(`${scheme} ${value}`)
     const hasEnded = (): boolean => (memory.sessions.get(id)?.endsMs ?? 0) <= this.#now()
-    if (scheme === 'basic' && hasEnded()) await this.#logInByBasic(id, value, question)
+    if (scheme === 'basic' && hasEnded()) await this.#logInByBasic(id, value, request)
     const login = memory.sessions.get(id)
     if (login === undefined || hasEnded()) throw sessionHasEnded()
     const { principal, security } = login
@@ -115,21 +115,21 @@ export class Sessions {
     return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
   }
 
-  #strangerOf({ isLocal, isAddressedToLocalhost, address }: Question): Visitor {
+  #guestOf({ isLocal, isAddressedToLocalhost, address }: Question): RequestUser {
     const { admits, principal, hasAnonymousWrite = false } = this.#host.policy
     if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
-      throw new Refusal(401, this.howToLogIn)
-    const guestCeiling = isLocal ? ceilings.reader : ceilings.stranger
+      throw new HttpError(401, this.howToLogIn)
+    const guestCeiling = isLocal ? ceilings.reader : ceilings.guest
     const ceiling = hasAnonymousWrite && isAddressedToLocalhost ? this.#userCeiling : guestCeiling
     return { principal, address, ceiling, isLoggedIn: false, hasEnded: () => false }
   }
 
-  #logInByBasic(id: string, value: string, question: Question): Promise<void> {
+  #logInByBasic(id: string, value: string, request: Question): Promise<void> {
     const [, user = '', password = ''] =
       /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? []
     const login =
       this.#basicLogins.get(id) ??
-      this.#check({ user, password }, question)
+      this.#check({ user, password }, request)
         .then(checked => this.#add(id, checked, basicSessionMs))
         .finally(() => this.#basicLogins.delete(id))
     this.#basicLogins.set(id, login)
@@ -137,8 +137,8 @@ export class Sessions {
   }
 
   /** Returns the token of a new session. */
-  async logInByPassword(account: Account, question: Question): Promise<string> {
-    return this.#open(await this.#check(account, question))
+  async logInByPassword(account: Account, request: Question): Promise<string> {
+    return this.#open(await this.#check(account, request))
   }
 
   /** Returns the token of a new session. */
@@ -147,11 +147,11 @@ export class Sessions {
     const nowMs = this.#now()
     const madeMs = policy.key === null ? null : madeMsOf(code, policy.key)
     if (madeMs === null)
-      throw new Refusal(401, `This login link is not valid for this console. ${this.howToLogIn}`)
+      throw new HttpError(401, `This login link is not valid for this console. ${this.howToLogIn}`)
     for (const [used, endsMs] of memory.usedCodes)
       if (endsMs <= nowMs) memory.usedCodes.delete(used)
     if (madeMs < memory.sinceMs || madeMs + codeMs <= nowMs || memory.usedCodes.has(code))
-      throw new Refusal(
+      throw new HttpError(
         401,
         `This login link has already been used or has expired. ${this.howToLogIn}`,
       )
@@ -164,18 +164,18 @@ export class Sessions {
       this.#host.remember?.()
   }
 
-  async #check(given: Account, question: Question): Promise<Login> {
-    const { address, isPrivate } = question
+  async #check(given: Account, request: Question): Promise<Login> {
+    const { address, isPrivate } = request
     const { account, hasSasl, principal } = this.#host.policy
     if (this.login !== 'password')
-      throw new Refusal(401, `This console does not accept passwords. ${this.howToLogIn}`)
+      throw new HttpError(401, `This console does not accept passwords. ${this.howToLogIn}`)
     if (hasSasl && !isPrivate) {
-      throw new Refusal(
+      throw new HttpError(
         403,
         'Logging in as a Kafka user requires HTTPS or loopback. Use a node with http.ssl.enable=true, a TLS proxy, or a tunnel to localhost.',
       )
     }
-    const attempt = this.#throttle.begin(given.user, question, this.#now())
+    const attempt = this.#throttle.begin(given.user, request, this.#now())
     if (attempt.delayMs > 0) await sleep(attempt.delayMs)
     const isAccount = account !== null && isEqual(textOf(given), textOf(account))
     const login = hasSasl
@@ -183,7 +183,7 @@ export class Sessions {
       : isAccount
         ? { principal, endsMs: Infinity }
         : null
-    if (login === null) throw new Refusal(401, 'Incorrect username or password.')
+    if (login === null) throw new HttpError(401, 'Incorrect username or password.')
     attempt.succeeded()
     return login
   }

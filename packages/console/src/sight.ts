@@ -11,10 +11,10 @@ import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './curve.ts'
 import { sum, type TopicSample } from './node-sample.ts'
-import { heardOf } from './nodes/quorum.ts'
+import { quorumContactsOf } from './nodes/quorum.ts'
 import { totalOf, type Rates } from './rates.ts'
 import type { Operation } from './rights.ts'
-import type { Visit } from './route.ts'
+import type { RequestContext } from './route.ts'
 import {
   samplerOf,
   steer,
@@ -28,7 +28,7 @@ import {
  * A topic's statistics. A value is null if no node reports it, or the user is not authorized to see
  * it.
  */
-export interface TopicFigures {
+export interface TopicStats {
   readonly minInSyncReplicas: number | null
   /** The partitions under min ISR, whose leader rejects writes with `acks=all`. */
   readonly refusing: ReadonlySet<number>
@@ -44,37 +44,43 @@ export interface TopicFigures {
   readonly traffic: readonly NonNullable<TopicSample['traffic']>[]
 }
 
-export type Spans = Readonly<Record<keyof Rates, Points>>
+export type RateSeries = Readonly<Record<keyof Rates, Points>>
 
-const notTold = -2_147_483_648
+const notReported = -2_147_483_648
 const allows = (bits: number, operation: Operation): boolean =>
-  bits !== notTold && (bits & (1 << aclOperations[operation])) !== 0
+  bits !== notReported && (bits & (1 << aclOperations[operation])) !== 0
 const queryTimeoutMs = 3000
 
-const sights = new WeakMap<Visit, Promise<Sight>>()
+const cachedViews = new WeakMap<RequestContext, Promise<AuthorizedView>>()
 
 /**
  * Returns the user's view of the named topics, or of all topics. The latter is cached per request.
  */
-export function sightOf(visit: Visit, names: readonly string[] | null = null): Promise<Sight> {
-  if (names !== null) return look(visit, names)
-  const sight = sights.get(visit) ?? look(visit, null)
-  sights.set(visit, sight)
-  return sight
+export function authorizedViewOf(
+  context: RequestContext,
+  names: readonly string[] | null = null,
+): Promise<AuthorizedView> {
+  if (names !== null) return loadView(context, names)
+  const view = cachedViews.get(context) ?? loadView(context, null)
+  cachedViews.set(context, view)
+  return view
 }
 
-async function look(visit: Visit, names: readonly string[] | null): Promise<Sight> {
-  const sampler = visit.shared(samplerOf)
+async function loadView(
+  context: RequestContext,
+  names: readonly string[] | null,
+): Promise<AuthorizedView> {
+  const sampler = context.shared(samplerOf)
   const sample = await sampler.latest()
-  steer(visit.client, sample)
-  const own = await ownView(visit.client, names)
-  const isTold = [...sample.nodes.values()].some(
+  steer(context.client, sample)
+  const own = await ownView(context.client, names)
+  const isReported = [...sample.nodes.values()].some(
     node => !node.isSilent && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
   )
-  const minimums = isTold
+  const minimums = isReported
     ? new Map()
-    : await minimumsOf(visit.client, own.metadata.topics, names !== null)
-  return new Sight(sampler, sample, own, minimums)
+    : await minimumsOf(context.client, own.metadata.topics, names !== null)
+  return new AuthorizedView(sampler, sample, own, minimums)
 }
 
 /**
@@ -131,7 +137,7 @@ async function ownView(client: ClusterClient, names: readonly string[] | null) {
   }
 }
 
-export class Sight {
+export class AuthorizedView {
   /** The topics that the user is authorized to describe. */
   readonly topics: readonly TopicMetadata[]
   /** True with DESCRIBE on the cluster. */
@@ -140,7 +146,7 @@ export class Sight {
   readonly #seesConfigs: boolean
   readonly #sampler: Sampler
   readonly #sample: Sample
-  readonly #asked: readonly TopicMetadata[]
+  readonly #requested: readonly TopicMetadata[]
   readonly #minimums: ReadonlyMap<string, number>
 
   constructor(
@@ -152,7 +158,7 @@ export class Sight {
     this.#minimums = minimums
     this.#sampler = sampler
     this.#sample = sample
-    this.#asked = metadata.topics
+    this.#requested = metadata.topics
     this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
     this.seesCluster = seesCluster
     this.#seesConfigs = seesConfigs
@@ -177,7 +183,7 @@ export class Sight {
     const { nodes, silent, quorum, timeMs } = this.#sample
     if (silent.length === 0) return silent
     const facts = [...nodes.values()].flatMap(node => (node.isSilent ? [] : (node.facts ?? [])))
-    const heard = heardOf(facts, quorum, timeMs)
+    const heard = quorumContactsOf(facts, quorum, timeMs)
     return silent.filter(nodeId => !heard.has(nodeId))
   }
 
@@ -218,7 +224,7 @@ export class Sight {
    * @throws ResponseError if the topic does not exist, or the user is not authorized to describe it
    */
   topic(name: string): TopicMetadata {
-    const topic = this.#asked.find(each => each.name === name)
+    const topic = this.#requested.find(each => each.name === name)
     const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     if (topic !== undefined && errorCode === errorCodes.NONE) return topic
     const isMissing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
@@ -244,7 +250,7 @@ export class Sight {
     return { timeMs, isSilent, facts, disk, traffic, rates: rates.all }
   }
 
-  figuresOf(topic: TopicMetadata): TopicFigures {
+  statsOf(topic: TopicMetadata): TopicStats {
     const name = topic.name ?? ''
     const parts = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
       const part = node.isSilent ? undefined : node.topics.get(name)
@@ -291,12 +297,12 @@ export class Sight {
     return part?.topicId === topic.topicId && part.sizeBytes >= 0 ? part.sizeBytes : null
   }
 
-  topicCurves(topic: TopicMetadata, spanMs: number, countMax: number): Spans {
-    return spansOf(this.#sampler.curvesOfTopic(topic.topicId, topic.name ?? ''), spanMs, countMax)
+  topicCurves(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {
+    return seriesOf(this.#sampler.curvesOfTopic(topic.topicId, topic.name ?? ''), spanMs, countMax)
   }
 
-  nodeCurves(nodeId: NodeId, spanMs: number, countMax: number): Spans {
-    return spansOf(
+  nodeCurves(nodeId: NodeId, spanMs: number, countMax: number): RateSeries {
+    return seriesOf(
       this.seesCluster ? this.#sampler.curvesOfNode(nodeId) : undefined,
       spanMs,
       countMax,
@@ -304,7 +310,7 @@ export class Sight {
   }
 }
 
-const spansOf = (curves: Curves | undefined, spanMs: number, countMax: number): Spans => ({
+const seriesOf = (curves: Curves | undefined, spanMs: number, countMax: number): RateSeries => ({
   records: curves?.records.points(spanMs, countMax) ?? [],
   bytesIn: curves?.bytesIn.points(spanMs, countMax) ?? [],
   bytesOut: curves?.bytesOut.points(spanMs, countMax) ?? [],

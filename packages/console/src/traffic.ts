@@ -1,13 +1,13 @@
 import type { Traffic } from '@trimaran/admin/nodes'
 import { curveStepMs } from './curve.ts'
 import { sum } from './node-sample.ts'
-import type { Sight, Spans } from './sight.ts'
+import type { AuthorizedView, RateSeries } from './sight.ts'
 
 export const chartSpanMs = 3_600_000
 export const chartPointCount = 180
 
 /** Returns the curves with their time range. */
-export const chartsOf = ({ sampledMs, curvesSinceMs }: Sight, curves: Spans) => ({
+export const chartsOf = ({ sampledMs, curvesSinceMs }: AuthorizedView, curves: RateSeries) => ({
   curves,
   curvesFromMs: Math.max(curvesSinceMs, sampledMs - chartSpanMs + curveStepMs),
   sampledMs,

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { describeNode as handler } from '../../broker/src/api/32001-describe-node.ts'
 import { nodeRows, nodeRowsOf } from '../src/nodes/rows.ts'
 import { samplerOf } from '../src/sampler.ts'
-import { sightOf } from '../src/sight.ts'
+import { authorizedViewOf } from '../src/sight.ts'
 import { topicRows } from '../src/topics/rows.ts'
 
 const password = 'a password'
@@ -114,7 +114,7 @@ test('a node that is not ready is shown with what it is waiting for', async () =
   onTestFinished(() => ended.abort())
   const client = await clientOf()
   const sampler = samplerOf({ client, signal: ended.signal })
-  const sight = await sightOf({ client, shared: () => sampler })
+  const sight = await authorizedViewOf({ client, shared: () => sampler })
   const told = sight.node(1)
   sight.node = () => ({ ...told, facts: { ...told.facts, waitsFor: ['its vote in the quorum'] } })
   expect(nodeRowsOf(sight)).toMatchObject([

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { flag, listOf, long, mapOf, oneOf, optional, shape, text } from '../src/input.ts'
-import { Refusal } from '../src/refusal.ts'
-import { givenOf } from '../src/requests.ts'
+import { HttpError } from '../src/refusal.ts'
+import { rawInputOf } from '../src/requests.ts'
 
 const fields = shape({
   name: text(),
@@ -27,8 +27,8 @@ test('a query and a body give the same input', () => {
       key,
       typeof value === 'object' ? JSON.stringify(value) : String(value),
     ])
-    const ofQuery = givenOf({ method: 'GET', url: `/?${new URLSearchParams(pairs)}` }, {})
-    const ofBody = givenOf(
+    const ofQuery = rawInputOf({ method: 'GET', url: `/?${new URLSearchParams(pairs)}` }, {})
+    const ofBody = rawInputOf(
       { method: 'POST', url: '/', contentType: 'application/json', body: JSON.stringify(input) },
       {},
     )
@@ -44,7 +44,7 @@ test('any JSON in a field is accepted, or rejected with a message that names the
     try {
       return fields.read({ name: 'a', offset: 0, [key]: value }, '') !== undefined
     } catch (error) {
-      return error instanceof Refusal && error.status === 400 && error.message.includes(key)
+      return error instanceof HttpError && error.status === 400 && error.message.includes(key)
     }
   }
   fc.assert(

@@ -5,9 +5,9 @@ import { ResponseError } from '@trimaran/admin/client'
 import { ConnectionError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { equalCommand } from '../src/equal-command.ts'
+import { equivalentCommand } from '../src/equal-command.ts'
 import { flag, pageOf, paging, text } from '../src/input.ts'
-import { Refusal } from '../src/refusal.ts'
+import { HttpError } from '../src/refusal.ts'
 import { action, download, get, stream } from '../src/route.ts'
 import { apiOf, testConsole } from './support/console-api.ts'
 
@@ -44,12 +44,12 @@ async function start(options = {}) {
       },
     }),
     endless: stream({ input: {}, lines: endless }),
-    search: stream({ input: {}, atOnce: searches, lines: endless }),
+    search: stream({ input: {}, concurrency: searches, lines: endless }),
     failing: stream({
       input: { isLate: flag() },
       async *lines(_, { isLate }) {
         if (isLate) yield { n: 1 }
-        throw new Refusal(404, 'It is gone.')
+        throw new HttpError(404, 'It is gone.')
       },
     }),
     file: download({
@@ -61,7 +61,7 @@ async function start(options = {}) {
       needs: () => [],
       preview: async (visit, { name }) => ({
         sentences: ['It goes.'],
-        command: equalCommand(visit, 'drop', [name]),
+        command: equivalentCommand(visit, 'drop', [name]),
         confirm: name,
       }),
       run: async (_, { name }) => ({ sentence: `Gone: ${seen.runs.push(name)}.` }),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Curve } from '../src/curve.ts'
-import { pictureOf } from '../src/nodes/quorum.ts'
+import { summarizeQuorum } from '../src/nodes/quorum.ts'
 import { ratesOf } from '../src/rates.ts'
 import { lossOf } from '../src/settings/harm.ts'
 import { balanceOf } from '../src/topics/rows.ts'
@@ -44,7 +44,7 @@ test('the leader of an old epoch is not shown as the quorum leader', () => {
     [1, facts('leader', 1, 1, fetched(3))],
     [2, facts('leader', 2, 2, fetched(3))],
   ])
-  expect(pictureOf(told, null, 0)).toMatchObject({
+  expect(summarizeQuorum(told, null, 0)).toMatchObject({
     leaderId: 2,
     voters: [
       { role: 'leader', isWithLeader: false },

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals'
 import type {
   ActionPath,
-  AnswerOf,
+  ResponseOf,
   DownloadPath,
   GetPath,
   InputOf,
@@ -13,10 +13,10 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { ApiError, asApiError, isFailure, linesOf, read, send } from './http.ts'
 
 export { ApiError, asApiError }
-export type { ActionPath, AnswerOf, InputOf, PreviewOf }
+export type { ActionPath, ResponseOf, InputOf, PreviewOf }
 
-export const ask = async <P extends GetPath>(path: P, input: InputOf<P>, stop?: AbortSignal) =>
-  (await (await read(path, input, stop)).json()) as AnswerOf<P>
+export const request = async <P extends GetPath>(path: P, input: InputOf<P>, stop?: AbortSignal) =>
+  (await (await read(path, input, stop)).json()) as ResponseOf<P>
 
 export const preview = async <P extends ActionPath>(
   path: P,
@@ -31,7 +31,7 @@ export const refresh = (): void => void changes.value++
 
 export async function run<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
   try {
-    return (await (await send(path, { input, confirm })).json()) as AnswerOf<P>
+    return (await (await send(path, { input, confirm })).json()) as ResponseOf<P>
   } finally {
     refresh()
   }
@@ -60,12 +60,12 @@ export async function save<P extends DownloadPath>(path: P, input: InputOf<P>, s
 export async function follow<P extends StreamPath>(
   path: P,
   input: InputOf<P>,
-  onLines: (lines: readonly AnswerOf<P>[]) => void,
+  onLines: (lines: readonly ResponseOf<P>[]) => void,
   stop?: AbortSignal,
 ): Promise<void> {
   for await (const lines of linesOf(await read(path, input, stop))) {
     const failure = lines.find(isFailure)
-    const good = lines.filter(line => !isFailure(line)) as AnswerOf<P>[]
+    const good = lines.filter(line => !isFailure(line)) as ResponseOf<P>[]
     if (good.length > 0 && !stop?.aborted) onLines(good)
     if (failure !== undefined) throw new ApiError(failure)
   }
@@ -80,11 +80,11 @@ document.addEventListener('visibilitychange', () => {
  * Runs `poll` repeatedly, waiting `pauseMs` after each run, until the returned function is called.
  * A null `pauseMs` runs it once.
  */
-function repeat(turn: (stop: AbortSignal) => Promise<void>, pauseMs: number | null): () => void {
+function repeat(poll: (stop: AbortSignal) => Promise<void>, pauseMs: number | null): () => void {
   const stop = new AbortController()
   let timer: ReturnType<typeof setTimeout> | undefined
   const next = (): void =>
-    void turn(stop.signal).then(() => {
+    void poll(stop.signal).then(() => {
       if (pauseMs !== null && !stop.signal.aborted) timer = setTimeout(next, pauseMs)
     })
   next()
@@ -94,17 +94,17 @@ function repeat(turn: (stop: AbortSignal) => Promise<void>, pauseMs: number | nu
   }
 }
 
-export interface Answer<T> {
+export interface QueryState<T> {
   /** The last successful response; undefined until the first one arrives. */
   readonly data: T | undefined
   /** Set if the last request failed. */
   readonly error: ApiError | undefined
 }
 
-const nothing: Answer<never> = { data: undefined, error: undefined }
+const nothing: QueryState<never> = { data: undefined, error: undefined }
 
 /** Drops the data after a 403 or 404. After any other failure, the last data stays visible. */
-const afterFailure = <T>(data: T | undefined, error: ApiError): Answer<T> => ({
+const afterFailure = <T>(data: T | undefined, error: ApiError): QueryState<T> => ({
   data: error.status === 403 || error.status === 404 ? undefined : data,
   error,
 })
@@ -127,15 +127,15 @@ export function useApi<P extends GetPath>(
   path: P,
   input: InputOf<P> | null,
   { everyMs = 2000, keepsData = false }: ApiOptions = {},
-): Answer<AnswerOf<P>> {
+): QueryState<ResponseOf<P>> {
   const key = JSON.stringify([path, input])
-  const [held, hold] = useState<Answer<AnswerOf<P>> & { readonly key?: string }>(nothing)
+  const [held, hold] = useState<QueryState<ResponseOf<P>> & { readonly key?: string }>(nothing)
   const isAwake = everyMs === null || isVisible.value
   useEffect(() => {
     if (input === null || !isAwake) return undefined
     return repeat(async stop => {
       try {
-        const data = await ask(path, input, stop)
+        const data = await request(path, input, stop)
         if (!stop.aborted) hold({ key, data, error: undefined })
       } catch (error) {
         if (stop.aborted) return
@@ -150,7 +150,7 @@ export function useApi<P extends GetPath>(
   return keepsData && input !== null ? { data: held.data, error: undefined } : nothing
 }
 
-export interface Streamed<Line> extends Answer<Line> {
+export interface Streamed<Line> extends QueryState<Line> {
   readonly isRunning: boolean
 }
 
@@ -171,9 +171,9 @@ interface StreamOptions<Line> {
 export function useStream<P extends StreamPath>(
   path: P,
   input: InputOf<P> | null,
-  { onLines, restarts = false }: StreamOptions<AnswerOf<P>> = {},
-): Streamed<AnswerOf<P>> {
-  type Held = Streamed<AnswerOf<P>> & { readonly key?: string }
+  { onLines, restarts = false }: StreamOptions<ResponseOf<P>> = {},
+): Streamed<ResponseOf<P>> {
+  type Held = Streamed<ResponseOf<P>> & { readonly key?: string }
   const key = JSON.stringify([path, input])
   const [held, hold] = useState<Held>({ ...nothing, isRunning: false })
   const listener = useRef(onLines)
@@ -183,7 +183,7 @@ export function useStream<P extends StreamPath>(
     if (input === null || !isAwake) return undefined
     let data = held.key === key ? held.data : undefined
     hold({ key, data, error: undefined, isRunning: true })
-    const take = (lines: readonly AnswerOf<P>[]): void => {
+    const take = (lines: readonly ResponseOf<P>[]): void => {
       data = lines.at(-1)
       listener.current?.(lines)
       hold({ key, data, error: undefined, isRunning: true })
@@ -202,7 +202,7 @@ export function useStream<P extends StreamPath>(
 }
 
 /** Debounces a value, so that typing does not send a request per keystroke. */
-export function useSettled<T>(value: T, ms = 200): T {
+export function useDebounced<T>(value: T, ms = 200): T {
   const [settled, settle] = useState(value)
   useEffect(() => {
     const timer = setTimeout(() => settle(value), ms)

@@ -9,7 +9,7 @@ import { Dock, screenAt } from './screens.ts'
 import { lost, session } from './session.ts'
 
 /** An error boundary: if one screen throws, the navigation bar remains usable. */
-function Guarded({ children }: { readonly children: ComponentChildren }): VNode {
+function ErrorBoundary({ children }: { readonly children: ComponentChildren }): VNode {
   const [error, retry] = useErrorBoundary(reportError) as [unknown, () => void]
   useEffect(() => retry(), [place.value])
   if (error === undefined) return <>{children}</>
@@ -49,8 +49,8 @@ const Bare = ({ children }: { readonly children: ComponentChildren }): VNode => 
 )
 
 export function App(): VNode {
-  const told = session.value
-  if (told === undefined)
+  const current = session.value
+  if (current === undefined)
     return (
       <Bare>
         {lost.value === null ? (
@@ -60,22 +60,25 @@ export function App(): VNode {
         )}
       </Bare>
     )
-  if (told.principal === null)
+  if (current.principal === null)
     return (
       <Bare>
-        <LoginScreen session={told} />
+        <LoginScreen session={current} />
       </Bare>
     )
   return (
     <>
-      <Bar session={told} />
-      <LostBanner nodeId={told.nodeId} />
-      <main key={`${told.principal} ${told.isLoggedIn}`} class={classes(lost.value && 'past')}>
-        <Guarded>
+      <Bar session={current} />
+      <LostBanner nodeId={current.nodeId} />
+      <main
+        key={`${current.principal} ${current.isLoggedIn}`}
+        class={classes(lost.value && 'past')}
+      >
+        <ErrorBoundary>
           <CurrentScreen />
-        </Guarded>
+        </ErrorBoundary>
       </main>
-      {told.lab && <Dock />}
+      {current.lab && <Dock />}
       <Toasts />
     </>
   )

@@ -75,7 +75,7 @@ function rightsOf({ isLoggedIn, isReadOnly, ceiling, principal }: Session): stri
     : 'Guests have read-only access.'
 }
 
-function Who({ session }: { readonly session: Session }): VNode {
+function UserMenu({ session }: { readonly session: Session }): VNode {
   const [wantsLogin, setWantsLogin] = useState(false)
   const close = (): void => {
     setWantsLogin(false)
@@ -127,6 +127,6 @@ export const Bar = ({ session }: { readonly session: Session }): VNode => (
     <Sections />
     <FindButton />
     <ClusterState />
-    <Who session={session} />
+    <UserMenu session={session} />
   </header>
 )

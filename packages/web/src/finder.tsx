@@ -1,7 +1,7 @@
 /** The Ctrl-K dialog, which jumps to a screen, topic, group or node by partial name. */
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { useApi, useSettled } from './api.ts'
+import { useApi, useDebounced } from './api.ts'
 import { count } from './format.ts'
 import { Dialog, UserText } from './kit/index.ts'
 import { go, href } from './location.ts'
@@ -10,7 +10,7 @@ import { sections } from './screens.ts'
 const folders = { topic: 'topics', group: 'groups', node: 'nodes' }
 
 function usePlaces(wanted: string) {
-  const search = useSettled(wanted, 120)
+  const search = useDebounced(wanted, 120)
   const { data, error } = useApi('names', { search }, { everyMs: null, keepsData: true })
   const places = [
     ...sections.map(([path, label]) => ({ label, kind: 'screen', to: href([path]) })),

@@ -54,7 +54,7 @@ export function setToken(given: string | null): void {
 export const hasToken = (): boolean => storedToken() !== null
 
 /** Counts 401 responses and network failures. Each one triggers an immediate session check. */
-export const doubts = signal(0)
+export const sessionCheckTriggers = signal(0)
 
 export const isFailure = (body: unknown): body is Failure =>
   typeof body === 'object' && body !== null && 'error' in body && typeof body.error === 'string'
@@ -90,7 +90,7 @@ export async function send(path: string, body?: unknown, stop?: AbortSignal): Pr
     throw new ApiError(await failureOf(response))
   } catch (thrown) {
     const error = asApiError(thrown)
-    if (!stop?.aborted && (error.status === 0 || error.status === 401)) doubts.value++
+    if (!stop?.aborted && (error.status === 0 || error.status === 401)) sessionCheckTriggers.value++
     throw error
   }
 }

@@ -63,7 +63,7 @@ export function numberIn(text: string, factor = 1): number | undefined {
   return Number.isFinite(value) ? (factor === 1 ? value : Math.round(value)) : (text as never)
 }
 
-interface TicksProps<T> {
+interface CheckboxGroupProps<T> {
   readonly label: string
   readonly offered: readonly T[]
   readonly ticked: readonly T[]
@@ -72,7 +72,7 @@ interface TicksProps<T> {
   readonly children?: ComponentChildren
 }
 
-export function Ticks<T extends string | number>(props: TicksProps<T>): VNode {
+export function CheckboxGroup<T extends string | number>(props: CheckboxGroupProps<T>): VNode {
   const { ticked, onChange } = props
   return (
     <fieldset class="field">

@@ -7,7 +7,7 @@ import { signal } from '@preact/signals'
 
 export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>
 
-export interface Place {
+export interface ParsedLocation {
   readonly path: readonly string[]
   readonly query: URLSearchParams
 }
@@ -33,7 +33,7 @@ function decoded(part: string): string {
   }
 }
 
-export function placeOf(hash: string): Place {
+export function placeOf(hash: string): ParsedLocation {
   const [, path = '', query = ''] = /^#\/([^?]*)\??(.*)$/s.exec(hash) ?? []
   return {
     path: path === '' ? [] : path.split('/').map(decoded),

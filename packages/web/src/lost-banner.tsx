@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { type AnswerOf, useApi } from './api.ts'
+import { type ResponseOf, useApi } from './api.ts'
 import { clock } from './format.ts'
 import { State } from './kit/index.ts'
 import { hrefWith } from './location.ts'
@@ -9,7 +9,7 @@ import { lost } from './session.ts'
  * Returns links to the other nodes' consoles. Nodes know only their own listen ports, which are
  * unreachable behind a proxy or a container port mapping, so there are no links in that case.
  */
-function othersOf(consoles: AnswerOf<'consoles'>, ownId: number | null) {
+function othersOf(consoles: ResponseOf<'consoles'>, ownId: number | null) {
   const own = consoles.find(({ nodeId }) => nodeId === ownId)
   if (own === undefined || String(own.port) !== location.port) return []
   return consoles

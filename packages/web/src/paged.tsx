@@ -1,6 +1,6 @@
 /** Filtering and pagination for the group, client, reassignment and access lists. */
 import type { VNode } from 'preact'
-import { useSettled } from './api.ts'
+import { useDebounced } from './api.ts'
 import { Filter, Pager } from './kit/index.ts'
 import { setQuery, useQuery } from './location.ts'
 
@@ -10,7 +10,7 @@ const limit = 100
 export function usePaged() {
   const [typed] = useQuery('search', '')
   const [from] = useQuery('from', '0')
-  const search = useSettled(typed)
+  const search = useDebounced(typed)
   const offset = /^\d{1,9}$/.test(from) ? Number(from) : 0
   return {
     search,

@@ -1,12 +1,12 @@
 /** The user's session, and a heartbeat that detects when the console server stops responding. */
 import { effect, signal } from '@preact/signals'
 import type { Session } from '@trimaran/console/sessions'
-import { asApiError, doubts, hasToken, send, setToken } from './http.ts'
+import { asApiError, sessionCheckTriggers, hasToken, send, setToken } from './http.ts'
 import { go } from './location.ts'
 
 const heartbeatMs = 3000
 /** A paused node does not reject connections, so only a timeout detects it. */
-const patienceMs = 5000
+const timeoutMs = 5000
 
 /** Undefined until the first response from the server. */
 export const session = signal<Session | undefined>(undefined)
@@ -17,47 +17,47 @@ export const lost = signal<{ readonly sinceMs: number; readonly sentence: string
 /** An error to show on the login form, such as an already used link or an expired session. */
 export const loginNotice = signal<string | null>(null)
 
-let heardMs = Date.now()
+let lastResponseMs = Date.now()
 /** Incremented on login, so that a heartbeat sent earlier cannot overwrite the new session. */
 let generation = 0
-let isAsking = false
+let isHeartbeatPending = false
 
-function take(told: Session): void {
-  heardMs = Date.now()
+function applySession(received: Session): void {
+  lastResponseMs = Date.now()
   lost.value = null
-  if (hasToken() && !told.isLoggedIn) {
+  if (hasToken() && !received.isLoggedIn) {
     setToken(null)
     loginNotice.value = 'Your session has ended.'
   }
-  if (JSON.stringify(told) !== JSON.stringify(session.peek())) session.value = told
+  if (JSON.stringify(received) !== JSON.stringify(session.peek())) session.value = received
 }
 
 async function heartbeat(): Promise<void> {
-  if (isAsking) return
-  isAsking = true
+  if (isHeartbeatPending) return
+  isHeartbeatPending = true
   const asked = generation
   try {
-    const response = await send('session', undefined, AbortSignal.timeout(patienceMs))
-    const told = (await response.json()) as Session
-    if (asked === generation) take(told)
+    const response = await send('session', undefined, AbortSignal.timeout(timeoutMs))
+    const received = (await response.json()) as Session
+    if (asked === generation) applySession(received)
   } catch (error) {
-    lost.value = { sinceMs: heardMs, sentence: asApiError(error).message }
+    lost.value = { sinceMs: lastResponseMs, sentence: asApiError(error).message }
   } finally {
-    isAsking = false
+    isHeartbeatPending = false
   }
 }
 
 /** @throws ApiError */
 export async function logIn(
-  proof: { code: string } | { user: string; password: string },
+  credential: { code: string } | { user: string; password: string },
 ): Promise<void> {
-  const { token, ...told } = (await (await send('login', proof)).json()) as Session & {
+  const { token, ...told } = (await (await send('login', credential)).json()) as Session & {
     token: string
   }
   generation++
   setToken(token)
   loginNotice.value = null
-  take(told)
+  applySession(told)
 }
 
 /**
@@ -65,7 +65,7 @@ export async function logIn(
  * page.
  */
 export async function logOut(): Promise<void> {
-  await send('logout', {}, AbortSignal.timeout(patienceMs)).catch(() => {})
+  await send('logout', {}, AbortSignal.timeout(timeoutMs)).catch(() => {})
   setToken(null)
   location.reload()
 }
@@ -85,7 +85,7 @@ export async function watchSession(): Promise<void> {
   addEventListener('hashchange', () => void useLink())
   await useLink()
   effect(() => {
-    void doubts.value
+    void sessionCheckTriggers.value
     void heartbeat()
   })
   setInterval(() => document.hidden || void heartbeat(), heartbeatMs)

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createAcls } from '@trimaran/admin/acls'
 import { Prng } from '@trimaran/common'
-import type { Need } from '@trimaran/console/rights'
+import type { Permission } from '@trimaran/console/rights'
 import { routes } from '@trimaran/console/routes'
 import { serveConsole } from '@trimaran/console/serve'
 import {
@@ -105,7 +105,7 @@ async function deniedButDone(
   confirmations: ReadonlyMap<string, string>,
 ) {
   const authorizer = new Authorizer(acls, { superUsers: new Set(), allowsIfNoAclFound: false })
-  const may = ([operation, type, resourceName = clusterResourceName]: Need): boolean =>
+  const may = ([operation, type, resourceName = clusterResourceName]: Permission): boolean =>
     authorizer.decide({
       principal: `User:user${seed}`,
       host: '127.0.0.1',

@@ -3,7 +3,7 @@
  * automatically if its fields have the usual names. For other routes, and for every action, the
  * test fails until an entry is added here.
  */
-import type { Need } from '@trimaran/console/rights'
+import type { Permission } from '@trimaran/console/rights'
 import type { Route } from '@trimaran/console/route'
 import { common, shops, type Shop } from './marked-world.ts'
 
@@ -76,15 +76,18 @@ export function inputsOf(path: string, { input }: Route): object[] {
   return [...new Map(all.map(each => [JSON.stringify(each), each])).values()]
 }
 
-const altersCluster: Need = ['alter', 'cluster']
-const altersSettings: Need = ['alterConfigs', 'cluster']
+const altersCluster: Permission = ['alter', 'cluster']
+const altersSettings: Permission = ['alterConfigs', 'cluster']
 const acl = { permission: 'allow', resourceType: 'group', resourceName: 'unused' }
 const entity = { 'client-id': common.quotaClient }
 
 /**
  * An input, and the permissions that Kafka requires for that change. `oneOf` lists alternatives.
  */
-type Sample = readonly [input: object, ...needs: (Need | { readonly oneOf: readonly Need[] })[]]
+type Sample = readonly [
+  input: object,
+  ...needs: (Permission | { readonly oneOf: readonly Permission[] })[],
+]
 
 export const actionSamples: Record<string, (shop: Shop) => Sample[]> = {
   'create-topic': () => [

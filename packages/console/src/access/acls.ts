@@ -32,11 +32,11 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
-import { equalCommand, type CommandOptions } from '../equal-command.ts'
+import { equivalentCommand, type CommandOptions } from '../equal-command.ts'
 import { listOf, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Need } from '../rights.ts'
-import { action, get, type Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import type { Permission } from '../rights.ts'
+import { action, get, type RequestContext } from '../route.ts'
 
 const typeCodes = {
   topic: resourceTypes.topic,
@@ -68,7 +68,7 @@ function resourceOf(
   const { resourceType, patternType } = input
   const { resourceName = resourceType === 'cluster' ? clusterResourceName : undefined } = input
   if (resourceName === undefined)
-    throw new Refusal(400, `A resource name is required for resource type ${resourceType}.`)
+    throw new HttpError(400, `A resource name is required for resource type ${resourceType}.`)
   return {
     resourceType: typeCodes[resourceType],
     resourceName,
@@ -98,12 +98,12 @@ function resourceOptions(pattern: Pattern): CommandOptions | null {
 function checkHost(host: string): void {
   // Brokers compare IP addresses literally, so a DENY for a host name or a range would never match.
   if (host !== '*' && isIP(host) === 0)
-    throw new Refusal(400, 'The host must be a single IP address or *.')
+    throw new HttpError(400, 'The host must be a single IP address or *.')
 }
 
 async function aclsOf(client: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
   if (await hasAuthorizer(client)) return describeAcls(client, [filter])
-  throw new Refusal(
+  throw new HttpError(
     409,
     'This cluster has no authorizer, so ACLs have no effect. Set authorizer.class.name.',
   )
@@ -111,15 +111,20 @@ async function aclsOf(client: ClusterClient, filter: AclFilter = {}): Promise<Ac
 
 /** Returns warnings about indirect changes in access, such as locking out the current user. */
 async function sideEffects(
-  visit: Visit,
+  context: RequestContext,
   before: readonly Acl[],
   after: readonly Acl[],
   resource: AclResource,
 ) {
-  const settings = await describeAuthorizer(visit.client)
+  const settings = await describeAuthorizer(context.client)
   const [was, is] = [new Authorizer(before, settings), new Authorizer(after, settings)]
   const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
-  const mine = { ...cluster, principal: visit.principal, host: '', operation: aclOperations.alter }
+  const mine = {
+    ...cluster,
+    principal: context.principal,
+    host: '',
+    operation: aclOperations.alter,
+  }
   const anybody = { ...resource, principal: '', host: '', operation: aclOperations.describe }
   const isOpen = (authorizer: Authorizer): boolean =>
     settings.allowsIfNoAclFound && authorizer.decide(anybody).rule === 'noAclFound'
@@ -137,7 +142,7 @@ async function sideEffects(
   ].filter(each => each !== false)
 }
 
-const altersCluster = (): readonly Need[] => [['alter', 'cluster']]
+const altersCluster = (): readonly Permission[] => [['alter', 'cluster']]
 const sentenceOf = (acl: Acl): string => aclText(acl).replace(/^./, first => first.toUpperCase())
 
 const createFields = {
@@ -152,7 +157,7 @@ function newAclsOf(input: Input<typeof createFields>): Acl[] {
   return [...new Set(input.operations)].map(word => {
     const acl = aclOf(pattern, word)
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
-    throw new Refusal(
+    throw new HttpError(
       400,
       `${operationWord(acl.operation)} is not a valid operation for resource type ${input.resourceType}.`,
     )
@@ -162,20 +167,25 @@ function newAclsOf(input: Input<typeof createFields>): Acl[] {
 const createAcl = action({
   input: createFields,
   needs: altersCluster,
-  async preview(visit, input) {
+  async preview(context, input) {
     const acls = newAclsOf(input)
     const options = resourceOptions(input)
     if (options === null)
-      throw new Refusal(400, 'The cluster resource does not accept a name or a prefix.')
-    const before = await aclsOf(visit.client)
+      throw new HttpError(400, 'The cluster resource does not accept a name or a prefix.')
+    const before = await aclsOf(context.client)
     const operations = acls.map(acl => operationWord(acl.operation)).join()
     return {
       sentences: acls.map(acl => `${sentenceOf(acl)}.`),
-      warnings: await sideEffects(visit, before, [...before, ...acls], resourceOf(input)),
-      command: equalCommand(visit, `acls ${input.permission}`, [input.principal, operations], {
-        ...options,
-        host: input.host === '*' ? undefined : input.host,
-      }),
+      warnings: await sideEffects(context, before, [...before, ...acls], resourceOf(input)),
+      command: equivalentCommand(
+        context,
+        `acls ${input.permission}`,
+        [input.principal, operations],
+        {
+          ...options,
+          host: input.host === '*' ? undefined : input.host,
+        },
+      ),
     }
   },
   async run({ client }, input) {
@@ -191,12 +201,12 @@ const deleteFields = {
   operation: text(),
 }
 
-function deleteCommand(visit: Visit, input: Input<typeof deleteFields>): string {
+function deleteCommand(context: RequestContext, input: Input<typeof deleteFields>): string {
   const { principal, operation, host, permission, resourceType, patternType } = input
   const options = resourceOptions(input)
   if (options !== null && principal.startsWith('User:')) {
     const filter = { user: principal, operation, ...options, host, permission, yes: true }
-    return equalCommand(visit, 'acls delete', [], filter)
+    return equivalentCommand(context, 'acls delete', [], filter)
   }
   const { resourceName } = resourceOf(input)
   const resources: Partial<Record<ResourceWord, readonly string[]>> = {
@@ -204,7 +214,7 @@ function deleteCommand(visit: Visit, input: Input<typeof deleteFields>): string 
     user: ['--user-principal', resourceName],
   }
   const words = [
-    ['--bootstrap-server', visit.settings.bootstrapServers, '--remove', '--force'],
+    ['--bootstrap-server', context.settings.bootstrapServers, '--remove', '--force'],
     [`--${permission}-principal`, principal, `--${permission}-host`, host],
     ['--operation', operation.replaceAll('-', ''), '--resource-pattern-type', patternType],
     resources[resourceType] ?? [`--${resourceType}`, resourceName],
@@ -215,20 +225,21 @@ function deleteCommand(visit: Visit, input: Input<typeof deleteFields>): string 
 const deleteAcl = action({
   input: deleteFields,
   needs: altersCluster,
-  async preview(visit, input) {
+  async preview(context, input) {
     const acl = aclOf(input, input.operation)
-    const before = await aclsOf(visit.client)
+    const before = await aclsOf(context.client)
     const after = before.filter(each => aclKey(each) !== aclKey(acl))
-    if (after.length === before.length) throw new Refusal(404, `There is no ACL "${aclText(acl)}".`)
+    if (after.length === before.length)
+      throw new HttpError(404, `There is no ACL "${aclText(acl)}".`)
     return {
       sentences: [`Deletes the ACL "${aclText(acl)}".`],
       warnings: [
-        ...(await sideEffects(visit, before, after, resourceOf(input))),
+        ...(await sideEffects(context, before, after, resourceOf(input))),
         ...(input.permission === 'deny'
           ? ['The denied operation will be permitted wherever another ACL allows it.']
           : []),
       ],
-      command: deleteCommand(visit, input),
+      command: deleteCommand(context, input),
     }
   },
   async run({ client }, input) {
@@ -237,7 +248,7 @@ const deleteAcl = action({
   },
 })
 
-const describesCluster = (): readonly Need[] => [['describe', 'cluster']]
+const describesCluster = (): readonly Permission[] => [['describe', 'cluster']]
 
 const acls = get({
   /** With `topic`, lists only the ACLs that apply to that topic. */
@@ -278,13 +289,13 @@ const check = get({
     host: optional(text()),
   },
   needs: describesCluster,
-  async answer(visit, { host = '', ...input }) {
+  async answer(context, { host = '', ...input }) {
     if (host !== '' && isIP(host) === 0)
-      throw new Refusal(400, 'The host must be a single IP address.')
+      throw new HttpError(400, 'The host must be a single IP address.')
     const resource = resourceOf({ ...input, patternType: 'literal' })
     const principal = principalOf(input.principal)
-    const applying = await aclsOf(visit.client, { ...resource, patternType: patternTypes.match })
-    const settings = await describeAuthorizer(visit.client)
+    const applying = await aclsOf(context.client, { ...resource, patternType: patternTypes.match })
+    const settings = await describeAuthorizer(context.client)
     const authorizer = new Authorizer(applying, settings)
     const operations = operationsByResourceType[resource.resourceType] ?? []
     return {
@@ -301,8 +312,8 @@ const check = get({
           applying.some(acl => acl.host !== '*') &&
           'Some ACLs apply only to a specific host. Enter a host to include them.',
       ].filter(each => each !== false),
-      command: equalCommand(
-        visit,
+      command: equivalentCommand(
+        context,
         'acls check',
         [input.principal, operations.map(operationWord).join()],
         {

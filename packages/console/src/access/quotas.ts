@@ -8,7 +8,7 @@ import {
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
 import { someOf } from '@trimaran/diagnostics/words'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import {
   decimal,
   listOf,
@@ -21,7 +21,7 @@ import {
   text,
   type Input,
 } from '../input.ts'
-import { Refusal } from '../refusal.ts'
+import { HttpError } from '../refusal.ts'
 import { action, get } from '../route.ts'
 
 /** Null selects the default entity, which applies to all clients without their own quota. */
@@ -31,12 +31,12 @@ type GivenEntity = Input<{ entity: typeof entityField }>['entity']
 
 function entityOf(given: GivenEntity): QuotaEntity {
   const types = quotaEntityTypes.filter(type => given[type] !== undefined)
-  if (types.length === 0) throw new Refusal(400, 'Specify a user, a client ID or an IP address.')
+  if (types.length === 0) throw new HttpError(400, 'Specify a user, a client ID or an IP address.')
   if (types.length > 1 && types.includes('ip'))
-    throw new Refusal(400, 'An IP quota cannot be combined with a user or a client ID.')
+    throw new HttpError(400, 'An IP quota cannot be combined with a user or a client ID.')
   // The equivalent `trimaran quotas` command would interpret these names differently.
   if (types.some(type => given[type] === '*') || given.user?.startsWith('User:') === true)
-    throw new Refusal(
+    throw new HttpError(
       400,
       'Omit the User: prefix, and use null for the default entity. For names that conflict with this, use kafka-configs.',
     )
@@ -58,12 +58,12 @@ const optionsOf = (entity: QuotaEntity) =>
 const setQuotas = action({
   input: { entity: entityField, values: mapOf(decimal({ min: 0.001 })) },
   needs: () => [['alterConfigs', 'cluster']],
-  async preview(visit, { entity: given, values }) {
+  async preview(context, { entity: given, values }) {
     const entity = entityOf(given)
     const keys: readonly string[] = 'ip' in entity ? [ipQuotaKey] : clientQuotaKeys
     if (values.size === 0 || [...values.keys()].some(key => !keys.includes(key)))
-      throw new Refusal(400, `Valid quotas for ${entityText(entity)} are ${someOf(keys, 9)}.`)
-    const [before] = await describeQuotas(visit.client, filterOf(entity), true)
+      throw new HttpError(400, `Valid quotas for ${entityText(entity)} are ${someOf(keys, 9)}.`)
+    const [before] = await describeQuotas(context.client, filterOf(entity), true)
     const settings = [...values].map(([key, value]) => `${key}=${value}`)
     return {
       sentences: [...values].map(([key, value]) => {
@@ -71,7 +71,7 @@ const setQuotas = action({
         const old = was === undefined ? '' : ` (currently ${was.toLocaleString('en')})`
         return `Sets ${key} for ${entityText(entity)} to ${value.toLocaleString('en')} per node${old}.`
       }),
-      command: equalCommand(visit, 'quotas set', settings, optionsOf(entity)),
+      command: equivalentCommand(context, 'quotas set', settings, optionsOf(entity)),
     }
   },
   async run({ client }, { entity, values }) {
@@ -84,16 +84,16 @@ const deleteQuotas = action({
   /** Without keys, deletes all of the entity's quotas. */
   input: { entity: entityField, keys: optional(listOf(text(), { max: 10 }), []) },
   needs: () => [['alterConfigs', 'cluster']],
-  async preview(visit, { entity: given, keys }) {
+  async preview(context, { entity: given, keys }) {
     const entity = entityOf(given)
-    const [found] = await describeQuotas(visit.client, filterOf(entity), true)
+    const [found] = await describeQuotas(context.client, filterOf(entity), true)
     const present = Object.keys(found?.values ?? {})
     if (present.length === 0 || keys.some(key => !present.includes(key)))
-      throw new Refusal(404, `There is no such quota for ${entityText(entity)}.`)
+      throw new HttpError(404, `There is no such quota for ${entityText(entity)}.`)
     const unwanted = keys.length === 0 ? present : [...new Set(keys)]
     return {
       sentences: [`Deletes the quota ${someOf(unwanted, 9)} for ${entityText(entity)}.`],
-      command: equalCommand(visit, 'quotas delete', unwanted, optionsOf(entity)),
+      command: equivalentCommand(context, 'quotas delete', unwanted, optionsOf(entity)),
       unwanted,
     }
   },

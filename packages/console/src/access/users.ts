@@ -9,9 +9,9 @@ import {
 import { userPrincipal } from '@trimaran/common'
 import { counted, someOf } from '@trimaran/diagnostics/words'
 import { scramMechanisms } from '@trimaran/protocol'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
+import { HttpError } from '../refusal.ts'
 import { action, get } from '../route.ts'
 
 const userFields = {
@@ -28,10 +28,10 @@ const mechanismsOf = ({ mechanism }: Input<typeof userFields>) =>
 const setUser = action({
   input: userFields,
   needs: () => [['alter', 'cluster']],
-  async preview(visit, input) {
+  async preview(context, input) {
     const { name, mechanism, iterations } = input
     const mechanisms: readonly string[] = mechanismsOf(input)
-    const [user] = await describeUsers(visit.client, [name])
+    const [user] = await describeUsers(context.client, [name])
     const kept = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
     return {
       sentences: [
@@ -44,7 +44,7 @@ const setUser = action({
           : ['Clients with the old password will fail the next time they authenticate.']),
         ...kept.map(each => `The password for ${each.mechanism} is unchanged.`),
       ],
-      command: equalCommand(visit, 'users set', [name], {
+      command: equivalentCommand(context, 'users set', [name], {
         'password-file': '-',
         mechanism: mechanism === 'both' ? undefined : mechanism,
         iterations: iterations === scramIterations.min ? undefined : iterations,
@@ -62,19 +62,19 @@ const setUser = action({
 const deleteUser = action({
   input: { name: text() },
   needs: () => [['alter', 'cluster']],
-  async preview(visit, { name }) {
-    const { client } = visit
+  async preview(context, { name }) {
+    const { client } = context
     const [user] = await describeUsers(client, [name])
-    if (user === undefined) throw new Refusal(404, `There is no user ${name}.`)
+    if (user === undefined) throw new HttpError(404, `There is no user ${name}.`)
     const principal = userPrincipal(name)
     const acls = (await hasAuthorizer(client)) ? await describeAcls(client, [{ principal }]) : []
     return {
       sentences: [`${name} will no longer be able to authenticate with SCRAM.`],
       warnings: [
-        ...(principal === visit.principal ? ['You are logged in as this user.'] : []),
+        ...(principal === context.principal ? ['You are logged in as this user.'] : []),
         `The user's open connections${acls.length === 0 ? '' : `, ${counted(acls.length, 'ACL')}`} and quotas are not removed.`,
       ],
-      command: equalCommand(visit, 'users delete', [name]),
+      command: equivalentCommand(context, 'users delete', [name]),
       mechanisms: user.credentials.map(each => each.mechanism).filter(isScramMechanism),
     }
   },

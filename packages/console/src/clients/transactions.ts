@@ -12,9 +12,9 @@ import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { counted, someOf } from '@trimaran/diagnostics/words'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
-import { denied, Refusal } from '../refusal.ts'
+import { denied, HttpError } from '../refusal.ts'
 import { action, get } from '../route.ts'
 
 const partitionsShownMax = 5
@@ -90,21 +90,21 @@ const producers = get({
 const abortTransaction = action({
   input: { id: text() },
   needs: ({ id }) => [['write', 'transactionalId', id]],
-  async preview(visit, { id }) {
-    const { open, isComplete } = await surveyTransactions(new NodeRound(visit.client))
+  async preview(context, { id }) {
+    const { open, isComplete } = await surveyTransactions(new NodeRound(context.client))
     const found = open.find(each => each.transactionalId === id)
     if (found === undefined && !isComplete)
-      throw new Refusal(
+      throw new HttpError(
         503,
         `The coordinator of ${id} is not responding. Try again when it is back.`,
       )
     if (found === undefined)
-      throw new Refusal(
+      throw new HttpError(
         404,
         `${id} has no open transaction, or you are not authorized to describe it.`,
       )
     if (found.state !== 'Ongoing')
-      throw new Refusal(
+      throw new HttpError(
         409,
         `The transaction of ${id} is already completing; only its markers remain to be written.`,
       )
@@ -114,7 +114,7 @@ const abortTransaction = action({
       warnings: [
         'Consumers with read_committed will never receive its records. Its producer will be fenced and must restart.',
       ],
-      command: equalCommand(visit, 'transactions abort', [id]),
+      command: equivalentCommand(context, 'transactions abort', [id]),
       ...(printable(id) === id && { confirm: id }),
       timeoutMs: found.timeoutMs,
     }
@@ -131,18 +131,18 @@ const abortHanging = action({
     ['alter', 'cluster'],
     ['read', 'topic', topic],
   ],
-  async preview(visit, { topic, partition, startOffset }) {
+  async preview(context, { topic, partition, startOffset }) {
     const name = partitionName(topic, partition)
-    const open = await openTransactions(visit.client, { topic, partition })
+    const open = await openTransactions(context.client, { topic, partition })
     const found = open.find(each => each.startOffset === startOffset)
     if (found === undefined)
-      throw new Refusal(
+      throw new HttpError(
         404,
         `${name} has no open transaction that starts at offset ${startOffset}.`,
       )
     if (!hangs(found)) {
       const why = 'Aborting it in a single partition would break atomicity'
-      throw new Refusal(
+      throw new HttpError(
         409,
         `This transaction is not hanging. ${why}; abort ${found.transactionalId} instead.`,
       )
@@ -157,13 +157,13 @@ const abortHanging = action({
       ],
       warnings: [
         'Consumers with read_committed will never receive its records.',
-        ...((await hasAuthorizer(visit.client))
+        ...((await hasAuthorizer(context.client))
           ? [
               'An active transaction also appears to be hanging if you lack DESCRIBE on its transactional ID.',
             ]
           : []),
       ],
-      command: equalCommand(visit, 'transactions abort', [], {
+      command: equivalentCommand(context, 'transactions abort', [], {
         topic,
         partition,
         'start-offset': startOffset,

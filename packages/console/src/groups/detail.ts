@@ -11,58 +11,65 @@ import { consumerLag, totalLag } from '@trimaran/common'
 import { nodes as nodesText } from '@trimaran/diagnostics/words'
 import { aclOperations } from '@trimaran/protocol'
 import { pageOf } from '../input.ts'
-import { Refusal, denied } from '../refusal.ts'
-import type { Visit } from '../route.ts'
+import { HttpError, denied } from '../refusal.ts'
+import type { RequestContext } from '../route.ts'
 import { historyMs } from './lag-history.ts'
 import { GroupReading, topicsOf, withinTopic } from './rows.ts'
-import { watchGroups, type Look } from './watch.ts'
+import { watchGroups, type GroupSnapshot } from './watch.ts'
 
 const membersShownMax = 500
 const partitionsShownMax = 12
 const curveSteps = 120
 
 /** Surveys one group with the user's client. Throws if it is missing, unavailable or denied. */
-export async function lookAtGroup(visit: Visit, id: string): Promise<[SurveyedGroup, Look]> {
-  const look = await visit.shared(watchGroups).look(visit.client, id)
-  const [group] = look.groups
+export async function requireGroup(
+  context: RequestContext,
+  id: string,
+): Promise<[SurveyedGroup, GroupSnapshot]> {
+  const snapshot = await context.shared(watchGroups).look(context.client, id)
+  const [group] = snapshot.groups
   if (group?.isDenied === true) throw denied(['describe', 'group', id])
-  if (group !== undefined && group.partitions !== null) return [group, look]
+  if (group !== undefined && group.partitions !== null) return [group, snapshot]
   const missing =
-    group === undefined ? [...look.round.silent, ...look.loading] : [group.coordinatorId]
+    group === undefined ? [...snapshot.round.silent, ...snapshot.loading] : [group.coordinatorId]
   if (missing.length > 0)
-    throw new Refusal(
+    throw new HttpError(
       503,
       `Group ${id} may be coordinated by ${nodesText(missing)}, which did not respond.`,
     )
-  throw new Refusal(404, `There is no group ${id}, or you are not authorized to describe it.`)
+  throw new HttpError(404, `There is no group ${id}, or you are not authorized to describe it.`)
 }
 
 /** Returns the reasons, if any, why the user cannot reset the group and cannot delete it. */
-async function whyNotChange(visit: Visit, { round }: Look, group: SurveyedGroup) {
+async function whyNotChange(
+  context: RequestContext,
+  { round }: GroupSnapshot,
+  group: SurveyedGroup,
+) {
   const type = groupTypes.find(each => each === group.type) ?? 'classic'
-  const told = await round.ask(group.coordinatorId, node =>
+  const reported = await round.ask(group.coordinatorId, node =>
     describeMemberships(node, type, [group.groupId], true),
   )
   // The value is negative if the broker did not report authorized operations.
-  const bits = told?.[0]?.authorizedOperations ?? -1
+  const bits = reported?.[0]?.authorizedOperations ?? -1
   return Promise.all(
     (['read', 'delete'] as const).map(async operation => {
       const need = [operation, 'group', group.groupId] as const
       const isDenied = bits >= 0 && (bits & (1 << aclOperations[operation])) === 0
-      return (await visit.whyNot([need])) ?? (isDenied ? denied(need).message : null)
+      return (await context.whyNot([need])) ?? (isDenied ? denied(need).message : null)
     }),
   )
 }
 
 export async function groupDetail(
-  visit: Visit,
+  context: RequestContext,
   { id, ...page }: { readonly id: string; readonly offset: number; readonly limit: number },
 ) {
-  const [group, look] = await lookAtGroup(visit, id)
-  const reading = new GroupReading(visit.client, visit.shared(watchGroups), look)
+  const [group, look] = await requireGroup(context, id)
+  const reading = new GroupReading(context.client, context.shared(watchGroups), look)
   const places = group.partitions ?? []
   await reading.lookUpAges([group], 500)
-  const [whyNotReset = null, whyNotDelete = null] = await whyNotChange(visit, look, group)
+  const [whyNotReset = null, whyNotDelete = null] = await whyNotChange(context, look, group)
   const byName = new Map(places.map(each => [nameOf(each), each]))
   // A classic group's assignment may include topics that the user is not authorized to describe.
   const seen = (partitions: readonly AssignedPartition[]) =>
@@ -103,7 +110,7 @@ export async function groupDetail(
     partitions: {
       ...shown,
       rows: shown.rows.map(place => ({
-        ...reading.standingOf(id, place),
+        ...reading.partitionLagOf(id, place),
         offset: place.offset,
         end: place.end,
         member: place.member && {

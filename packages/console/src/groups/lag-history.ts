@@ -60,7 +60,7 @@ export class LagHistory {
       ),
     )
     const count = Math.min(seriesMax, Math.max(seen.length, this.#series.size))
-    const room = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
+    const pointsPerSeries = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
     for (const [key, places] of seen.slice(0, seriesMax)) {
       const series = this.#series.get(key) ?? { points: [], waiting: new Map() }
       if (!add(series, places, atMs)) continue
@@ -70,7 +70,7 @@ export class LagHistory {
     for (const [key, series] of this.#series) {
       const isOld = (series.points.at(-1)?.atMs ?? 0) < atMs - historyMs
       if (isOld || this.#series.size > seriesMax) this.#series.delete(key)
-      else while (series.points.length > room) thin(series.points)
+      else while (series.points.length > pointsPerSeries) thin(series.points)
     }
   }
 

@@ -41,7 +41,7 @@ export type Outlook =
    */
   | { readonly kind: 'denied' | 'unknown' }
 
-export interface Standing extends Lag {
+export interface PartitionLag extends Lag {
   readonly topic: string
   readonly partition: number
   readonly age: Age
@@ -61,7 +61,7 @@ const steadyShare = 0.05
 
 export function outlookOf(
   group: SurveyedGroup,
-  places: readonly Standing[],
+  places: readonly PartitionLag[],
   trend: Trend | null,
 ): Outlook {
   if (group.isDenied) return { kind: 'denied' }
@@ -74,22 +74,22 @@ export function outlookOf(
   if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
   const records = places.reduce((sum, each) => sum + each.overtaken, 0)
   if (records > 0) return { kind: 'overtaken', records }
-  const still = stillOf(places)
+  const still = stallOf(places)
   if (still !== null) return still
   if (places.some(each => each.lagMax === null)) return { kind: 'unknown' }
   if (places.every(each => each.lag === null) && places.some(each => each.lagMax !== 0))
     return { kind: 'noCommits' }
-  return courseOf(places.filter(isUnread), trend)
+  return trendOutlookOf(places.filter(isUnread), trend)
 }
 
 /**
  * A transaction marker occupies an offset, and many clients commit just before it, so a lag of 1
  * may be spurious.
  */
-const isUnread = ({ lag, age }: Standing): boolean =>
+const isUnread = ({ lag, age }: PartitionLag): boolean =>
   age !== 'none' && (lag ?? 0) > (typeof age === 'number' ? 0 : 1)
 
-function stillOf(places: readonly Standing[]): Outlook | null {
+function stallOf(places: readonly PartitionLag[]): Outlook | null {
   const still = places
     .filter(each => isUnread(each) && each.stillMs >= (each.isHeld ? heldAfterMs : stuckAfterMs))
     .toSorted((a, b) => Number(a.isHeld) - Number(b.isHeld) || b.stillMs - a.stillMs)
@@ -99,7 +99,7 @@ function stillOf(places: readonly Standing[]): Outlook | null {
   return { kind, forMs, topic, partition, count: still.length, of: places.length }
 }
 
-function courseOf(unread: readonly Standing[], trend: Trend | null): Outlook {
+function trendOutlookOf(unread: readonly PartitionLag[], trend: Trend | null): Outlook {
   if (unread.length === 0) return { kind: 'keepsUp' }
   const ages = unread.flatMap(({ age }) => (typeof age === 'number' ? age : []))
   if (ages.length > 0 && ages.every(age => age <= keepsUpMs)) return { kind: 'keepsUp' }

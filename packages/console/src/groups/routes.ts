@@ -11,11 +11,11 @@ import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { nameOf } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { counted, someOf } from '@trimaran/diagnostics/words'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import { action, get, type Visit } from '../route.ts'
-import { groupDetail, lookAtGroup } from './detail.ts'
+import { HttpError } from '../refusal.ts'
+import { action, get, type RequestContext } from '../route.ts'
+import { groupDetail, requireGroup } from './detail.ts'
 import { groupRows, topicsOf } from './rows.ts'
 import { watchGroups } from './watch.ts'
 
@@ -31,15 +31,15 @@ const resetFields = {
 
 function targetOf({ to, by, topic, partition }: Input<typeof resetFields>) {
   if (partition !== undefined && topic === undefined)
-    throw new Refusal(400, 'A partition requires a topic.')
+    throw new HttpError(400, 'A partition requires a topic.')
   if ((to === undefined) === (by === undefined))
-    throw new Refusal(400, 'Specify exactly one of "to" (a position) and "by" (a shift).')
+    throw new HttpError(400, 'Specify exactly one of "to" (a position) and "by" (a shift).')
   if (to === undefined) return { kind: 'shift', by: by ?? 0 } as const
   // Require a time zone: the equivalent command may be run in a different zone than the console's.
   const hasNoZone = /^\d{4}-\d\d-\d\d./.test(to) && !/:.*(?:Z|[+-]\d\d:?\d\d)$/.test(to)
   const target = hasNoZone ? null : resetTargetOf(to)
   if (target !== null) return target
-  throw new Refusal(
+  throw new HttpError(
     400,
     'The position must be earliest, latest, an offset, or a time with a zone, such as 2026-12-01T10:00Z.',
   )
@@ -51,22 +51,22 @@ function membersText({ groupId, members, state }: SurveyedGroup): string | null 
   return `${groupId} has ${some}. Stop its consumers first.`
 }
 
-async function plannedOffsets(visit: Visit, input: Input<typeof resetFields>) {
+async function plannedOffsets(context: RequestContext, input: Input<typeof resetFields>) {
   const target = targetOf(input)
-  const [group] = await lookAtGroup(visit, input.group)
+  const [group] = await requireGroup(context, input.group)
   const stored = (group.partitions ?? []).filter(each => each.offset !== null)
   const names =
     input.topic === undefined ? topicsOf({ ...group, partitions: stored }) : [input.topic]
-  const topics = await Promise.all(names.map(name => visit.client.topic(name)))
+  const topics = await Promise.all(names.map(name => context.client.topic(name)))
   const partitions = partitionsOfTopics(topics).filter(
     each => input.partition === undefined || each.partition === input.partition,
   )
   if (input.partition !== undefined && partitions.length === 0)
-    throw new Refusal(404, `${input.topic} has no partition ${input.partition}.`)
+    throw new HttpError(404, `${input.topic} has no partition ${input.partition}.`)
   const committed = new Map(stored.map(each => [nameOf(each), each.offset ?? 0]))
-  const offsets = await planReset(visit.client, { partitions, committed, target })
+  const offsets = await planReset(context.client, { partitions, committed, target })
   if (offsets.length === 0)
-    throw new Refusal(409, `${input.group} has no matching offsets to reset.`)
+    throw new HttpError(409, `${input.group} has no matching offsets to reset.`)
   const outside = offsets.filter(each => target.kind === 'offset' && each.offset !== target.offset)
   return { group, offsets, outside }
 }
@@ -82,8 +82,8 @@ const resetGroup = action({
     ['read', 'group', group],
     topic === undefined ? ['read', 'topic'] : ['read', 'topic', topic],
   ],
-  async preview(visit, input) {
-    const { group, offsets, outside } = await plannedOffsets(visit, input)
+  async preview(context, input) {
+    const { group, offsets, outside } = await plannedOffsets(context, input)
     const [again, skipped] = [distance(offsets, -1), distance(offsets, 1)]
     const blocked = membersText(group)
     const { topic, partition, to, by } = input
@@ -102,7 +102,7 @@ const resetGroup = action({
             ]
           : []),
       ],
-      command: equalCommand(visit, 'groups reset', [input.group], {
+      command: equivalentCommand(context, 'groups reset', [input.group], {
         topic,
         'all-topics': topic === undefined,
         partition,
@@ -115,10 +115,10 @@ const resetGroup = action({
       isShare: group.type === 'share',
     }
   },
-  async run(visit, { group }, { offsets, blocked, isShare }) {
-    if (blocked !== null) throw new Refusal(409, blocked)
-    await executeReset(visit.client, group, offsets, isShare ? 'share' : 'classic')
-    visit.shared(watchGroups).forgetLooks()
+  async run(context, { group }, { offsets, blocked, isShare }) {
+    if (blocked !== null) throw new HttpError(409, blocked)
+    await executeReset(context.client, group, offsets, isShare ? 'share' : 'classic')
+    context.shared(watchGroups).clearSnapshots()
     return { sentence: `Reset the offsets of ${group} in ${counted(offsets.length, 'partition')}.` }
   },
 })
@@ -126,10 +126,10 @@ const resetGroup = action({
 const removeGroup = action({
   input: { group: text() },
   needs: ({ group }) => [['delete', 'group', group]],
-  async preview(visit, { group: id }) {
-    const [group] = await lookAtGroup(visit, id)
+  async preview(context, { group: id }) {
+    const [group] = await requireGroup(context, id)
     const blocked = membersText(group)
-    if (blocked !== null) throw new Refusal(409, blocked)
+    if (blocked !== null) throw new HttpError(409, blocked)
     const topics = topicsOf(group)
     return {
       sentences: [
@@ -138,14 +138,14 @@ const removeGroup = action({
       warnings: [
         `A consumer that rejoins will start according to ${group.type === 'share' ? "the group's share." : 'its '}auto.offset.reset.`,
       ],
-      command: equalCommand(visit, 'groups delete', [id]),
+      command: equivalentCommand(context, 'groups delete', [id]),
       // A name with control characters could not be typed as confirmation.
       ...(printable(id) === id && { confirm: id }),
     }
   },
-  async run(visit, { group }) {
-    requireSuccess({ errorCode: await deleteGroup(visit.client, group), groupId: group })
-    visit.shared(watchGroups).forgetLooks()
+  async run(context, { group }) {
+    requireSuccess({ errorCode: await deleteGroup(context.client, group), groupId: group })
+    context.shared(watchGroups).clearSnapshots()
     return { sentence: `Deleted group ${group}.` }
   },
 })

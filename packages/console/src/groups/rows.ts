@@ -3,10 +3,10 @@ import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey
 import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/common'
 import type { Page } from '../input.ts'
-import type { Visit } from '../route.ts'
-import { outlookOf, rankOf, type Outlook, type Standing } from './outlook.ts'
+import type { RequestContext } from '../route.ts'
+import { outlookOf, rankOf, type Outlook, type PartitionLag } from './outlook.ts'
 import type { Age, Unread } from './unread-ages.ts'
-import { watchGroups, type GroupWatch, type Look } from './watch.ts'
+import { watchGroups, type GroupWatch, type GroupSnapshot } from './watch.ts'
 
 export interface GroupRow extends Lag {
   readonly id: string
@@ -65,8 +65,8 @@ const curveSteps = 30
 const agesPerRowMax = 3
 
 /** Lists the groups visible to the user; by default the 100 most urgent. */
-export const groupRows = (visit: Visit, query: GroupQuery = {}): Promise<GroupList> =>
-  groupRowsOf(visit.client, visit.shared(watchGroups), query)
+export const groupRows = (context: RequestContext, query: GroupQuery = {}): Promise<GroupList> =>
+  groupRowsOf(context.client, context.shared(watchGroups), query)
 
 /**
  * Lists groups outside of a request, using the caller's `GroupWatch`. Trends and `stillMs` are
@@ -78,10 +78,10 @@ export async function groupRowsOf(
   { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},
 ): Promise<GroupList> {
   const startedMs = performance.now()
-  const look = await watch.lookAtAll(client)
-  const reading = new GroupReading(client, watch, look)
+  const snapshot = await watch.snapshotAll(client)
+  const reading = new GroupReading(client, watch, snapshot)
   const wanted = search.toLowerCase()
-  const groups = look.groups
+  const groups = snapshot.groups
     .filter(({ groupId }) => groupId.toLowerCase().includes(wanted))
     .flatMap(group => (topic === undefined ? group : withinTopic(group, topic)))
   const page = groups
@@ -91,13 +91,13 @@ export async function groupRowsOf(
     .map(({ group }) => group)
   // If this request has already waited for an unresponsive node, leave the time lag to the next
   // one.
-  if (look.round.silent.length === 0 || performance.now() - startedMs < silenceMs)
+  if (snapshot.round.silent.length === 0 || performance.now() - startedMs < silenceMs)
     await reading.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
     ...reading.rowOf(group),
     curve: reading.curveOf(group, curveMs, curveSteps).lags,
   }))
-  const { atMs, loading, round } = look
+  const { atMs, loading, round } = snapshot
   return {
     rows: rows.toSorted(orders[order]),
     total: groups.length,
@@ -139,18 +139,20 @@ const groupLag = (lags: readonly Lag[]): Lag =>
 export class GroupReading {
   readonly #watch: GroupWatch
   readonly #ages: ReturnType<GroupWatch['agesOf']>
-  readonly #look: Look
+  readonly #snapshot: GroupSnapshot
   readonly #partitionCounts: ReadonlyMap<string | null, number>
 
-  constructor(client: ClusterClient, watch: GroupWatch, look: Look) {
+  constructor(client: ClusterClient, watch: GroupWatch, snapshot: GroupSnapshot) {
     this.#watch = watch
     this.#ages = watch.agesOf(client)
-    this.#look = look
-    this.#partitionCounts = new Map(look.topics.map(each => [each.name, each.partitions.length]))
+    this.#snapshot = snapshot
+    this.#partitionCounts = new Map(
+      snapshot.topics.map(each => [each.name, each.partitions.length]),
+    )
   }
 
   async lookUpAges(groups: readonly SurveyedGroup[], perGroupMax: number): Promise<void> {
-    const { atMs, round } = this.#look
+    const { atMs, round } = this.#snapshot
     const { history } = this.#watch
     const places = groups.flatMap(({ groupId, partitions }): Unread[] => {
       const stillMs = (place: GroupPartition): number => history.stillMs(groupId, place, atMs)
@@ -163,8 +165,8 @@ export class GroupReading {
     await this.#ages.lookUp(round, places, atMs)
   }
 
-  standingOf(groupId: string, place: GroupPartition): Standing {
-    const { atMs } = this.#look
+  partitionLagOf(groupId: string, place: GroupPartition): PartitionLag {
+    const { atMs } = this.#snapshot
     const { topic, partition, offset, start, stable, end } = place
     const { lag, lagMax, unread } = consumerLag(place)
     const removed = offset === null ? 0 : (start ?? 0) - offset
@@ -187,7 +189,7 @@ export class GroupReading {
 
   curveOf(group: SurveyedGroup, spanMs: number, steps: number) {
     const { history } = this.#watch
-    const curve = history.curve(group.groupId, topicsOf(group), this.#look.atMs, spanMs, steps)
+    const curve = history.curve(group.groupId, topicsOf(group), this.#snapshot.atMs, spanMs, steps)
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
   }
 
@@ -195,7 +197,7 @@ export class GroupReading {
    * Computes the trend and status. Topics that the members no longer consume are ignored, since
    * their offsets remain for days.
    */
-  #courseOf(group: SurveyedGroup, places: readonly Standing[]) {
+  #trendOf(group: SurveyedGroup, places: readonly PartitionLag[]) {
     const owned = new Set(
       group.partitions?.flatMap(each => (each.member === null ? [] : each.topic)),
     )
@@ -203,23 +205,23 @@ export class GroupReading {
       owned.size === 0 && group.members?.some(each => each.assignment.length > 0) === true
     const topics = owned.size > 0 ? [...owned] : topicsOf(group)
     const read = owned.size > 0 ? places.filter(each => owned.has(each.topic)) : places
-    const trend = this.#watch.history.trend(group.groupId, topics, this.#look.atMs)
+    const trend = this.#watch.history.trend(group.groupId, topics, this.#snapshot.atMs)
     const isIdle = isLeft && places.length > 0
     return { trend, outlook: isIdle ? ({ kind: 'idle' } as const) : outlookOf(group, read, trend) }
   }
 
   /** Computes only the fields needed for sorting, since the list does this for every group. */
   summaryOf(group: SurveyedGroup): Summary {
-    const places = (group.partitions ?? []).map(place => this.standingOf(group.groupId, place))
+    const places = (group.partitions ?? []).map(place => this.partitionLagOf(group.groupId, place))
     const { lagMax } = groupLag(places)
-    return { id: group.groupId, lagMax, outlook: this.#courseOf(group, places).outlook }
+    return { id: group.groupId, lagMax, outlook: this.#trendOf(group, places).outlook }
   }
 
   rowOf(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
     const { groupId: id, type, protocolType, state, partitions } = group
     const topics = topicsOf(group)
-    const places = (partitions ?? []).map(place => this.standingOf(id, place))
-    const { trend, outlook } = this.#courseOf(group, places)
+    const places = (partitions ?? []).map(place => this.partitionLagOf(id, place))
+    const { trend, outlook } = this.#trendOf(group, places)
     const ages = places.flatMap(({ age }) => (typeof age === 'number' ? age : []))
     const isAtEnd = places.length > 0 && places.every(({ age }) => age === 'none')
     return {

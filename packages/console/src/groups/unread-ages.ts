@@ -18,7 +18,7 @@ export const bytesPerLeaderMax = 2 * 1024 * 1024
 const lookUpMsMax = 200
 /** An advancing group would need a lookup for every request, so its age is cached for this long. */
 const movingValidMs = 3000
-const standingValidMs = 30_000
+const stalledValidMs = 30_000
 
 const keyOf = (place: GroupPartition, groupId: string): string => `${nameOf(place)} ${groupId}`
 const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
@@ -42,7 +42,7 @@ export class UnreadAges {
   /** Refreshes expired ages, least recently fetched first. Ties keep their input order. */
   async lookUp(round: NodeRound, places: readonly Unread[], nowMs: number): Promise<void> {
     for (const [key, { atMs }] of this.#found)
-      if (atMs < nowMs - 2 * standingValidMs) this.#found.delete(key)
+      if (atMs < nowMs - 2 * stalledValidMs) this.#found.delete(key)
     const seenMs = (place: Unread): number =>
       this.#found.get(keyOf(place, place.groupId))?.atMs ?? 0
     const due = places.filter(each => this.#isDue(each, nowMs))
@@ -70,6 +70,6 @@ export class UnreadAges {
     const found = this.#found.get(keyOf(place, place.groupId))
     if (found === undefined) return true
     const isSettled = found.offset === nextOffsetOf(place) && found.time !== 'none'
-    return nowMs - found.atMs >= (isSettled ? standingValidMs : movingValidMs)
+    return nowMs - found.atMs >= (isSettled ? stalledValidMs : movingValidMs)
   }
 }

@@ -6,7 +6,7 @@ import type { Scope } from '../route.ts'
 import { LagHistory } from './lag-history.ts'
 import { UnreadAges } from './unread-ages.ts'
 
-export interface Look extends GroupSurvey {
+export interface GroupSnapshot extends GroupSurvey {
   readonly atMs: number
   readonly round: NodeRound
 }
@@ -23,7 +23,7 @@ const pauseMinMs = 3000
 export class GroupWatch {
   readonly history = new LagHistory()
   readonly #ages = new WeakMap<ClusterClient, UnreadAges>()
-  readonly #looks = new Map<ClusterClient, Promise<Look>>()
+  readonly #snapshots = new Map<ClusterClient, Promise<GroupSnapshot>>()
   readonly #nowMs: () => number
 
   constructor(nowMs = Date.now) {
@@ -36,13 +36,13 @@ export class GroupWatch {
     return ages
   }
 
-  lookAtAll(client: ClusterClient): Promise<Look> {
-    const known = this.#looks.get(client)
+  snapshotAll(client: ClusterClient): Promise<GroupSnapshot> {
+    const known = this.#snapshots.get(client)
     if (known !== undefined) return known
     const look = this.look(client)
-    this.#looks.set(client, look)
+    this.#snapshots.set(client, look)
     const drop = (): void => {
-      if (this.#looks.get(client) === look) this.#looks.delete(client)
+      if (this.#snapshots.get(client) === look) this.#snapshots.delete(client)
     }
     look.then(({ groups }) => {
       const validMs = Math.min(5000, groups.length * validMsPerGroup)
@@ -51,7 +51,7 @@ export class GroupWatch {
     return look
   }
 
-  async look(client: ClusterClient, groupId?: string): Promise<Look> {
+  async look(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
     const round = new NodeRound(client)
     const survey = await surveyGroups(round, groupId)
     const atMs = this.#nowMs()
@@ -60,8 +60,8 @@ export class GroupWatch {
   }
 
   /** Clears the cached surveys, so that the next list reflects an action. */
-  forgetLooks(): void {
-    this.#looks.clear()
+  clearSnapshots(): void {
+    this.#snapshots.clear()
   }
 }
 
@@ -73,7 +73,7 @@ export function watchGroups({ client, signal }: Scope): GroupWatch {
       const pauseMs = Math.max(pauseMinMs, groupCount * pauseMsPerGroup)
       try {
         await sleep(pauseMs, undefined, { signal, ref: false })
-        groupCount = (await watch.lookAtAll(client)).groups.length
+        groupCount = (await watch.snapshotAll(client)).groups.length
       } catch {
         // The history gets a gap. A user's own request hits the same error and reports it.
       }

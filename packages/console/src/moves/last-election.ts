@@ -1,6 +1,6 @@
 import { describeEvents } from '@trimaran/admin/events'
 import { tellingOf } from '@trimaran/diagnostics/sentences'
-import type { Visit } from '../route.ts'
+import type { RequestContext } from '../route.ts'
 
 const dayMs = 86_400_000
 const preferredReasons: ReadonlySet<string> = new Set(['rebalance', 'preferredElection'])
@@ -9,7 +9,7 @@ const preferredReasons: ReadonlySet<string> = new Set(['rebalance', 'preferredEl
  * Finds the latest preferred leader election of the last day, automatic or manual, that changed a
  * leader.
  */
-export async function lastElection({ client }: Visit) {
+export async function lastElection({ client }: RequestContext) {
   const { events } = await describeEvents(client, {
     sinceMs: Date.now() - dayMs,
     streams: ['metadata'],

@@ -12,7 +12,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
-import { Refusal } from '../refusal.ts'
+import { HttpError } from '../refusal.ts'
 import { bytesOf, sizesOf, type Sizes } from './sizes.ts'
 import { nodeIdsOf, placedPartitionsOf } from './status.ts'
 
@@ -32,7 +32,7 @@ export async function metadataOf(client: ClusterClient, names: readonly string[]
   const metadata = await client.metadata([...new Set(names)])
   for (const topic of metadata.topics) {
     if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-      throw new Refusal(404, `There is no topic ${topic.name}.`)
+      throw new HttpError(404, `There is no topic ${topic.name}.`)
     requireSuccess(topic)
   }
   // Keep the requested topic order, which determines the striping of a generated plan.
@@ -48,15 +48,15 @@ function changesOf(moves: readonly Move[], metadata: Metadata): Omit<Change, 'by
   return moves.flatMap(({ topic, partition, replicas: to }) => {
     const name = nameOf({ topic, partition })
     const now = known.get(name)
-    if (now === undefined) throw new Refusal(404, `There is no partition ${name}.`)
-    if (seen.has(name)) throw new Refusal(400, `${name} is listed twice.`)
+    if (now === undefined) throw new HttpError(404, `There is no partition ${name}.`)
+    if (seen.has(name)) throw new HttpError(400, `${name} is listed twice.`)
     seen.add(name)
     if (new Set(to).size < to.length)
-      throw new Refusal(400, `The replica list of ${name} contains a duplicate node.`)
+      throw new HttpError(400, `The replica list of ${name} contains a duplicate node.`)
     const adding = to.filter(id => !now.replicas.includes(id))
     const absent = adding.filter(id => !live.includes(id))
     if (absent.length > 0)
-      throw new Refusal(
+      throw new HttpError(
         400,
         `${name} cannot be assigned to ${nodesText(absent)}. Running: ${nodesText(live)}.`,
       )
@@ -72,7 +72,7 @@ function arrivingBytes(changes: readonly Change[]): Map<number, number> {
   return bytesByNode
 }
 
-function roomWarnings(changes: readonly Change[], sizes: Sizes): string[] {
+function freeSpaceWarnings(changes: readonly Change[], sizes: Sizes): string[] {
   return [...arrivingBytes(changes)].flatMap(([id, bytes]) => {
     const free = sizes.get(id)?.freeBytes ?? Infinity
     return bytes > free
@@ -81,7 +81,10 @@ function roomWarnings(changes: readonly Change[], sizes: Sizes): string[] {
   })
 }
 
-async function copyWarnings(client: ClusterClient, changes: readonly Change[]): Promise<string[]> {
+async function replicationFactorWarnings(
+  client: ClusterClient,
+  changes: readonly Change[],
+): Promise<string[]> {
   const fewer = changes.filter(({ from, to }) => to.length < from.length)
   if (fewer.length === 0) return []
   const resources = topicsOf(fewer).map(topicResource)
@@ -105,10 +108,10 @@ export async function previewOfMoves(
   throttle: number | undefined,
 ) {
   const planned = changesOf(moves, metadata)
-  const underWay = await listReassignments(client, null)
-  const replaced = moves.map(nameOf).filter(name => underWay.has(name))
+  const inProgress = await listReassignments(client, null)
+  const replaced = moves.map(nameOf).filter(name => inProgress.has(name))
   if (planned.length === 0 && replaced.length === 0)
-    throw new Refusal(409, 'All partitions already have this assignment.')
+    throw new HttpError(409, 'All partitions already have this assignment.')
   const sizes = await sizesOf(new NodeRound(client), nodeIdsOf(metadata), planned)
   const changes = planned.map(each => ({ ...each, bytes: bytesOf(sizes, each, each.from) }))
   const copies = changes.reduce((sum, each) => sum + each.adding.length, 0)
@@ -128,8 +131,8 @@ export async function previewOfMoves(
         : []),
     ],
     warnings: [
-      ...roomWarnings(changes, sizes),
-      ...(await copyWarnings(client, changes)),
+      ...freeSpaceWarnings(changes, sizes),
+      ...(await replicationFactorWarnings(client, changes)),
       ...(replaced.length > 0
         ? [`This replaces the ongoing reassignment of ${someOf(replaced)}.`]
         : []),
@@ -158,5 +161,5 @@ export async function startMoves(
   if (first === undefined) return
   const why = outcomeText(first.errorCode, first.errorMessage)
   const others = refused.length < moves.length ? ' The other partitions are being reassigned.' : ''
-  throw new Refusal(400, `${someOf(refused.map(nameOf))} cannot be reassigned: ${why}${others}`)
+  throw new HttpError(400, `${someOf(refused.map(nameOf))} cannot be reassigned: ${why}${others}`)
 }

@@ -14,7 +14,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
 import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import {
   integer,
   listOf,
@@ -27,9 +27,9 @@ import {
   text,
   type Input,
 } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Need } from '../rights.ts'
-import { action, get, type Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import type { Permission } from '../rights.ts'
+import { action, get, type RequestContext } from '../route.ts'
 import { lastElection } from './last-election.ts'
 import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
 import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
@@ -39,18 +39,19 @@ const nodeIds = listOf(integer(), { min: 1, max: 1000 })
 const throttleField = optional(long({ min: 1 }))
 const scopeFields = { topic: optional(text()), partition: optional(integer()) }
 
-const altersCluster: Need = ['alter', 'cluster']
-const throttleNeeds: readonly Need[] = [
+const altersCluster: Permission = ['alter', 'cluster']
+const throttleNeeds: readonly Permission[] = [
   ['alterConfigs', 'cluster'],
   ['alterConfigs', 'topic'],
 ]
-const needsOfMoves = ({ throttle }: { readonly throttle: number | undefined }): readonly Need[] => [
-  altersCluster,
-  ...(throttle === undefined ? [] : throttleNeeds),
-]
+const needsOfMoves = ({
+  throttle,
+}: {
+  readonly throttle: number | undefined
+}): readonly Permission[] => [altersCluster, ...(throttle === undefined ? [] : throttleNeeds)]
 
-const fromPipe = (visit: Visit, throttle: number | undefined): string =>
-  equalCommand(visit, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
+const fromPipe = (context: RequestContext, throttle: number | undefined): string =>
+  equivalentCommand(context, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
 
 const started = (count: number) => ({
   sentence: `Started reassigning ${counted(count, 'partition')}.`,
@@ -74,7 +75,7 @@ async function generated(client: ClusterClient, input: Input<typeof spreadFields
     current.reduce((most, each) => Math.max(most, each.replicas.length), 0)
   if (factor > nodes.length) {
     const advice = 'Select more nodes or a lower replication factor.'
-    throw new Refusal(400, `Cannot place ${factor} replicas on ${nodesText(nodes)}. ${advice}`)
+    throw new HttpError(400, `Cannot place ${factor} replicas on ${nodesText(nodes)}. ${advice}`)
   }
   return {
     topics,
@@ -87,16 +88,16 @@ async function generated(client: ClusterClient, input: Input<typeof spreadFields
 const spreadTopics = action({
   input: spreadFields,
   needs: needsOfMoves,
-  async preview(visit, input) {
-    const { topics, nodes, metadata, moves } = await generated(visit.client, input)
-    const generate = equalCommand(visit, 'reassign', topics, {
+  async preview(context, input) {
+    const { topics, nodes, metadata, moves } = await generated(context.client, input)
+    const generate = equivalentCommand(context, 'reassign', topics, {
       generate: true,
       brokers: nodes.join(),
       'replication-factor': input.replicationFactor,
     })
     return {
-      ...(await previewOfMoves(visit.client, moves, metadata, input.throttle)),
-      command: `${generate} | ${fromPipe(visit, input.throttle)}`,
+      ...(await previewOfMoves(context.client, moves, metadata, input.throttle)),
+      command: `${generate} | ${fromPipe(context, input.throttle)}`,
     }
   },
   async run({ client }, input, { changeCount }) {
@@ -106,16 +107,16 @@ const spreadTopics = action({
 })
 
 function commandOfMoves(
-  visit: Visit,
+  context: RequestContext,
   moves: readonly Move[],
   throttle: number | undefined,
 ): string {
   const [only] = moves
   if (only === undefined || moves.length > 1)
-    return `echo ${shellWord(planJson(moves))} | ${fromPipe(visit, throttle)}`
+    return `echo ${shellWord(planJson(moves))} | ${fromPipe(context, throttle)}`
   const { topic, partition, replicas } = only
   const options = { partition, replicas: replicas.join(), throttle, 'no-wait': true }
-  return equalCommand(visit, 'reassign', [topic], options)
+  return equivalentCommand(context, 'reassign', [topic], options)
 }
 
 const movePartitions = action({
@@ -124,11 +125,11 @@ const movePartitions = action({
     throttle: throttleField,
   },
   needs: needsOfMoves,
-  async preview(visit, { moves, throttle }) {
-    const metadata = await metadataOf(visit.client, topicsOf(moves))
+  async preview(context, { moves, throttle }) {
+    const metadata = await metadataOf(context.client, topicsOf(moves))
     return {
-      ...(await previewOfMoves(visit.client, moves, metadata, throttle)),
-      command: commandOfMoves(visit, moves, throttle),
+      ...(await previewOfMoves(context.client, moves, metadata, throttle)),
+      command: commandOfMoves(context, moves, throttle),
     }
   },
   async run({ client }, { moves, throttle }, { changeCount }) {
@@ -142,7 +143,7 @@ function within<P extends { readonly topic: string; readonly partition: number }
   all: Iterable<P>,
 ): P[] {
   if (partition !== undefined && topic === undefined)
-    throw new Refusal(400, 'A partition requires a topic.')
+    throw new HttpError(400, 'A partition requires a topic.')
   return [...all].filter(
     each =>
       each.topic === (topic ?? each.topic) && each.partition === (partition ?? each.partition),
@@ -155,16 +156,16 @@ const movingIn = async (client: ClusterClient, scope: Input<typeof scopeFields>)
 const cancelMoves = action({
   input: scopeFields,
   needs: () => [altersCluster],
-  async preview(visit, { topic, partition }) {
-    const moving = await movingIn(visit.client, { topic, partition })
-    if (moving.length === 0) throw new Refusal(409, 'No matching reassignment is in progress.')
+  async preview(context, { topic, partition }) {
+    const moving = await movingIn(context.client, { topic, partition })
+    if (moving.length === 0) throw new HttpError(409, 'No matching reassignment is in progress.')
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
         `Cancels the reassignment of ${someOf(moving.map(nameOf))} and deletes the data copied so far.`,
         'The original replicas are kept. The throttle is removed once no reassignment is in progress.',
       ],
-      command: equalCommand(visit, 'reassign', operands, { cancel: true, partition }),
+      command: equivalentCommand(context, 'reassign', operands, { cancel: true, partition }),
     }
   },
   async run({ client }, scope) {
@@ -180,25 +181,25 @@ const throttleMoves = action({
   /** Null removes the throttle. */
   input: { throttle: nullable(long({ min: 1 })) },
   needs: () => throttleNeeds,
-  async preview(visit, { throttle }) {
-    const { size } = await listReassignments(visit.client, null)
+  async preview(context, { throttle }) {
+    const { size } = await listReassignments(context.client, null)
     if (throttle === null) {
       return {
         sentences: [
           'Removes the throttle rates of all running nodes and the throttled replica lists.',
         ],
         warnings: size === 0 ? [] : [`${counted(size, 'reassignment')} will continue unthrottled.`],
-        command: equalCommand(visit, 'reassign', [], { unthrottle: true }),
+        command: equivalentCommand(context, 'reassign', [], { unthrottle: true }),
       }
     }
     if (size === 0)
-      throw new Refusal(409, 'No reassignment is in progress, so there is nothing to throttle.')
+      throw new HttpError(409, 'No reassignment is in progress, so there is nothing to throttle.')
     return {
       sentences: [
         `Limits each node to sending and fetching ${sizeText(throttle)}/s for ${counted(size, 'reassignment')}.`,
       ],
       warnings: ['A reassignment never completes if producers write faster than the throttle.'],
-      command: equalCommand(visit, 'reassign', [], { throttle }),
+      command: equivalentCommand(context, 'reassign', [], { throttle }),
     }
   },
   async run({ client }, { throttle }) {
@@ -215,15 +216,15 @@ async function partitionsIn(client: ClusterClient, scope: Input<typeof scopeFiel
     : metadataOf(client, [topic]))
   const partitions = within(scope, placedPartitionsOf(topics))
   if (partition !== undefined && partitions.length === 0)
-    throw new Refusal(404, `${topic} has no partition ${partition}.`)
+    throw new HttpError(404, `${topic} has no partition ${partition}.`)
   return partitions
 }
 
 const electPreferred = action({
   input: scopeFields,
   needs: () => [altersCluster],
-  async preview(visit, scope) {
-    const unpreferred = unpreferredOf(await partitionsIn(visit.client, scope))
+  async preview(context, scope) {
+    const unpreferred = unpreferredOf(await partitionsIn(context.client, scope))
     const electable = unpreferred.filter(each => each.isElectable).map(nameOf)
     const behind = unpreferred.filter(each => !each.isElectable).map(nameOf)
     return {
@@ -238,7 +239,7 @@ const electPreferred = action({
             ],
       warnings:
         behind.length === 0 ? [] : [`The preferred leader of ${someOf(behind)} is not in sync.`],
-      command: equalCommand(visit, 'elect', [], scope),
+      command: equivalentCommand(context, 'elect', [], scope),
     }
   },
   async run({ client }, scope) {

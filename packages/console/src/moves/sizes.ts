@@ -27,11 +27,11 @@ export async function sizesOf(
       bytesByPartition: new Map(replicas.map(each => [nameOf(each), each.sizeBytes])),
     })
   }
-  await Promise.all(nodeIds.map(nodeId => ask(nodeId).catch(unlessRefused)))
+  await Promise.all(nodeIds.map(nodeId => ask(nodeId).catch(ignoreResponseError)))
   return sizes
 }
 
-function unlessRefused(error: unknown): void {
+function ignoreResponseError(error: unknown): void {
   if (!(error instanceof ResponseError)) throw error
 }
 

@@ -12,12 +12,12 @@ import { rateKeys } from '@trimaran/admin/replication-throttles'
 import type { Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { pageOf, type Input, type paging } from '../input.ts'
-import type { Visit } from '../route.ts'
+import type { RequestContext } from '../route.ts'
 import { bytesOf, sizesOf, type Sizes } from './sizes.ts'
 
 const isScheduledKey = 'auto.leader.rebalance.enable'
 const intervalKey = 'leader.imbalance.check.interval.seconds'
-const strayLeadersShownMax = 20
+const unpreferredShownMax = 20
 
 export const placedPartitionsOf = (topics: Metadata['topics']) =>
   topics
@@ -90,8 +90,8 @@ function progressOf(
   }
 }
 
-export async function movesStatus(visit: Visit, page: Input<typeof paging>) {
-  const { client } = visit
+export async function movesStatus(context: RequestContext, page: Input<typeof paging>) {
+  const { client } = context
   const round = new NodeRound(client)
   const metadata = await round.metadata(null)
   const live = nodeIdsOf(metadata)
@@ -132,7 +132,7 @@ export async function movesStatus(visit: Visit, page: Input<typeof paging>) {
       partitionCount: partitions.length,
       unpreferredCount: unpreferred.length,
       electableCount: unpreferred.filter(each => each.isElectable).length,
-      rows: unpreferred.slice(0, strayLeadersShownMax),
+      rows: unpreferred.slice(0, unpreferredShownMax),
     },
     schedule:
       schedule === undefined
@@ -141,7 +141,7 @@ export async function movesStatus(visit: Visit, page: Input<typeof paging>) {
             isOn: schedule.get(isScheduledKey) === 'true',
             intervalMs: Number(schedule.get(intervalKey)) * 1000,
           },
-    whyNot: await visit.whyNot([['alter', 'cluster']]),
+    whyNot: await context.whyNot([['alter', 'cluster']]),
     silent: round.silent,
     atMs: Date.now(),
   }

@@ -12,9 +12,9 @@ import {
 } from '@trimaran/admin/configs'
 import type { TopicMetadata } from '@trimaran/client'
 import { pageOf, type Page } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Visit } from '../route.ts'
-import { sightOf, type Sight } from '../sight.ts'
+import { HttpError } from '../refusal.ts'
+import type { RequestContext } from '../route.ts'
+import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
 import { quorumOf } from './quorum.ts'
 
 /** Children and value are computed lazily, only for the requested path. */
@@ -56,15 +56,15 @@ function topicEntry({ topicId, partitions }: TopicMetadata): Entry {
   }
 }
 
-function configEntry(visit: Visit, resource: Resource, sight: Sight): Entry {
+function configEntry(context: RequestContext, resource: Resource, view: AuthorizedView): Entry {
   const value = async () => {
-    const broker = sight.brokers.find(
+    const broker = view.brokers.find(
       each =>
         resource.resourceType !== topicResource('').resourceType &&
         String(each.nodeId) === resource.resourceName,
     )
     const results = await describeConfigs(
-      broker === undefined ? visit.client : await visit.client.nodeAt(broker),
+      broker === undefined ? context.client : await context.client.nodeAt(broker),
       [resource],
     )
     for (const result of results) requireSuccess(result)
@@ -80,16 +80,16 @@ function configEntry(visit: Visit, resource: Resource, sight: Sight): Entry {
   return { value }
 }
 
-function rootOf(visit: Visit, sight: Sight): Entry {
-  const quorum = quorumOf(sight)
-  const live = sight.brokers.filter(each => !each.isFenced)
+function rootOf(context: RequestContext, view: AuthorizedView): Entry {
+  const quorum = quorumOf(view)
+  const live = view.brokers.filter(each => !each.isFenced)
   const topics = (entryOf: (topic: TopicMetadata) => Entry): Entry => ({
     children: () =>
-      sight.topics
+      view.topics
         .map(topic => [topic.name ?? '', entryOf(topic)] as const)
         .sort(([a], [b]) => (a < b ? -1 : 1)),
   })
-  const brokers = (some: Sight['brokers']): Entry => ({
+  const brokers = (some: AuthorizedView['brokers']): Entry => ({
     children: () =>
       some.map(({ nodeId, host, port, rack }) => [
         String(nodeId),
@@ -101,7 +101,7 @@ function rootOf(visit: Visit, sight: Sight): Entry {
     ...live.map(({ nodeId }) => [String(nodeId), String(nodeId)]),
   ] as [string, string][]
   const deleted = async (): Promise<Children> =>
-    [...Map.groupBy(await sight.deletions(visit.client), each => each.topicName)].map(
+    [...Map.groupBy(await view.deletions(context.client), each => each.topicName)].map(
       ([name, parts]) => [
         name,
         { value: () => ({ awaited_brokers: parts.map(each => each.nodeId) }) },
@@ -110,17 +110,17 @@ function rootOf(visit: Visit, sight: Sight): Entry {
   return folder({
     admin: folder({ delete_topics: { children: deleted } }),
     brokers: folder({
-      fenced: brokers(sight.brokers.filter(each => each.isFenced)),
+      fenced: brokers(view.brokers.filter(each => each.isFenced)),
       ids: brokers(live),
       topics: topics(topicEntry),
     }),
-    cluster: folder({ id: { value: () => ({ id: sight.clusterId }) } }),
+    cluster: folder({ id: { value: () => ({ id: view.clusterId }) } }),
     config: folder({
       brokers: {
         children: () =>
-          configured.map(([name, id]) => [name, configEntry(visit, brokerResource(id), sight)]),
+          configured.map(([name, id]) => [name, configEntry(context, brokerResource(id), view)]),
       },
-      topics: topics(({ name }) => configEntry(visit, topicResource(name ?? ''), sight)),
+      topics: topics(({ name }) => configEntry(context, topicResource(name ?? ''), view)),
     }),
     ...(quorum !== null && {
       controller: { value: () => ({ brokerid: quorum.leaderId ?? -1 }) },
@@ -131,16 +131,16 @@ function rootOf(visit: Visit, sight: Sight): Entry {
 }
 
 export async function treeNodeAt(
-  visit: Visit,
+  context: RequestContext,
   input: { readonly path: string; readonly offset: number; readonly limit: number },
 ): Promise<TreeNode> {
   const names = input.path.split('/').filter(name => name !== '')
   const path = `/${names.join('/')}`
-  let entry = rootOf(visit, await sightOf(visit))
+  let entry = rootOf(context, await authorizedViewOf(context))
   for (const name of names) {
     const child = new Map((await entry.children?.()) ?? []).get(name)
     if (child === undefined)
-      throw new Refusal(
+      throw new HttpError(
         404,
         `Path ${path.slice(0, 300)} does not exist, or you are not authorized to describe it.`,
       )

@@ -2,7 +2,7 @@
 import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { Quorum } from '@trimaran/admin/quorum'
 import type { NodeId } from '@trimaran/common'
-import type { Sight } from '../sight.ts'
+import type { AuthorizedView } from '../sight.ts'
 
 export interface Voter {
   readonly nodeId: NodeId
@@ -19,7 +19,7 @@ export interface Voter {
   readonly unreachable: readonly NodeId[]
 }
 
-export interface QuorumPicture {
+export interface QuorumSummary {
   readonly epoch: number
   readonly leaderId: NodeId | null
   readonly highWatermark: number
@@ -33,20 +33,20 @@ export interface QuorumPicture {
 const fetchGapMs = 3000
 
 /** Returns null without DESCRIBE on the cluster, and for a ZooKeeper-based Kafka cluster. */
-export function quorumOf(sight: Sight): QuorumPicture | null {
+export function quorumOf(userView: AuthorizedView): QuorumSummary | null {
   const facts = new Map<NodeId, NodeFacts>()
-  for (const { nodeId } of sight.brokers) {
-    const node = sight.node(nodeId)
+  for (const { nodeId } of userView.brokers) {
+    const node = userView.node(nodeId)
     if (node?.facts && !node.isSilent) facts.set(nodeId, node.facts)
   }
-  return pictureOf(facts, sight.quorum, sight.sampledMs)
+  return summarizeQuorum(facts, userView.quorum, userView.sampledMs)
 }
 
-export function pictureOf(
+export function summarizeQuorum(
   facts: ReadonlyMap<NodeId, NodeFacts>,
   described: Quorum | null,
   nowMs: number,
-): QuorumPicture | null {
+): QuorumSummary | null {
   // A partitioned leader still reports itself as leader for a while, so the highest epoch wins.
   const [newest] = [...facts.values()]
     .map(each => each.quorum)
@@ -84,7 +84,7 @@ export function pictureOf(
  * Returns the nodes that the quorum considers alive (its leader and all that fetch from it),
  * whether or not they respond to the console.
  */
-export function heardOf(
+export function quorumContactsOf(
   facts: readonly NodeFacts[],
   described: Quorum | null,
   nowMs: number,

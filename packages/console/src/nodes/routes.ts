@@ -1,7 +1,7 @@
 import { integer, optional, paging, text } from '../input.ts'
-import { Refusal } from '../refusal.ts'
+import { HttpError } from '../refusal.ts'
 import { get } from '../route.ts'
-import { sightOf } from '../sight.ts'
+import { authorizedViewOf } from '../sight.ts'
 import { chartPointCount, chartSpanMs, chartsOf, meterRowsOf } from '../traffic.ts'
 import { treeNodeAt } from './metadata-tree.ts'
 import { quorumOf } from './quorum.ts'
@@ -10,12 +10,12 @@ import { nodeRowsOf } from './rows.ts'
 export const nodeRoutes = {
   nodes: get({
     input: {},
-    async answer(visit) {
-      const sight = await sightOf(visit)
-      const { clusterId, seesCluster, sampledMs, curvesSinceMs } = sight
+    async answer(context) {
+      const view = await authorizedViewOf(context)
+      const { clusterId, seesCluster, sampledMs, curvesSinceMs } = view
       return {
-        rows: nodeRowsOf(sight),
-        quorum: quorumOf(sight),
+        rows: nodeRowsOf(view),
+        quorum: quorumOf(view),
         clusterId,
         seesCluster,
         sampledMs,
@@ -25,18 +25,18 @@ export const nodeRoutes = {
   }),
   node: get({
     input: { node: integer() },
-    async answer(visit, { node: nodeId }) {
-      const sight = await sightOf(visit)
-      const row = nodeRowsOf(sight).find(each => each.nodeId === nodeId)
-      if (row === undefined) throw new Refusal(404, `There is no node ${nodeId}.`)
-      const node = sight.node(nodeId)
+    async answer(context, { node: nodeId }) {
+      const view = await authorizedViewOf(context)
+      const row = nodeRowsOf(view).find(each => each.nodeId === nodeId)
+      if (row === undefined) throw new HttpError(404, `There is no node ${nodeId}.`)
+      const node = view.node(nodeId)
       const live = node?.isSilent === false ? node : null
       return {
         ...row,
         facts: live?.facts ?? null,
         meters: live?.traffic ? meterRowsOf([live.traffic]) : [],
-        ...chartsOf(sight, sight.nodeCurves(nodeId, chartSpanMs, chartPointCount)),
-        seesCluster: sight.seesCluster,
+        ...chartsOf(view, view.nodeCurves(nodeId, chartSpanMs, chartPointCount)),
+        seesCluster: view.seesCluster,
       }
     },
   }),

@@ -2,11 +2,11 @@ import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { NodeId } from '@trimaran/common'
 import type { Points } from '../curve.ts'
 import { unknownRates, type Rates } from '../rates.ts'
-import type { Visit } from '../route.ts'
-import { sightOf, type Sight } from '../sight.ts'
+import type { RequestContext } from '../route.ts'
+import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
 import { sparkPointCount, sparkSpanMs } from '../topics/rows.ts'
 import type { State } from '../topics/states.ts'
-import { quorumOf, type QuorumPicture } from './quorum.ts'
+import { quorumOf, type QuorumSummary } from './quorum.ts'
 
 /** Replica counts for the topics visible to the user. Each replica is in exactly one category. */
 export interface ReplicaCounts {
@@ -73,56 +73,54 @@ const states: Readonly<Record<NodeHealth, State>> = {
 const unreached: State = { tone: 'plain', text: 'Up, but unreachable from the console' }
 
 /** Returns all nodes by ID: brokers, voters, and nodes that appear only in replica assignments. */
-export async function nodeRows(visit: Visit): Promise<NodeRow[]> {
-  return nodeRowsOf(await sightOf(visit))
+export async function nodeRows(context: RequestContext): Promise<NodeRow[]> {
+  return nodeRowsOf(await authorizedViewOf(context))
 }
 
-export function nodeRowsOf(sight: Sight): NodeRow[] {
-  const quorum = quorumOf(sight)
-  const counts = replicaCountsOf(sight)
+export function nodeRowsOf(view: AuthorizedView): NodeRow[] {
+  const quorum = quorumOf(view)
+  const counts = replicaCountsOf(view)
   const ids = new Set([
     ...counts.keys(),
-    ...[...sight.brokers, ...(quorum?.voters ?? [])].map(each => each.nodeId),
+    ...[...view.brokers, ...(quorum?.voters ?? [])].map(each => each.nodeId),
   ])
   return [...ids]
     .sort((a, b) => a - b)
-    .map(nodeId => rowOf(sight, quorum, nodeId, counts.get(nodeId)))
+    .map(nodeId => rowOf(view, quorum, nodeId, counts.get(nodeId)))
 }
 
 function rowOf(
-  sight: Sight,
-  quorum: QuorumPicture | null,
+  view: AuthorizedView,
+  quorum: QuorumSummary | null,
   nodeId: NodeId,
   replicas: ReplicaCounts | undefined,
 ): NodeRow {
-  const broker = sight.brokers.find(each => each.nodeId === nodeId)
+  const broker = view.brokers.find(each => each.nodeId === nodeId)
   const voter = quorum?.voters.find(each => each.nodeId === nodeId)
-  const node = sight.node(nodeId)
+  const node = view.node(nodeId)
   const facts = node?.isSilent === false ? node.facts : null
   const isBroker = broker !== undefined || replicas !== undefined
-  const isSilent = sight.silent.includes(nodeId)
+  const isSilent = view.silent.includes(nodeId)
   const waitsFor = facts?.waitsFor ?? []
   const running = waitsFor.length > 0 ? 'notReady' : 'up'
   const healthOf = (): NodeHealth => {
     if (!isBroker) return voter?.isWithLeader ? running : 'silent'
     if (broker === undefined) return 'down'
     if (broker.isFenced && isSilent) return 'down'
-    if (sight.missing.includes(nodeId)) return 'silent'
-    if (broker.isFenced && facts?.brokerState === 'RUNNING' && sight.stale.includes(nodeId))
+    if (view.missing.includes(nodeId)) return 'silent'
+    if (broker.isFenced && facts?.brokerState === 'RUNNING' && view.stale.includes(nodeId))
       return 'cutOff'
     return (
       (facts &&
         troubleOf(
           facts,
-          sight.brokers.filter(
-            each => each.nodeId !== nodeId && !sight.silent.includes(each.nodeId),
-          ),
+          view.brokers.filter(each => each.nodeId !== nodeId && !view.silent.includes(each.nodeId)),
         )) ??
       (broker.isFenced ? 'fenced' : running)
     )
   }
   const health = healthOf()
-  const fetchedMs = voter?.fetchedAgoMs == null ? null : sight.sampledMs - voter.fetchedAgoMs
+  const fetchedMs = voter?.fetchedAgoMs == null ? null : view.sampledMs - voter.fetchedAgoMs
   return {
     nodeId,
     address: broker === undefined ? null : `${broker.host}:${broker.port}`,
@@ -136,7 +134,7 @@ function rowOf(
     lastHeardMs: health === 'down' || health === 'silent' ? (node?.timeMs ?? fetchedMs) : null,
     replicas: replicas ?? noReplicas(),
     rates: node?.isSilent === false ? node.rates : unknownRates,
-    curve: sight.nodeCurves(nodeId, sparkSpanMs, sparkPointCount).bytesIn,
+    curve: view.nodeCurves(nodeId, sparkSpanMs, sparkPointCount).bytesIn,
     disk: node?.disk
       ? { totalBytes: node.disk.totalBytes, usableBytes: node.disk.usableBytes }
       : null,
@@ -167,10 +165,10 @@ function troubleOf(
 
 const noReplicas = () => ({ leads: 0, refuses: 0, follows: 0, outOfSync: 0 })
 
-function replicaCountsOf(sight: Sight): ReadonlyMap<NodeId, ReplicaCounts> {
+function replicaCountsOf(view: AuthorizedView): ReadonlyMap<NodeId, ReplicaCounts> {
   const counts = new Map<NodeId, ReturnType<typeof noReplicas>>()
-  for (const topic of sight.topics) {
-    const { refusing } = sight.figuresOf(topic)
+  for (const topic of view.topics) {
+    const { refusing } = view.statsOf(topic)
     for (const { partitionIndex, leaderId, replicaNodes, isrNodes } of topic.partitions) {
       for (const nodeId of replicaNodes) {
         const ofNode = counts.get(nodeId) ?? noReplicas()

@@ -2,14 +2,14 @@
 import { NodeRound } from '@trimaran/admin/node-round'
 import { incidentsOf } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { groupRows } from '../groups/rows.ts'
 import { optional, text } from '../input.ts'
 import { quorumOf } from '../nodes/quorum.ts'
 import { nodeRowsOf } from '../nodes/rows.ts'
-import { refusalOf } from '../refusal.ts'
-import { get, type Visit } from '../route.ts'
-import { sightOf } from '../sight.ts'
+import { httpErrorOf } from '../refusal.ts'
+import { get, type RequestContext } from '../route.ts'
+import { authorizedViewOf } from '../sight.ts'
 import { topicRows, type TopicRow } from '../topics/rows.ts'
 import { healths } from '../topics/states.ts'
 import { diagnosisOf, summaryOf } from './why.ts'
@@ -22,11 +22,11 @@ const namesShown = 30
  * Converts an expected error into a message, so that one failing part does not hide the cluster
  * status.
  */
-async function orSentence<T>(part: Promise<T>): Promise<T | { readonly failure: string }> {
+async function orFailure<T>(part: Promise<T>): Promise<T | { readonly failure: string }> {
   try {
     return await part
   } catch (error) {
-    const refusal = refusalOf(error)
+    const refusal = httpErrorOf(error)
     if (refusal === null) throw error
     return { failure: refusal.message }
   }
@@ -36,22 +36,22 @@ const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
   healths.indexOf(a.state.health) - healths.indexOf(b.state.health) ||
   (b.rates.records ?? 0) - (a.rates.records ?? 0)
 
-async function worstTopics(visit: Visit) {
+async function worstTopics(context: RequestContext) {
   // Internal topics are shown only while their state affects clients.
-  const all = (await topicRows(visit)).filter(row => !row.isInternal || row.state.tone === 'bad')
+  const all = (await topicRows(context)).filter(row => !row.isInternal || row.state.tone === 'bad')
   return {
     rows: all.sort(worstThenBusiest).slice(0, rowsShown),
     total: all.filter(row => !row.isInternal).length,
-    createCommand: equalCommand(visit, 'topics create', ['orders']),
+    createCommand: equivalentCommand(context, 'topics create', ['orders']),
   }
 }
 
-async function overviewOf(visit: Visit) {
+async function overviewOf(context: RequestContext) {
   const [{ verdict, story, silent }, sight, topics, groups] = await Promise.all([
-    diagnosisOf(visit),
-    orSentence(sightOf(visit)),
-    orSentence(worstTopics(visit)),
-    orSentence(groupRows(visit, { limit: rowsShown })),
+    diagnosisOf(context),
+    orFailure(authorizedViewOf(context)),
+    orFailure(worstTopics(context)),
+    orFailure(groupRows(context, { limit: rowsShown })),
   ])
   const incidents = incidentsOf(story)
   return {
@@ -72,7 +72,7 @@ export interface Name {
   readonly name: string
 }
 
-async function allNames({ client }: Visit): Promise<Name[]> {
+async function allNames({ client }: RequestContext): Promise<Name[]> {
   const round = new NodeRound(client)
   const { brokers, topics } = await round.metadata(null)
   const lists = await Promise.all(
@@ -117,22 +117,22 @@ function matching(names: readonly Name[], search: string): Name[] {
 
 export const overviewRoutes = {
   overview: get({ input: {}, answer: overviewOf }),
-  verdict: get({ input: {}, answer: async visit => (await diagnosisOf(visit)).verdict }),
+  verdict: get({ input: {}, answer: async context => (await diagnosisOf(context)).verdict }),
   /** The other nodes' consoles. The page caches them to offer links if its own node fails. */
   consoles: get({
     input: {},
-    async answer(visit) {
-      const sight = await sightOf(visit)
-      return sight.brokers.flatMap(({ nodeId, host }) => {
-        const port = sight.node(nodeId)?.facts?.consolePort ?? -1
+    async answer(context) {
+      const view = await authorizedViewOf(context)
+      return view.brokers.flatMap(({ nodeId, host }) => {
+        const port = view.node(nodeId)?.facts?.consolePort ?? -1
         return port < 0 ? [] : [{ nodeId, host, port }]
       })
     },
   }),
   names: get({
     input: { search: optional(text({ mayBeEmpty: true }), '') },
-    async answer(visit, { search }) {
-      const found = matching(await allNames(visit), search)
+    async answer(context, { search }) {
+      const found = matching(await allNames(context), search)
       return { search, names: found.slice(0, namesShown), total: found.length }
     },
   }),

@@ -16,13 +16,13 @@ import { lanesOf } from '@trimaran/diagnostics/lanes'
 import { reportOf } from '@trimaran/diagnostics/report'
 import type { Story } from '@trimaran/diagnostics/story'
 import { isInternal } from '@trimaran/diagnostics/words'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { curveStepMs } from '../curve.ts'
 import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
-import { Refusal } from '../refusal.ts'
-import { download, get, type Visit } from '../route.ts'
-import { sightOf } from '../sight.ts'
+import { HttpError } from '../refusal.ts'
+import { download, get, type RequestContext } from '../route.ts'
+import { authorizedViewOf } from '../sight.ts'
 
 const incidentsShown = 100
 const subjectsShown = 40
@@ -39,7 +39,7 @@ const hourMs = 3_600_000
 const running = new WeakMap<ClusterClient, Promise<Diagnosis>>()
 
 function diagnoseFor(
-  { client, settings, moreEvents }: Visit,
+  { client, settings, moreEvents }: RequestContext,
   eventsMax?: number,
 ): Promise<Diagnosis> {
   const { nodeId: via, startedBy, bootstrapServers } = settings
@@ -55,9 +55,10 @@ function diagnoseFor(
 /**
  * Concurrent requests from one user (navigation bar, screen, other tabs) share a running diagnosis.
  */
-export function diagnosisOf(visit: Visit): Promise<Diagnosis> {
-  const { client } = visit
-  const diagnosis = running.get(client) ?? diagnoseFor(visit).finally(() => running.delete(client))
+export function diagnosisOf(context: RequestContext): Promise<Diagnosis> {
+  const { client } = context
+  const diagnosis =
+    running.get(client) ?? diagnoseFor(context).finally(() => running.delete(client))
   running.set(client, diagnosis)
   return diagnosis
 }
@@ -79,9 +80,9 @@ function subjectOf({
   node,
 }: Input<typeof subjectFields>): Subject | undefined {
   if ([topic, group, node].filter(each => each !== undefined).length > 1)
-    throw new Refusal(400, 'Specify only one of topic, group and node.')
+    throw new HttpError(400, 'Specify only one of topic, group and node.')
   if (topic !== undefined) return { topic, partition }
-  if (partition !== undefined) throw new Refusal(400, 'A partition requires a topic.')
+  if (partition !== undefined) throw new HttpError(400, 'A partition requires a topic.')
   if (group !== undefined) return { group }
   return node === undefined ? undefined : { node }
 }
@@ -105,17 +106,22 @@ function subjectsOf({ story, view }: Diagnosis): Subject[] {
  * Returns the write rate in records per second, for the selected topic or all topics visible to the
  * user.
  */
-async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number, toMs: number) {
-  const sight = await sightOf(visit)
-  const topics = sight.topics.filter(({ name, isInternal: isOwn }) =>
+async function writesOf(
+  context: RequestContext,
+  about: Subject | undefined,
+  fromMs: number,
+  toMs: number,
+) {
+  const userView = await authorizedViewOf(context)
+  const topics = userView.topics.filter(({ name, isInternal: isOwn }) =>
     about !== undefined && 'topic' in about ? name === about.topic : !isOwn,
   )
-  const sinceMs = Math.max(fromMs, sight.curvesSinceMs, toMs - hourMs)
+  const sinceMs = Math.max(fromMs, userView.curvesSinceMs, toMs - hourMs)
   const spanMs = Math.max(curveStepMs, toMs - sinceMs)
   // The curves end at the same time but may differ in length, so align them at their ends.
   const slots = Array<number>(Math.ceil(spanMs / curveStepMs)).fill(0)
   for (const topic of topics) {
-    const { records } = sight.topicCurves(topic, spanMs, slots.length)
+    const { records } = userView.topicCurves(topic, spanMs, slots.length)
     for (const [at, value] of records.entries()) {
       const slot = slots.length - records.length + at
       slots[slot] = (slots[slot] ?? 0) + (value ?? 0)
@@ -129,7 +135,7 @@ async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number
   return {
     fromMs: sinceMs,
     points,
-    perSecond: sum(topics.map(topic => sight.figuresOf(topic).rates.records ?? 0)),
+    perSecond: sum(topics.map(topic => userView.statsOf(topic).rates.records ?? 0)),
   }
 }
 
@@ -137,7 +143,7 @@ async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number
  * Picks the default incident: the one behind the current cluster status, or else the latest of the
  * most severe.
  */
-function mostTelling(
+function defaultIncident(
   incidents: readonly Incident[],
   verdictId: string | null,
 ): Incident | undefined {
@@ -151,14 +157,17 @@ function axisStartOf({ events }: Story, spanMs: number, toMs: number): number {
   return toMs - Math.min(spanMs, Math.max(axisMinMs, Math.ceil(ageMs * 1.04)))
 }
 
-const diagnosisOver = (visit: Visit, spanMs: number): Promise<Diagnosis> =>
-  spanMs > hourMs ? diagnoseFor(visit, eventsOfDaysMax) : diagnosisOf(visit)
+const diagnosisOver = (context: RequestContext, spanMs: number): Promise<Diagnosis> =>
+  spanMs > hourMs ? diagnoseFor(context, eventsOfDaysMax) : diagnosisOf(context)
 
 const whyFields = { ...spanFields, event: optional(text({ bytesMax: 200 })) }
 
-async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof whyFields>) {
+async function whyOf(
+  context: RequestContext,
+  { spanMs, event, ...subject }: Input<typeof whyFields>,
+) {
   const about = subjectOf(subject)
-  const [diagnosis] = await Promise.all([diagnosisOver(visit, spanMs), sightOf(visit)])
+  const [diagnosis] = await Promise.all([diagnosisOver(context, spanMs), authorizedViewOf(context)])
   const { story, view, verdict, tellers, silent, isCut } = diagnosis
   const toMs = view.nowMs
   const fromMs = axisStartOf(story, spanMs, toMs)
@@ -175,8 +184,8 @@ async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof w
     fromMs,
     toMs,
     lanes: lanesOf(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
-    writes: await writesOf(visit, about, fromMs, toMs),
-    incident: ofEvent ?? mostTelling(incidents, verdict.incidentId) ?? null,
+    writes: await writesOf(context, about, fromMs, toMs),
+    incident: ofEvent ?? defaultIncident(incidents, verdict.incidentId) ?? null,
     /** The requested event, or the event that it was merged into. */
     eventId: wanted ?? null,
     isEventMissing: event !== undefined && wanted === undefined,
@@ -191,7 +200,7 @@ async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof w
       )
       .map(({ id }) => id),
     isCut,
-    command: equalCommand(visit, 'why'),
+    command: equivalentCommand(context, 'why'),
   }
 }
 
@@ -200,16 +209,16 @@ export const whyRoutes = {
 
   'why/report': download({
     input: spanFields,
-    async file(visit, { spanMs, ...subject }) {
+    async file(context, { spanMs, ...subject }) {
       const about = subjectOf(subject)
-      const { story, view, verdict, silent } = await diagnosisOver(visit, spanMs)
+      const { story, view, verdict, silent } = await diagnosisOver(context, spanMs)
       const { sentence, severity, why, safe, risk, remedies, unchecked } = verdict
       const missing = [
         ...silent.map(id => `The journal of node ${id} could not be read.`),
         ...unchecked.map(what => `Not checked: ${what}.`),
       ]
       const html = reportOf({
-        title: `Cluster ${visit.settings.bootstrapServers}`,
+        title: `Cluster ${context.settings.bootstrapServers}`,
         headline: sentence,
         severity,
         paragraphs: [
@@ -249,15 +258,15 @@ export const whyRoutes = {
       untilMs: optional(long(), Number.MAX_SAFE_INTEGER),
       kind: optional(text({ bytesMax: 100 })),
     },
-    async answer(visit, { sinceMs, untilMs, kind, offset, limit, ...subject }) {
+    async answer(context, { sinceMs, untilMs, kind, offset, limit, ...subject }) {
       const about = subjectOf(subject)
       const {
         events: told,
         tellers,
         silent,
         isCut,
-      } = await describeEvents(visit.client, { sinceMs, untilMs })
-      const more = visit.moreEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
+      } = await describeEvents(context.client, { sinceMs, untilMs })
+      const more = context.moreEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
       const wanted = [...told, ...more]
         .filter(each => about === undefined || isAbout(each, about))
         .filter(each => kind === undefined || `${each.kind}.`.startsWith(`${kind}.`))

@@ -40,7 +40,7 @@ export interface StoredRecord {
  * A worker's heap limit does not cover buffers, so this is the only bound on a batch's decompressed
  * size.
  */
-export const unpackedBytesMax = 16_000_000
+export const decompressedBytesMax = 16_000_000
 /** A two-byte header expands to about 300 bytes of objects. */
 const headersMax = 10_000
 
@@ -69,7 +69,7 @@ export function batchesOf(
 }
 
 /** A decompressed batch with random access to its records. */
-export class Unpacked {
+export class DecompressedBatch {
   readonly #header: BatchHeader
   readonly #bytes: Buffer
   /**
@@ -79,17 +79,17 @@ export class Unpacked {
   readonly #starts: Uint32Array
 
   /** Returns an error message if the batch cannot be read. */
-  static of({ header, bytes }: Batch, partition: number): Unpacked | string {
+  static of({ header, bytes }: Batch, partition: number): DecompressedBatch | string {
     try {
       if (!verifyBatchCrc(bytes, 0, bytes.length)) throw new ProtocolError('checksum mismatch')
-      return new Unpacked(header, recordCursor(bytes, 0, header, unpackedBytesMax))
+      return new DecompressedBatch(header, recordCursor(bytes, 0, header, decompressedBytesMax))
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       const [first, last] = [header.baseOffset, header.lastOffset].map(figure)
       const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
       const why =
         error instanceof OutputTooLargeError
-          ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} data decompress to more than ${sizeText(unpackedBytesMax)}`
+          ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} data decompress to more than ${sizeText(decompressedBytesMax)}`
           : error.message
       return `Skipped the batch at ${offsets} of partition ${partition}: ${why}.`
     }

@@ -1,12 +1,12 @@
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { isBelowCeiling } from '../rights.ts'
-import type { Visit } from '../route.ts'
+import type { RequestContext } from '../route.ts'
 
 /**
  * Returns null if the user cannot read the topic's configs. Validation is then left to the broker.
  */
 export async function cleanupPolicyOf(
-  { client, ceiling }: Visit,
+  { client, ceiling }: RequestContext,
   topic: string,
 ): Promise<string | null> {
   if (!isBelowCeiling(ceiling, ['describeConfigs', 'topic', topic])) return null

@@ -19,7 +19,7 @@ import type { AvroType } from './avro-schema.ts'
 import { avroToJson, uuidText } from './avro.ts'
 import type { StoredRecord } from './batches.ts'
 import { Content, DecodeError, parsedBytesMax, type Decoded } from './content.ts'
-import type { Subject } from './filter.ts'
+import type { FilterRecord } from './filter.ts'
 import { messageAt, protobufToJson, rawFields, readMessageIndexes } from './protobuf.ts'
 import { schemaText, type Schema, type SchemaName, type Schemas } from './schema-sources.ts'
 
@@ -68,7 +68,7 @@ export class Decoding {
   }
 
   /** Returns a promise only for the few records that reference a new schema. */
-  subjectOf(partition: number, record: StoredRecord): Subject | Promise<Subject> {
+  subjectOf(partition: number, record: StoredRecord): FilterRecord | Promise<FilterRecord> {
     const keyFrame = frameOf(record, 'key')
     const valueFrame = frameOf(record, 'value')
     const unknown = this.#unknown(keyFrame) ?? this.#unknown(valueFrame)

@@ -5,10 +5,10 @@ import { withDetails } from '@trimaran/client/error-details'
 import { shellWord } from '@trimaran/common'
 import { counted, figure, someOf } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import { action, type Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import { action, type RequestContext } from '../route.ts'
 import { cleanupPolicyOf } from './cleanup-policy.ts'
 import { unreadSentences } from './range.ts'
 import { TopicLog } from './topic-log.ts'
@@ -21,37 +21,40 @@ const fields = {
   beforeMs: optional(long()),
 }
 
-export interface Cut {
+export interface DeletedRange {
   readonly partition: number
   readonly from: number
   readonly to: number
 }
 
 /** An upper bound, since transaction markers and compaction leave offsets without records. */
-const amountOf = (cuts: readonly Cut[]): string =>
+const amountOf = (cuts: readonly DeletedRange[]): string =>
   `up to ${counted(
     cuts.reduce((sum, { from, to }) => sum + to - from, 0),
     'record',
   )}`
 
-async function cutsOf(visit: Visit, input: Input<typeof fields>): Promise<Cut[]> {
+async function deletedRangesOf(
+  context: RequestContext,
+  input: Input<typeof fields>,
+): Promise<DeletedRange[]> {
   const { topic, beforeOffset, beforeMs } = input
-  const log = await TopicLog.open(visit.client, topic)
+  const log = await TopicLog.open(context.client, topic)
   const partitions = log.partitions(input.partitions)
   if (beforeOffset !== undefined && beforeMs !== undefined)
-    throw new Refusal(400, 'Specify an offset or a time, but not both.')
+    throw new HttpError(400, 'Specify an offset or a time, but not both.')
   if (beforeOffset !== undefined && partitions.length > 1)
-    throw new Refusal(400, 'Offsets are per partition, so select exactly one partition.')
-  const told = await log.bounds(partitions, beforeMs === undefined ? [] : [beforeMs])
-  const cuts = [...told].map(([partition, bounds]) => {
+    throw new HttpError(400, 'Offsets are per partition, so select exactly one partition.')
+  const reported = await log.bounds(partitions, beforeMs === undefined ? [] : [beforeMs])
+  const cuts = [...reported].map(([partition, bounds]) => {
     if ('why' in bounds)
-      throw new Refusal(
+      throw new HttpError(
         503,
         `${unreadSentences([[partition, bounds]]).join()} No records were deleted.`,
       )
     const to = beforeOffset ?? bounds.atTimes[0] ?? bounds.end
     if (to > bounds.end)
-      throw new Refusal(
+      throw new HttpError(
         400,
         `Partition ${partition} ends at ${figure(bounds.end)}, before offset ${figure(to)}.`,
       )
@@ -60,31 +63,37 @@ async function cutsOf(visit: Visit, input: Input<typeof fields>): Promise<Cut[]>
   return cuts.filter(({ from, to }) => from < to).sort((a, b) => a.partition - b.partition)
 }
 
-function commandFor(visit: Visit, input: Input<typeof fields>, cuts: readonly Cut[]): string {
+function commandFor(
+  context: RequestContext,
+  input: Input<typeof fields>,
+  cuts: readonly DeletedRange[],
+): string {
   const { topic, partitions = [], beforeOffset, beforeMs } = input
   if ((beforeOffset ?? beforeMs) === undefined)
-    return equalCommand(visit, 'topics truncate', [topic], { partition: partitions.map(String) })
+    return equivalentCommand(context, 'topics truncate', [topic], {
+      partition: partitions.map(String),
+    })
   const json = JSON.stringify({
     version: 1,
     partitions: cuts.map(({ partition, to }) => ({ topic, partition, offset: to })),
   })
-  const address = shellWord(visit.settings.bootstrapServers)
+  const address = shellWord(context.settings.bootstrapServers)
   return `echo ${shellWord(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin --bootstrap-server ${address}`
 }
 
 export const deleteRecords = action({
   input: fields,
   needs: ({ topic }) => [['delete', 'topic', topic]],
-  async preview(visit, input) {
+  async preview(context, input) {
     const { topic } = input
-    const cuts = await cutsOf(visit, input)
-    if ((await cleanupPolicyOf(visit, topic))?.includes('delete') === false)
-      throw new Refusal(
+    const cuts = await deletedRangesOf(context, input)
+    if ((await cleanupPolicyOf(context, topic))?.includes('delete') === false)
+      throw new HttpError(
         400,
         `Records cannot be deleted from ${topic}, because its cleanup.policy does not include "delete".`,
       )
     if (cuts.length === 0)
-      throw new Refusal(400, `${topic} has no matching records, so there is nothing to delete.`)
+      throw new HttpError(400, `${topic} has no matching records, so there is nothing to delete.`)
     const places = someOf(
       cuts.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
     )
@@ -99,14 +108,14 @@ export const deleteRecords = action({
           ? ['Records that arrive before you confirm are deleted too.']
           : []),
       ],
-      command: commandFor(visit, input, cuts),
+      command: commandFor(context, input, cuts),
       confirm: topic,
       cuts,
     }
   },
-  async run(visit, { topic }, { cuts }) {
+  async run(context, { topic }, { cuts }) {
     const results = await deleteRecordsBefore(
-      visit.client,
+      context.client,
       topic,
       new Map(cuts.map(({ partition, to }) => [partition, to])),
     )

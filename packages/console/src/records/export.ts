@@ -6,11 +6,11 @@ import { jsonLineOf } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
 import { figure, sizeText } from '@trimaran/diagnostics/words'
 import { integer, oneOf, optional, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import type { RequestContext } from '../route.ts'
 import { parsedBytesMax, type Content } from './content.ts'
-import { cellOf, type Subject } from './filter.ts'
-import type { Seen } from './lane.ts'
+import { cellOf, type FilterRecord } from './filter.ts'
+import type { ScannedRecord } from './lane.ts'
 import {
   cursorField,
   cursorText,
@@ -47,15 +47,15 @@ const asText = { keyEncoding: 'text', valueEncoding: 'text' } as const
 const lineLength = 256 * 1024
 
 export async function* exportRecords(
-  visit: Visit,
+  context: RequestContext,
   input: Input<typeof exportFields>,
   budget = searchBudget,
 ): AsyncGenerator<ExportLine> {
   const { topic, format } = input
   const matcher = new Matcher(input.filter)
-  const log = await openForReading(visit, topic)
+  const log = await openForReading(context, topic)
   const opened = await openRange(log, narrowed(input), false)
-  const lineOf = (seen: Seen, subject: Subject): string | null => {
+  const lineOf = (seen: ScannedRecord, subject: FilterRecord): string | null => {
     const { partition, record } = seen
     // Limit the size: one byte may need six characters in JSON, and the line is copied twice before
     // it is sent.
@@ -77,9 +77,9 @@ export async function* exportRecords(
       log,
       isBackward: false,
       hidesAborted: input.committed,
-      rowOf: matcher.picking(await openDecoding(visit, topic), lineOf),
+      rowOf: matcher.picking(await openDecoding(context, topic), lineOf),
       bytesOf: line => line.length,
-      signal: visit.signal,
+      signal: context.signal,
       budget: { ...budget, rows: input.limit },
     },
     opened.spans,
@@ -105,7 +105,7 @@ function narrowed(input: Input<typeof exportFields>): Input<typeof rangeFields> 
   const spans = found.spans.map(({ partition, from, at, to }) =>
     found.isBackward ? { partition, from: at, at, to } : { partition, from, at: from, to: at },
   )
-  if (spans.length === 0) throw new Refusal(400, 'That search has not read any partition.')
+  if (spans.length === 0) throw new HttpError(400, 'That search has not read any partition.')
   const cursor = input.cursor ?? cursorText({ ...found, isBackward: false, spans })
   return { ...input, partitions: spans.map(span => span.partition), cursor }
 }
@@ -141,7 +141,11 @@ const csvTextOf = (content: Content | null): string =>
       ? `0x${content.bytes.toString('hex')}`
       : content.text
 
-const csvLineOf = ({ batch }: Seen, subject: Subject, columns: readonly Column[]): string =>
+const csvLineOf = (
+  { batch }: ScannedRecord,
+  subject: FilterRecord,
+  columns: readonly Column[],
+): string =>
   csvLine([
     new Date(subject.timeMs).toJSON() ?? String(subject.timeMs),
     String(subject.partition),

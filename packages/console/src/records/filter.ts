@@ -4,7 +4,7 @@ import { compare, compareNumerals, isDigits, isNumeral } from './digits.ts'
 import { pathText, type Comparison, type Condition, type Path, type Step } from './filter-parser.ts'
 
 /** A record in the form that filters evaluate. */
-export interface Subject {
+export interface FilterRecord {
   readonly partition: number
   readonly offset: number
   readonly timeMs: number
@@ -15,7 +15,7 @@ export interface Subject {
   readonly headers: readonly { readonly name: string; readonly value: Content | null }[]
 }
 
-export type Filter = (subject: Subject) => boolean
+export type Filter = (subject: FilterRecord) => boolean
 
 export function compileFilter(condition: Condition | null): Filter {
   if (condition === null) return () => true
@@ -107,7 +107,7 @@ function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded:
 const textOf = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value)
 
-function valuesAt(subject: Subject, { root, steps }: Path, withDigits: boolean): unknown[] {
+function valuesAt(subject: FilterRecord, { root, steps }: Path, withDigits: boolean): unknown[] {
   switch (root) {
     case 'partition':
     case 'offset':
@@ -153,7 +153,7 @@ export function columnsOf(condition: Condition | null): Path[] {
 }
 
 /** Returns the values at a path as text, or null if the record has none. */
-export function cellOf(subject: Subject, path: Path): string | null {
+export function cellOf(subject: FilterRecord, path: Path): string | null {
   const values = valuesAt(subject, path, true)
   return values.length === 0 ? null : values.map(textOf).join(', ')
 }

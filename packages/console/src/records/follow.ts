@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
 import type { Input } from '../input.ts'
-import type { Visit } from '../route.ts'
+import type { RequestContext } from '../route.ts'
 import type { Span } from './lane.ts'
 import { choiceFields, filterField, unreadSentences } from './range.ts'
 import { Matcher, openDecoding, type Column, type RecordRow } from './rows.ts'
@@ -30,8 +30,8 @@ export type FollowLine =
 
 const rowsPerSecond = 200
 const bytesPerSecond = 4_000_000
-const lookEveryMs = 500
-const lookMsMax = 1000
+const pollEveryMs = 500
+const pollMsMax = 1000
 /**
  * The metadata refresh interval, which bounds the delay in noticing new partitions and recovered
  * leaders.
@@ -39,31 +39,31 @@ const lookMsMax = 1000
 const renewEveryMs = 5000
 
 export async function* follow(
-  visit: Visit,
+  context: RequestContext,
   input: Input<typeof followFields>,
 ): AsyncGenerator<FollowLine> {
   const matcher = new Matcher(input.filter)
-  const log = await openForReading(visit, input.topic)
-  const tail = new Tail(visit, input, log, matcher)
-  await tail.look()
+  const log = await openForReading(context, input.topic)
+  const tail = new Tail(context, input, log, matcher)
+  await tail.poll()
   yield { kind: 'begin', columns: matcher.columns }
   let renewedMs = performance.now()
-  let told = ''
+  let lastUnread = ''
   for (;;) {
-    await sleep(lookEveryMs, undefined, { signal: visit.signal })
+    await sleep(pollEveryMs, undefined, { signal: context.signal })
     if (performance.now() - renewedMs >= renewEveryMs) {
       await log.renew()
       renewedMs = performance.now()
     }
-    const line = await tail.look()
+    const line = await tail.poll()
     const hasNews = line.records + line.skipped + line.notices.length > 0
-    if (hasNews || line.unread.join() !== told) yield line
-    told = line.unread.join()
+    if (hasNews || line.unread.join() !== lastUnread) yield line
+    lastUnread = line.unread.join()
   }
 }
 
 class Tail {
-  readonly #visit: Visit
+  readonly #context: RequestContext
   readonly #input: Input<typeof followFields>
   readonly #log: TopicLog
   readonly #matcher: Matcher
@@ -76,15 +76,20 @@ class Tail {
   readonly #rows = new TokenBucket(rowsPerSecond, rowsPerSecond, performance.now())
   readonly #bytes = new TokenBucket(bytesPerSecond, bytesPerSecond, performance.now())
 
-  constructor(visit: Visit, input: Input<typeof followFields>, log: TopicLog, matcher: Matcher) {
-    this.#visit = visit
+  constructor(
+    context: RequestContext,
+    input: Input<typeof followFields>,
+    log: TopicLog,
+    matcher: Matcher,
+  ) {
+    this.#context = context
     this.#input = input
     this.#log = log
     this.#matcher = matcher
     this.#first = new Set(log.partitions(input.partitions))
   }
 
-  async look(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
+  async poll(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
     const { partitions, committed, topic } = this.#input
     const spans: [Span, Bounds][] = []
     const unread: [number, Unread][] = []
@@ -106,9 +111,9 @@ class Tail {
         log: this.#log,
         isBackward: false,
         hidesAborted: committed,
-        rowOf: matcher.picking(await openDecoding(this.#visit, topic), matcher.rowOf),
-        signal: this.#visit.signal,
-        budget: { ...searchBudget, rows, bytes, timeMs: lookMsMax },
+        rowOf: matcher.picking(await openDecoding(this.#context, topic), matcher.rowOf),
+        signal: this.#context.signal,
+        budget: { ...searchBudget, rows, bytes, timeMs: pollMsMax },
       },
       spans,
     )

@@ -3,7 +3,12 @@
  * forwards, so a backward lane fetches one window at a time.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { Unpacked, unpackedBytesMax, type Batch, type StoredRecord } from './batches.ts'
+import {
+  DecompressedBatch,
+  decompressedBytesMax,
+  type Batch,
+  type StoredRecord,
+} from './batches.ts'
 import type { Bounds, TopicLog, Unread } from './topic-log.ts'
 
 /**
@@ -17,7 +22,7 @@ export interface Span {
   readonly to: number
 }
 
-export interface Seen {
+export interface ScannedRecord {
   readonly partition: number
   readonly record: StoredRecord
   readonly batch: Batch
@@ -28,16 +33,16 @@ export interface Seen {
 }
 
 /** The options and budget shared by all lanes of a scan. */
-export interface Course<Row> {
+export interface ScanContext<Row> {
   readonly log: TopicLog
   readonly isBackward: boolean
   readonly hidesAborted: boolean
   readonly fetchBytes: number
   /** A lane pauses while its buffered rows have this total weight. */
-  readonly room: number
+  readonly capacity: number
   weightOf(row: Row): number
   /** Returns null for a record that does not match. A row must not retain the record's buffers. */
-  rowOf(seen: Seen): Row | null | Promise<Row | null>
+  rowOf(seen: ScannedRecord): Row | null | Promise<Row | null>
   spend(cost: {
     readonly fetched?: number
     readonly packed?: number
@@ -65,7 +70,7 @@ interface Found<Row> {
  * Yield to the event loop this often: a batch may have two million records, and other requests
  * share the thread.
  */
-const recordsPerTurn = 4096
+const recordsPerYield = 4096
 /** The size of the first backward window in offsets, before record sizes are known. */
 const firstReach = 64
 /** Windows are sized below one fetch, since a fetch that does not reach `at` is wasted. */
@@ -73,7 +78,7 @@ const windowShare = 0.85
 
 export class Lane<Row> {
   readonly partition: number
-  readonly #course: Course<Row>
+  readonly #scan: ScanContext<Row>
   readonly #span: Span
   #stable: number
   /** The part of the span that is still in the log. */
@@ -96,9 +101,9 @@ export class Lane<Row> {
   #reachedMs: number | null = null
   unread: Unread | null = null
 
-  constructor(course: Course<Row>, span: Span, bounds: Bounds) {
+  constructor(course: ScanContext<Row>, span: Span, bounds: Bounds) {
     this.partition = span.partition
-    this.#course = course
+    this.#scan = course
     this.#span = span
     this.#low = span.from
     this.#high = span.to
@@ -124,7 +129,7 @@ export class Lane<Row> {
   }
 
   get #isAtEnd(): boolean {
-    return this.#course.isBackward ? this.#at <= this.#low : this.#at >= this.#high
+    return this.#scan.isBackward ? this.#at <= this.#low : this.#at >= this.#high
   }
 
   /** The time of the next row, or else of the last record that was read; null before the first. */
@@ -134,7 +139,7 @@ export class Lane<Row> {
 
   /** The span, with `at` advanced only past the rows that were consumed. */
   get span(): Span {
-    const end = this.#course.isBackward ? this.#span.from : this.#span.to
+    const end = this.#scan.isBackward ? this.#span.from : this.#span.to
     return { ...this.#span, at: this.#found[0]?.edge ?? (this.#isAtEnd ? end : this.#at) }
   }
 
@@ -145,7 +150,7 @@ export class Lane<Row> {
 
   take(): Row {
     const { row } = this.#found.shift() as Found<Row>
-    this.#weight -= this.#course.weightOf(row)
+    this.#weight -= this.#scan.weightOf(row)
     return row
   }
 
@@ -155,29 +160,29 @@ export class Lane<Row> {
     for (let batch; (batch = this.#window.pop()) !== undefined;) {
       if (!(await this.#read(batch))) {
         // Each of a thousand lanes can keep a normal window in memory, but not a 50 MB batch.
-        if (batch.bytes.length <= this.#course.fetchBytes) this.#window.push(batch)
+        if (batch.bytes.length <= this.#scan.fetchBytes) this.#window.push(batch)
         return
       }
       if (this.#window.length === 0) this.#moveTo(this.#windowEnd)
-      if (this.#course.isSpent()) return
+      if (this.#scan.isSpent()) return
     }
   }
 
   #moveTo(offset: number): void {
-    this.#at = this.#course.isBackward
+    this.#at = this.#scan.isBackward
       ? Math.max(this.#low, Math.min(this.#at, offset))
       : Math.min(this.#high, Math.max(this.#at, offset))
   }
 
   async #fetch(): Promise<void> {
-    const { log, isBackward, fetchBytes: maxBytes } = this.#course
+    const { log, isBackward, fetchBytes: maxBytes } = this.#scan
     const at = this.#at
     const isStable = isBackward ? at <= this.#stable : at < this.#stable
     const floor = isStable ? this.#low : Math.max(this.#low, this.#stable)
     const offset = isBackward ? Math.max(floor, at - this.#reach) : at
     const chunk = await log.fetch(this.partition, offset, { maxBytes, isStable })
     if ('why' in chunk) return this.#recover(chunk)
-    this.#course.spend({ fetched: chunk.bytes })
+    this.#scan.spend({ fetched: chunk.bytes })
     const { batches } = chunk
     const end = (batches.at(-1) as Batch).header.lastOffset + 1
     if (isBackward) {
@@ -199,7 +204,7 @@ export class Lane<Row> {
    */
   async #recover(unread: Unread): Promise<void> {
     const before = this.#high - this.#low
-    const bounds = unread.isGone ? await this.#course.log.bounds([this.partition]) : null
+    const bounds = unread.isGone ? await this.#scan.log.bounds([this.partition]) : null
     const own = bounds?.get(this.partition) ?? unread
     if (!('why' in own)) this.#narrowTo(own)
     if (this.#high - this.#low === before) this.unread = 'why' in own ? own : unread
@@ -207,10 +212,10 @@ export class Lane<Row> {
 
   /** Returns false if the lane filled up or the time budget ran out before the end of the batch. */
   async #read(batch: Batch): Promise<boolean> {
-    const { isBackward, hidesAborted } = this.#course
+    const { isBackward, hidesAborted } = this.#scan
     const { baseOffset, lastOffset, isControl, maxTimestampMs } = batch.header
     const isHidden = isControl || (hidesAborted && batch.transaction === 'aborted')
-    const records = isHidden ? null : this.#unpack(batch)
+    const records = isHidden ? null : this.#decompress(batch)
     if (records === null) {
       this.#pass(Math.max(baseOffset, this.#low), Math.min(lastOffset + 1, this.#high))
       this.#reachedMs = maxTimestampMs
@@ -218,50 +223,50 @@ export class Lane<Row> {
       const first = records.indexOf(isBackward ? this.#low : this.#at)
       const count = records.indexOf(isBackward ? this.#at : this.#high) - first
       for (let done = 0; done < count; done++) {
-        if (this.#weight >= this.#course.room) return false
-        const looking = this.#look(
+        if (this.#weight >= this.#scan.capacity) return false
+        const looking = this.#scanRecord(
           records.at(first + (isBackward ? count - 1 - done : done)),
           batch,
         )
         if (looking !== undefined) await looking
-        if ((done + 1) % recordsPerTurn !== 0) continue
+        if ((done + 1) % recordsPerYield !== 0) continue
         await nextTurn()
-        if (this.#course.isLate()) return false
+        if (this.#scan.isLate()) return false
       }
     }
     this.#moveTo(isBackward ? baseOffset : lastOffset + 1)
     return true
   }
 
-  #unpack(batch: Batch): Unpacked | null {
-    const records = Unpacked.of(batch, this.partition)
+  #decompress(batch: Batch): DecompressedBatch | null {
+    const records = DecompressedBatch.of(batch, this.partition)
     const packed = batch.bytes.length
     const isFailed = typeof records === 'string'
-    const failedBytes = batch.header.compression === 'none' ? packed : unpackedBytesMax
-    this.#course.spend({ packed, unpacked: isFailed ? failedBytes : records.size })
-    if (isFailed) this.#course.notice(records)
+    const failedBytes = batch.header.compression === 'none' ? packed : decompressedBytesMax
+    this.#scan.spend({ packed, unpacked: isFailed ? failedBytes : records.size })
+    if (isFailed) this.#scan.notice(records)
     return isFailed ? null : records
   }
 
   /** Advances the edge over occupied offsets, and adds the empty offsets before them to the gap. */
   #pass(from: number, to: number): void {
-    const { isBackward } = this.#course
+    const { isBackward } = this.#scan
     this.#gap += Math.max(0, isBackward ? this.#edge - to : from - this.#edge)
     this.#edge = isBackward ? from : to
     this.#moveTo(this.#edge)
   }
 
-  #look(record: StoredRecord, batch: Batch): Promise<void> | undefined {
+  #scanRecord(record: StoredRecord, batch: Batch): Promise<void> | undefined {
     const [edge, searched] = [this.#edge, this.#searched++]
     this.#pass(record.offset, record.offset + 1)
     this.#reachedMs = record.timestampMs
-    const row = this.#course.rowOf({ partition: this.partition, record, batch, gap: this.#gap })
+    const row = this.#scan.rowOf({ partition: this.partition, record, batch, gap: this.#gap })
     this.#gap = 0
     if (row === null) return undefined
     const keep = (made: Row | null): undefined => {
       if (made === null) return
       this.#found.push({ row: made, timeMs: record.timestampMs, edge, searched })
-      this.#weight += this.#course.weightOf(made)
+      this.#weight += this.#scan.weightOf(made)
     }
     return row instanceof Promise ? row.then(keep) : keep(row)
   }

@@ -3,21 +3,21 @@ import { Slots } from '@trimaran/common'
 import { figure } from '@trimaran/diagnostics/words'
 import type { BatchHeader } from '@trimaran/protocol'
 import { integer, long, oneOf, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Visit } from '../route.ts'
-import { Unpacked, type Transaction } from './batches.ts'
+import { HttpError } from '../refusal.ts'
+import type { RequestContext } from '../route.ts'
+import { DecompressedBatch, type Transaction } from './batches.ts'
 import type { Content } from './content.ts'
-import type { Seen } from './lane.ts'
+import type { ScannedRecord } from './lane.ts'
 import { rawFields } from './protobuf.ts'
 import { unreadSentences } from './range.ts'
-import { cut, excerptOf, openDecoding, type Excerpt } from './rows.ts'
+import { truncateUtf8, excerptOf, openDecoding, type Excerpt } from './rows.ts'
 import { openForReading, type Bounds, type Unread } from './topic-log.ts'
 
 export const placeFields = { topic: text(), partition: integer(), offset: long() }
 export const partFields = { ...placeFields, part: oneOf('key', 'value') }
 export type Place = Input<typeof placeFields>
 
-export interface Shown extends Excerpt {
+export interface RecordPart extends Excerpt {
   /** The first raw bytes. */
   readonly base64: string
   readonly schema: string | null
@@ -31,8 +31,8 @@ export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compr
   readonly partition: number
   readonly offset: number
   readonly timeMs: number
-  readonly key: Shown | null
-  readonly value: Shown | null
+  readonly key: RecordPart | null
+  readonly value: RecordPart | null
   /** The first headers; `headerCount` is the total. */
   readonly headers: readonly {
     readonly name: string
@@ -56,15 +56,15 @@ const pieceBytes = 192 * 1024
 /** Fetching a record fetches its entire batch, which may be huge, so concurrency is limited. */
 const slotsOf = (): Slots => new Slots(2)
 
-export function readRecord(visit: Visit, place: Place): Promise<Seen> {
-  return visit.shared(slotsOf).run(async () => {
-    visit.signal.throwIfAborted()
+export function readRecord(context: RequestContext, place: Place): Promise<ScannedRecord> {
+  return context.shared(slotsOf).run(async () => {
+    context.signal.throwIfAborted()
     const { topic, partition, offset } = place
-    const log = await openForReading(visit, topic)
-    const unread = (why: Unread): Refusal =>
-      new Refusal(503, unreadSentences([[partition, why]]).join())
-    const missing = (why: string): Refusal =>
-      new Refusal(
+    const log = await openForReading(context, topic)
+    const unread = (why: Unread): HttpError =>
+      new HttpError(503, unreadSentences([[partition, why]]).join())
+    const missing = (why: string): HttpError =>
+      new HttpError(
         404,
         `Partition ${partition} of ${topic} has no record at offset ${figure(offset)}: ${why}.`,
       )
@@ -83,8 +83,8 @@ export function readRecord(visit: Visit, place: Place): Promise<Seen> {
     )
     if (batch === undefined) throw missing('compaction has removed it')
     if (batch.header.isControl) throw missing('that offset is a transaction marker')
-    const records = Unpacked.of(batch, partition)
-    if (typeof records === 'string') throw new Refusal(422, records)
+    const records = DecompressedBatch.of(batch, partition)
+    if (typeof records === 'string') throw new HttpError(422, records)
     const index = records.indexOf(offset)
     const record = index < records.count ? records.at(index) : null
     if (record?.offset !== offset) throw missing('compaction has removed it')
@@ -92,10 +92,10 @@ export function readRecord(visit: Visit, place: Place): Promise<Seen> {
   })
 }
 
-export async function describeRecord(visit: Visit, place: Place): Promise<RecordDetail> {
-  const { partition, record, batch } = await readRecord(visit, place)
+export async function describeRecord(context: RequestContext, place: Place): Promise<RecordDetail> {
+  const { partition, record, batch } = await readRecord(context, place)
   const { key, value, headers } = await (
-    await openDecoding(visit, place.topic)
+    await openDecoding(context, place.topic)
   ).subjectOf(partition, record)
   const { timestampType, compression, producerId, partitionLeaderEpoch } = batch.header
   return {
@@ -103,10 +103,10 @@ export async function describeRecord(visit: Visit, place: Place): Promise<Record
     offset: record.offset,
     timeMs: record.timestampMs,
     timestampType,
-    key: key && shownOf(key),
-    value: value && shownOf(value),
+    key: key && recordPartOf(key),
+    value: value && recordPartOf(value),
     headers: headers.slice(0, headersShown).map(header => ({
-      name: cut(header.name, nameBytesMax).text,
+      name: truncateUtf8(header.name, nameBytesMax).text,
       isNameCut: Buffer.byteLength(header.name) > nameBytesMax,
       value: header.value && excerptOf(header.value),
     })),
@@ -118,7 +118,7 @@ export async function describeRecord(visit: Visit, place: Place): Promise<Record
   }
 }
 
-function shownOf(content: Content): Shown {
+function recordPartOf(content: Content): RecordPart {
   const isBinary = content.format === 'binary'
   return {
     ...excerptOf(content, isBinary ? 2 * hexBytesMax : textBytesMax),
@@ -131,11 +131,11 @@ function shownOf(content: Content): Shown {
 
 /** Streams a key or value in chunks, to avoid building one huge string. */
 export async function* recordBytes(
-  visit: Visit,
+  context: RequestContext,
   input: Input<typeof partFields>,
 ): AsyncGenerator<{ readonly base64: string }> {
-  const bytes = (await readRecord(visit, input)).record[input.part]
-  if (bytes === null) throw new Refusal(404, `This record has no ${input.part}.`)
+  const bytes = (await readRecord(context, input)).record[input.part]
+  if (bytes === null) throw new HttpError(404, `This record has no ${input.part}.`)
   for (let at = 0; at < bytes.length; at += pieceBytes)
     yield { base64: bytes.toString('base64', at, at + pieceBytes) }
 }

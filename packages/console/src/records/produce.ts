@@ -14,10 +14,10 @@ import { printableJson } from '@trimaran/common/printable'
 import { shellWord } from '@trimaran/common'
 import { counted, figure, sizeText } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import { action, type Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import { action, type RequestContext } from '../route.ts'
 import { Content } from './content.ts'
 import { placeFields, readRecord } from './one-record.ts'
 import { cleanupPolicyOf } from './cleanup-policy.ts'
@@ -54,13 +54,13 @@ const recordOf = ({ key, value, headers }: Input<typeof typedFields>): OutgoingR
   headers: headers.map(header => ({ key: header.name, value: bytesOf(header.value) })),
 })
 
-const produceCommand = (visit: Visit, { topic, partition }: Target): string =>
-  equalCommand(visit, 'produce', [topic], { format: 'json', 'no-create': true, partition })
+const produceCommand = (context: RequestContext, { topic, partition }: Target): string =>
+  equivalentCommand(context, 'produce', [topic], { format: 'json', 'no-create': true, partition })
 
 export const produce = action({
   input: typedFields,
   needs: ({ topic }) => [['write', 'topic', topic]],
-  async preview(visit, input) {
+  async preview(context, input) {
     const record = recordOf(input)
     const headers =
       record.headers?.map(({ key, value }) => ({ key, ...fieldsOf('value', value, 'text') })) ?? []
@@ -69,14 +69,14 @@ export const produce = action({
       ...fieldsOf('value', record.value, 'text'),
       ...(headers.length > 0 && { headers }),
     })
-    const { sentences, warnings } = await describe(visit, input, record)
+    const { sentences, warnings } = await describe(context, input, record)
     const value = record.value && new Content(Buffer.from(record.value))
     if (value?.format === 'text' && /^\s*[[{]/.test(value.text))
       warnings.push('The value looks like JSON but is not valid JSON. It will be sent unchanged.')
-    const command = `printf '%s\\n' ${shellWord(printableJson(line))} | ${produceCommand(visit, input)}`
+    const command = `printf '%s\\n' ${shellWord(printableJson(line))} | ${produceCommand(context, input)}`
     return { sentences, warnings, command }
   },
-  run: (visit, input) => send(visit, input, recordOf(input)),
+  run: (context, input) => send(context, input, recordOf(input)),
 })
 
 export const produceAgain = action({
@@ -85,17 +85,17 @@ export const produceAgain = action({
     ['read', 'topic', from.topic],
     ['write', 'topic', topic],
   ],
-  async preview(visit, input) {
+  async preview(context, input) {
     const { topic, partition, offset } = input.from
-    const { record, batch } = await readRecord(visit, input.from)
-    const { sentences, warnings } = await describe(visit, input, record)
+    const { record, batch } = await readRecord(context, input.from)
+    const { sentences, warnings } = await describe(context, input, record)
     if (topic === input.topic)
       warnings.push(`Consumers of ${topic} will receive this record a second time.`)
     if (batch.transaction === 'aborted' || batch.transaction === 'open')
       warnings.push(
         `The original record's transaction is ${batch.transaction}. The copy is not transactional, so all consumers will receive it.`,
       )
-    const consume = equalCommand(visit, 'consume', [topic], {
+    const consume = equivalentCommand(context, 'consume', [topic], {
       partition,
       offset,
       'max-messages': 1,
@@ -107,31 +107,31 @@ export const produceAgain = action({
         `The key, value and headers are copied from offset ${figure(offset)} in partition ${partition} of ${topic}. The timestamp is the current time.`,
       ],
       warnings,
-      command: `${consume} | ${produceCommand(visit, input)}`,
+      command: `${consume} | ${produceCommand(context, input)}`,
     }
   },
-  async run(visit, input) {
-    const { key, value, headers } = (await readRecord(visit, input.from)).record
-    return send(visit, input, { key, value, headers })
+  async run(context, input) {
+    const { key, value, headers } = (await readRecord(context, input.from)).record
+    return send(context, input, { key, value, headers })
   },
 })
 
 async function describe(
-  visit: Visit,
+  context: RequestContext,
   { topic, partition }: Target,
   { key, value, headers = [] }: OutgoingRecord,
 ) {
-  const { partitions, isInternal } = await visit.client.topic(topic)
+  const { partitions, isInternal } = await context.client.topic(topic)
   if (isInternal)
-    throw new Refusal(400, `${topic} is an internal topic, which only brokers can write to.`)
+    throw new HttpError(400, `${topic} is an internal topic, which only brokers can write to.`)
   if (partition !== undefined && partition >= partitions.length)
-    throw new Refusal(
+    throw new HttpError(
       404,
       `${topic} has no partition ${partition}; the highest is ${partitions.length - 1}.`,
     )
-  const isCompacted = (await cleanupPolicyOf(visit, topic))?.includes('compact')
+  const isCompacted = (await cleanupPolicyOf(context, topic))?.includes('compact')
   if (isCompacted === true && key === null)
-    throw new Refusal(400, `${topic} is compacted, so records must have a key.`)
+    throw new HttpError(400, `${topic} is compacted, so records must have a key.`)
   const ofKey = key === null ? undefined : partitionForKey(key, partitions.length)
   const chosen = partition ?? ofKey
   const what = value === null ? 'A tombstone' : `A record with a value of ${sizeText(value.length)}`
@@ -150,9 +150,9 @@ async function describe(
   return { sentences: [`${what}${withHeaders} will be sent to ${where} of ${topic}.`], warnings }
 }
 
-async function send(visit: Visit, { topic, partition }: Target, record: OutgoingRecord) {
+async function send(context: RequestContext, { topic, partition }: Target, record: OutgoingRecord) {
   const delivered = Promise.withResolvers<Delivery>()
-  const producer = new Producer(visit.client, {
+  const producer = new Producer(context.client, {
     topic,
     acks: -1,
     deliveryTimeoutMs,

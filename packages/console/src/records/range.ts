@@ -4,10 +4,10 @@
  */
 import { figure, someOf } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
+import { HttpError } from '../refusal.ts'
 import { filterLengthMax } from './filter-parser.ts'
 import type { Span } from './lane.ts'
-import { createdAnew, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
+import { topicRecreated, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
 
 export const choiceFields = {
   topic: text(),
@@ -50,7 +50,7 @@ export function cursorText({ topicId, isBackward, spans }: Cursor): string {
 
 export function parseCursor(cursor: string): Cursor {
   const [topicId = '', order, ...texts] = cursor.split('.')
-  const broken = new Refusal(400, 'The cursor is invalid. Start the search again.')
+  const broken = new HttpError(400, 'The cursor is invalid. Start the search again.')
   if (order !== 'newest' && order !== 'oldest') throw broken
   const spans = texts.map(each => {
     if (!/^[\da-z]{1,11}(?:-[\da-z]{1,11}){3}$/.test(each)) throw broken
@@ -87,11 +87,11 @@ export async function openRange(
 ): Promise<Opened> {
   const { sinceMs, untilMs, fromOffset = 0, toOffset = Infinity } = input
   if ((sinceMs ?? 0) > (untilMs ?? Infinity) || fromOffset > toOffset)
-    throw new Refusal(400, 'The range ends before it starts.')
+    throw new HttpError(400, 'The range ends before it starts.')
   const cursor = input.cursor === undefined ? null : parseCursor(input.cursor)
-  if (cursor !== null && cursor.topicId !== log.id) throw createdAnew(log.name)
+  if (cursor !== null && cursor.topicId !== log.id) throw topicRecreated(log.name)
   if (cursor !== null && cursor.isBackward !== isBackward)
-    throw new Refusal(400, 'This cursor belongs to a search in the opposite order.')
+    throw new HttpError(400, 'This cursor belongs to a search in the opposite order.')
   const known = new Map(cursor?.spans.map(span => [span.partition, span]))
   const partitions = log.partitions(input.partitions)
   const isNew = partitions.some(each => !known.has(each))
@@ -99,10 +99,13 @@ export async function openRange(
     sinceMs,
     untilMs === undefined ? undefined : Math.min(untilMs + 1, Number.MAX_SAFE_INTEGER),
   ]
-  const told = await log.bounds(partitions, isNew ? timesMs.filter(each => each !== undefined) : [])
+  const reported = await log.bounds(
+    partitions,
+    isNew ? timesMs.filter(each => each !== undefined) : [],
+  )
   const opened: Opened = { spans: [], unread: [], kept: [] }
   for (const partition of partitions) {
-    const bounds = told.get(partition) as Bounds | Unread
+    const bounds = reported.get(partition) as Bounds | Unread
     const span = known.get(partition)
     if ('why' in bounds) {
       opened.unread.push([partition, bounds])

@@ -1,5 +1,5 @@
 import { watchGroups } from '../groups/watch.ts'
-import type { Visit } from '../route.ts'
+import type { RequestContext } from '../route.ts'
 import type { Place } from './one-record.ts'
 
 export interface Readers {
@@ -12,10 +12,10 @@ const groupsMax = 5
 
 /** Returns the groups that have committed past a record, and those that have not reached it. */
 export async function readersOf(
-  visit: Visit,
+  context: RequestContext,
   { topic, partition, offset }: Place,
 ): Promise<{ readonly past: Readers; readonly before: Readers }> {
-  const { groups } = await visit.shared(watchGroups).lookAtAll(visit.client)
+  const { groups } = await context.shared(watchGroups).snapshotAll(context.client)
   const readers = (isWanted: (committed: number) => boolean): Readers => {
     const own = groups.filter(group =>
       group.partitions?.some(

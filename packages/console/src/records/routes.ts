@@ -1,4 +1,4 @@
-import type { Need } from '../rights.ts'
+import type { Permission } from '../rights.ts'
 import { get, stream } from '../route.ts'
 import { deleteRecords } from './delete-records.ts'
 import { exportFields, exportRecords } from './export.ts'
@@ -8,7 +8,7 @@ import { produce, produceAgain } from './produce.ts'
 import { readersOf } from './readers.ts'
 import { browseFields, search, searchFields } from './search.ts'
 
-const needs = ({ topic }: { readonly topic: string }): Need[] => [['read', 'topic', topic]]
+const needs = ({ topic }: { readonly topic: string }): Permission[] => [['read', 'topic', topic]]
 
 const searches = { max: 2, name: 'searches' }
 /**
@@ -18,13 +18,18 @@ const searches = { max: 2, name: 'searches' }
 const reads = { max: 4, name: 'record reads' }
 
 export const recordRoutes = {
-  records: stream({ input: browseFields, needs, atOnce: reads, lines: search }),
-  'records/search': stream({ input: searchFields, needs, atOnce: searches, lines: search }),
-  'records/export': stream({ input: exportFields, needs, atOnce: searches, lines: exportRecords }),
+  records: stream({ input: browseFields, needs, concurrency: reads, lines: search }),
+  'records/search': stream({ input: searchFields, needs, concurrency: searches, lines: search }),
+  'records/export': stream({
+    input: exportFields,
+    needs,
+    concurrency: searches,
+    lines: exportRecords,
+  }),
   'records/follow': stream({ input: followFields, needs, lines: follow }),
   record: get({ input: placeFields, needs, answer: describeRecord }),
   'record/groups': get({ input: placeFields, answer: readersOf }),
-  'record/bytes': stream({ input: partFields, needs, atOnce: reads, lines: recordBytes }),
+  'record/bytes': stream({ input: partFields, needs, concurrency: reads, lines: recordBytes }),
   'actions/produce': produce,
   'actions/produce-again': produceAgain,
   'actions/delete-records': deleteRecords,

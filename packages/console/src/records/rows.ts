@@ -1,13 +1,13 @@
 /** Converts records to list rows. */
 import { counted } from '@trimaran/diagnostics/words'
-import { Refusal } from '../refusal.ts'
-import type { Scope, Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import type { Scope, RequestContext } from '../route.ts'
 import type { Transaction } from './batches.ts'
 import type { Content, Format } from './content.ts'
 import { Decoding } from './decoding.ts'
 import { FilterError, parseFilter, pathText, type Condition, type Path } from './filter-parser.ts'
-import { cellOf, columnsOf, compileFilter, type Subject } from './filter.ts'
-import type { Seen } from './lane.ts'
+import { cellOf, columnsOf, compileFilter, type FilterRecord } from './filter.ts'
+import type { ScannedRecord } from './lane.ts'
 import { Schemas } from './schema-sources.ts'
 
 export interface Excerpt {
@@ -44,7 +44,7 @@ const encoder = new TextEncoder()
  * Truncates at a character boundary. Returns a copy, since a slice would keep the entire text in
  * memory.
  */
-export function cut(text: string, bytesMax: number): { text: string; isCut: boolean } {
+export function truncateUtf8(text: string, bytesMax: number): { text: string; isCut: boolean } {
   const bytes = Buffer.allocUnsafe(Math.min(bytesMax, 3 * text.length))
   const { read, written } = encoder.encodeInto(text, bytes)
   return { text: bytes.toString('utf8', 0, written), isCut: read < text.length }
@@ -52,7 +52,8 @@ export function cut(text: string, bytesMax: number): { text: string; isCut: bool
 
 export function excerptOf(content: Content, bytesMax = excerptBytes): Excerpt {
   const { format, bytes } = content
-  if (format !== 'binary') return { ...cut(content.text, bytesMax), format, bytes: bytes.length }
+  if (format !== 'binary')
+    return { ...truncateUtf8(content.text, bytesMax), format, bytes: bytes.length }
   const shown = bytesMax >> 1
   const text = bytes.toString('hex', 0, shown)
   return { text, isCut: bytes.length > shown, format, bytes: bytes.length }
@@ -60,8 +61,8 @@ export function excerptOf(content: Content, bytesMax = excerptBytes): Excerpt {
 
 const schemasOf = ({ settings }: Scope): Schemas => new Schemas(settings)
 
-export const openDecoding = (visit: Visit, topic: string): Promise<Decoding> =>
-  Decoding.open(visit.shared(schemasOf), topic)
+export const openDecoding = (context: RequestContext, topic: string): Promise<Decoding> =>
+  Decoding.open(context.shared(schemasOf), topic)
 
 /**
  * Applies a filter during a scan. It counts records whose fields could not be decoded, since
@@ -69,9 +70,9 @@ export const openDecoding = (visit: Visit, topic: string): Promise<Decoding> =>
  */
 export class Matcher {
   readonly columns: readonly Column[]
-  readonly #matches: (subject: Subject) => boolean
-  #blind = 0
-  #whyBlind = ''
+  readonly #matches: (subject: FilterRecord) => boolean
+  #unsearchedCount = 0
+  #unsearchedReason = ''
 
   constructor(filter: string) {
     const condition = conditionOf(filter)
@@ -80,14 +81,17 @@ export class Matcher {
   }
 
   /** Returns a `rowOf` function for a scan, which passes matching records to `make`. */
-  picking<Row>(decoding: Decoding, make: (seen: Seen, subject: Subject) => Row | null) {
-    const pick = (seen: Seen, subject: Subject): Row | null => {
+  picking<Row>(
+    decoding: Decoding,
+    make: (seen: ScannedRecord, subject: FilterRecord) => Row | null,
+  ) {
+    const pick = (seen: ScannedRecord, subject: FilterRecord): Row | null => {
       if (this.#matches(subject)) return make(seen, subject)
       const why = subject.value?.unsearched ?? subject.key?.unsearched ?? null
-      if (why !== null && this.#blind++ === 0) this.#whyBlind = why
+      if (why !== null && this.#unsearchedCount++ === 0) this.#unsearchedReason = why
       return null
     }
-    return (seen: Seen): Row | null | Promise<Row | null> => {
+    return (seen: ScannedRecord): Row | null | Promise<Row | null> => {
       const subject = decoding.subjectOf(seen.partition, seen.record)
       return subject instanceof Promise
         ? subject.then(each => pick(seen, each))
@@ -95,7 +99,7 @@ export class Matcher {
     }
   }
 
-  rowOf = ({ partition, record, batch, gap }: Seen, subject: Subject): RecordRow => ({
+  rowOf = ({ partition, record, batch, gap }: ScannedRecord, subject: FilterRecord): RecordRow => ({
     partition,
     offset: record.offset,
     timeMs: record.timestampMs,
@@ -104,7 +108,7 @@ export class Matcher {
     cells: this.columns.map(column => {
       const cell = cellOf(subject, column)
       if (cell === null) return null
-      const { text, isCut } = cut(cell, cellBytes)
+      const { text, isCut } = truncateUtf8(cell, cellBytes)
       return isCut ? `${text}…` : text
     }),
     transaction: batch.transaction,
@@ -113,11 +117,11 @@ export class Matcher {
 
   /** Returns notices about the records scanned since the last call. */
   takeNotices(): string[] {
-    const blind = this.#blind
-    this.#blind = 0
+    const blind = this.#unsearchedCount
+    this.#unsearchedCount = 0
     return blind === 0
       ? []
-      : [`The fields of ${counted(blind, 'record')} were not searched. ${this.#whyBlind}`]
+      : [`The fields of ${counted(blind, 'record')} were not searched. ${this.#unsearchedReason}`]
   }
 }
 
@@ -125,6 +129,6 @@ function conditionOf(filter: string): Condition | null {
   try {
     return parseFilter(filter)
   } catch (error) {
-    throw error instanceof FilterError ? new Refusal(400, error.message) : error
+    throw error instanceof FilterError ? new HttpError(400, error.message) : error
   }
 }

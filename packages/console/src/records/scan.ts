@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
-import { Lane, type Course, type Span } from './lane.ts'
+import { Lane, type ScanContext, type Span } from './lane.ts'
 import type { Bounds, Unread } from './topic-log.ts'
 
 export interface Budget {
@@ -18,7 +18,7 @@ export interface Budget {
 export type Pause = 'rows' | 'bytes' | 'time'
 
 export interface ScanOptions<Row> extends Pick<
-  Course<Row>,
+  ScanContext<Row>,
   'log' | 'isBackward' | 'hidesAborted' | 'rowOf'
 > {
   readonly budget: Budget
@@ -62,10 +62,10 @@ export class Scan<Row> {
     this.#rate = new TokenBucket(budget.bytesPerSecond, burstBytes, this.#startMs)
     const share = (total: number, min: number, max: number): number =>
       Math.min(max, Math.max(min, Math.floor(total / spans.length)))
-    const course: Course<Row> = {
+    const course: ScanContext<Row> = {
       ...options,
       fetchBytes: bytesOf ? fetchBytesMax : share(heldBytes, fetchBytesMin, fetchBytesMax),
-      room: bytesOf ? heldRowBytes : share(heldRows, heldRowsPerLaneMin, budget.rows),
+      capacity: bytesOf ? heldRowBytes : share(heldRows, heldRowsPerLaneMin, budget.rows),
       weightOf: bytesOf ?? (() => 1),
       spend: ({ fetched = 0, packed = 0, unpacked = 0 }) => {
         const cost = fetched + Math.max(0, unpacked - packed)

@@ -34,16 +34,19 @@ const schemaBytesMax = 1_000_000
 const referencesMax = 50
 const registryTimeoutMs = 3000
 /** The cache size. A topic has few schemas, and a typical parsed schema uses about 10 KB. */
-const keptMax = 200
+const cacheSizeMax = 200
 /** Cache entries expire, since a file may be fixed or the registry may recover. */
-const keptMs = 30_000
+const cacheTtlMs = 30_000
 
 export const schemaText = ({ by, name }: SchemaName): string =>
   by === 'subject' ? `schema ${name}` : `schema ${by === 'guid' ? 'GUID ' : ''}${name}`
 
 export class Schemas {
   readonly #settings: SchemaSettings
-  readonly #kept = new Map<string, { readonly schema: Promise<Schema>; readonly untilMs: number }>()
+  readonly #cache = new Map<
+    string,
+    { readonly schema: Promise<Schema>; readonly untilMs: number }
+  >()
 
   constructor(settings: SchemaSettings) {
     this.#settings = settings
@@ -51,12 +54,13 @@ export class Schemas {
 
   get(name: SchemaName): Promise<Schema> {
     const key = `${name.by} ${name.name}`
-    const kept = this.#kept.get(key)
+    const kept = this.#cache.get(key)
     if (kept !== undefined && performance.now() < kept.untilMs) return kept.schema
-    this.#kept.delete(key)
-    if (this.#kept.size >= keptMax) this.#kept.delete(this.#kept.keys().next().value as string)
+    this.#cache.delete(key)
+    if (this.#cache.size >= cacheSizeMax)
+      this.#cache.delete(this.#cache.keys().next().value as string)
     const schema = this.#load(name)
-    this.#kept.set(key, { schema, untilMs: performance.now() + keptMs })
+    this.#cache.set(key, { schema, untilMs: performance.now() + cacheTtlMs })
     return schema
   }
 
@@ -123,13 +127,17 @@ interface Registered {
 async function fromRegistry(url: string, { by, name }: SchemaName): Promise<Schema | null> {
   const signal = AbortSignal.timeout(registryTimeoutMs)
   const path = `schemas/${by}s/${name}`
-  const plain = await ask(url, path, signal)
+  const plain = await fetchFromRegistry(url, path, signal)
   if (plain === null) return null
   if (plain.schemaType === 'JSON') return { format: 'json' }
   const isProtobuf = plain.schemaType === 'PROTOBUF'
   const query = isProtobuf ? 'format=serialized' : ''
-  const main = isProtobuf ? ((await ask(url, `${path}?${query}`, signal)) ?? plain) : plain
-  const used = await referencesOf(main, path => ask(url, `${path}?deleted=true&${query}`, signal))
+  const main = isProtobuf
+    ? ((await fetchFromRegistry(url, `${path}?${query}`, signal)) ?? plain)
+    : plain
+  const used = await referencesOf(main, path =>
+    fetchFromRegistry(url, `${path}?deleted=true&${query}`, signal),
+  )
   if (!isProtobuf)
     return {
       format: 'avro',
@@ -179,7 +187,11 @@ async function referencesOf(
  * Returns null on 404. The URL may contain a password, so errors never quote it or Node's own
  * message.
  */
-async function ask(base: string, path: string, signal: AbortSignal): Promise<Registered | null> {
+async function fetchFromRegistry(
+  base: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<Registered | null> {
   try {
     const url = new URL(path, base.endsWith('/') ? base : `${base}/`)
     const login = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`

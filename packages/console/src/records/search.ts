@@ -3,7 +3,7 @@
  * and returns a cursor.
  */
 import { integer, optional, rowsMax, type Input } from '../input.ts'
-import type { Visit } from '../route.ts'
+import type { RequestContext } from '../route.ts'
 import {
   cursorText,
   filterField,
@@ -69,35 +69,35 @@ export type SearchLine =
 export const progressMs = 250
 
 export async function* search(
-  visit: Visit,
+  context: RequestContext,
   input: Input<typeof browseFields> & { readonly filter?: string },
   budget = searchBudget,
 ): AsyncGenerator<SearchLine> {
   const matcher = new Matcher(input.filter ?? '')
   const isBackward = input.order === 'newest'
-  const log = await openForReading(visit, input.topic)
+  const log = await openForReading(context, input.topic)
   const opened = await openRange(log, input, isBackward)
-  const rowOf = matcher.picking(await openDecoding(visit, input.topic), matcher.rowOf)
+  const rowOf = matcher.picking(await openDecoding(context, input.topic), matcher.rowOf)
   const scan = new Scan(
     {
       log,
       isBackward,
       hidesAborted: input.committed,
       rowOf,
-      signal: visit.signal,
+      signal: context.signal,
       budget: { ...budget, rows: input.limit },
     },
     opened.spans,
   )
   yield { kind: 'begin', columns: matcher.columns, whyEmpty: whyEmpty(opened, input.topic) }
   let rows: RecordRow[] = []
-  let toldMs = 0
+  let reportedMs = 0
   for await (const found of scan.steps()) {
     rows.push(...found)
-    if (scan.tookMs - toldMs < progressMs) continue
+    if (scan.tookMs - reportedMs < progressMs) continue
     yield { kind: 'rows', rows, ...coverageOf(scan, opened, log, isBackward) }
     rows = []
-    toldMs = scan.tookMs
+    reportedMs = scan.tookMs
   }
   if (rows.length > 0) yield { kind: 'rows', rows, ...coverageOf(scan, opened, log, isBackward) }
   for (const sentence of matcher.takeNotices()) scan.notice(sentence)

@@ -16,9 +16,9 @@ import { withDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { figure, sizeText } from '@trimaran/diagnostics/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import { Refusal } from '../refusal.ts'
-import { firstDenied, isBelowCeiling, needText } from '../rights.ts'
-import type { Visit } from '../route.ts'
+import { HttpError } from '../refusal.ts'
+import { firstDenied, isBelowCeiling, permissionText } from '../rights.ts'
+import type { RequestContext } from '../route.ts'
 import { batchesOf, type Batch } from './batches.ts'
 
 export interface Bounds {
@@ -48,8 +48,8 @@ export interface Unread {
  * A leader is considered unresponsive if it is this much slower than the fastest one, or exceeds
  * the overall timeout.
  */
-const silentMs = 1000
-const answerMs = 3000
+const slowLeaderMs = 1000
+const responseTimeoutMs = 3000
 /** The first batch of a fetch is always returned in full, and may be 100 MB. */
 const fetchMs = 8000
 /** Fetches target only existing records, so they wait only while the node is short of memory. */
@@ -62,13 +62,13 @@ export class TopicLog {
   readonly name: string
   #metadata: TopicMetadata
   #leaders = new Map<number, number>()
-  readonly #silent = new Set<number>()
+  readonly #unresponsive = new Set<number>()
 
   private constructor(client: ClusterClient, name: string, metadata: TopicMetadata) {
     this.#client = client
     this.name = name
     this.#metadata = metadata
-    this.#learn(metadata)
+    this.#setMetadata(metadata)
   }
 
   static async open(client: ClusterClient, name: string): Promise<TopicLog> {
@@ -81,27 +81,30 @@ export class TopicLog {
 
   /** Returns the requested partitions, or all of them, in ascending order. */
   partitions(asked?: readonly number[]): number[] {
-    const stranger = asked?.find(each => !this.#leaders.has(each))
-    if (stranger !== undefined) {
+    const unknownPartition = asked?.find(each => !this.#leaders.has(each))
+    if (unknownPartition !== undefined) {
       const last = this.#leaders.size - 1
-      throw new Refusal(404, `${this.name} has no partition ${stranger}; the highest is ${last}.`)
+      throw new HttpError(
+        404,
+        `${this.name} has no partition ${unknownPartition}; the highest is ${last}.`,
+      )
     }
     return [...new Set(asked ?? this.#leaders.keys())].sort((a, b) => a - b)
   }
 
   /** Refreshes the metadata, and allows unresponsive leaders to be retried. */
   async renew(): Promise<void> {
-    this.#silent.clear()
+    this.#unresponsive.clear()
     await this.#refresh()
   }
 
   async #refresh(): Promise<void> {
     const metadata = await this.#client.topic(this.name)
-    if (metadata.topicId !== this.id) throw createdAnew(this.name)
-    this.#learn(metadata)
+    if (metadata.topicId !== this.id) throw topicRecreated(this.name)
+    this.#setMetadata(metadata)
   }
 
-  #learn(metadata: TopicMetadata): void {
+  #setMetadata(metadata: TopicMetadata): void {
     this.#metadata = metadata
     this.#leaders = new Map(metadata.partitions.map(each => [each.partitionIndex, each.leaderId]))
   }
@@ -114,23 +117,23 @@ export class TopicLog {
     partitions: readonly number[],
     timesMs: readonly number[] = [],
   ): Promise<Map<number, Bounds | Unread>> {
-    const told = new Map<number, Bounds | Unread>()
+    const reported = new Map<number, Bounds | Unread>()
     let open = partitions
     for (let attempt = 0; attempt < 2 && open.length > 0; attempt++) {
       if (attempt > 0) await sleep(retryPauseMs).then(() => this.#refresh())
       const groups = [...Map.groupBy(open, each => this.#leaderOf(each))]
-      const asked = groups.filter(([leader]) => leader >= 0 && !this.#silent.has(leader))
+      const asked = groups.filter(([leader]) => leader >= 0 && !this.#unresponsive.has(leader))
       const answers = await inTime(asked.map(([id, own]) => this.#boundsAt(id, own, timesMs)))
       for (const [leader, own] of groups) {
         const answer = answers[asked.findIndex(([id]) => id === leader)]
-        if (answer === undefined && leader >= 0) this.#silent.add(leader)
-        for (const each of own) told.set(each, answer?.get(each) ?? unanswered(leader))
+        if (answer === undefined && leader >= 0) this.#unresponsive.add(leader)
+        for (const each of own) reported.set(each, answer?.get(each) ?? leaderUnavailable(leader))
       }
       open = open.filter(
-        each => 'why' in told.get(each)! && !this.#silent.has(this.#leaderOf(each)),
+        each => 'why' in reported.get(each)! && !this.#unresponsive.has(this.#leaderOf(each)),
       )
     }
-    return told
+    return reported
   }
 
   async #boundsAt(
@@ -141,7 +144,7 @@ export class TopicLog {
     const wanted = partitions.map(partition => ({ topic: this.name, partition }))
     const ask = async (timestamp: number, readCommitted = false) => {
       const leader = await this.#client.broker(leaderId)
-      const options = { readCommitted, timeoutMs: answerMs }
+      const options = { readCommitted, timeoutMs: responseTimeoutMs }
       const results = await requestOffsets(leader, wanted, timestamp, options)
       return new Map(results.map(each => [each.partition, each]))
     }
@@ -154,17 +157,17 @@ export class TopicLog {
     if (answers === null) return new Map()
     return new Map(
       partitions.map((partition): [number, Bounds | Unread] => {
-        const told = answers.map(answer => answer.get(partition))
-        const codes = told.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+        const reported = answers.map(answer => answer.get(partition))
+        const codes = reported.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         const errorCode = codes.find(code => code !== errorCodes.NONE)
-        if (errorCode !== undefined) return [partition, this.#refused(errorCode)]
-        const [start = 0, stable = 0, end = 0, ...rest] = told.map(each => each?.offset ?? 0)
+        if (errorCode !== undefined) return [partition, this.#unreadOf(errorCode)]
+        const [start = 0, stable = 0, end = 0, ...rest] = reported.map(each => each?.offset ?? 0)
         return [partition, { start, stable, end, atTimes: rest.map(at => (at < 0 ? end : at)) }]
       }),
     )
   }
 
-  #refused(errorCode: number): Unread {
+  #unreadOf(errorCode: number): Unread {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
       throw withDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
         errorCode,
@@ -185,7 +188,7 @@ export class TopicLog {
   ): Promise<Chunk | Unread> {
     for (let attempt = 1; ; attempt++) {
       const leaderId = this.#leaderOf(partition)
-      if (this.#silent.has(leaderId)) return unanswered(leaderId)
+      if (this.#unresponsive.has(leaderId)) return leaderUnavailable(leaderId)
       const startMs = performance.now()
       const chunk =
         leaderId < 0
@@ -195,8 +198,9 @@ export class TopicLog {
                 tooLargeToRelay(error, leaderId, offset) ?? unlessDisconnected(error),
             )
       if (chunk !== null && (!('why' in chunk) || chunk.isLasting === true)) return chunk
-      if (chunk === null && performance.now() - startMs >= answerMs) this.#silent.add(leaderId)
-      if (attempt === tries) return chunk ?? unanswered(leaderId)
+      if (chunk === null && performance.now() - startMs >= responseTimeoutMs)
+        this.#unresponsive.add(leaderId)
+      if (attempt === tries) return chunk ?? leaderUnavailable(leaderId)
       await sleep(retryPauseMs * attempt)
       await this.#refresh()
     }
@@ -222,7 +226,7 @@ export class TopicLog {
     const response = await leader.request(apis.fetch, request, fetchMs)
     const data = response.responses[0]?.partitions[0]
     const errorCode = response.errorCode || (data?.errorCode ?? errorCodes.NONE)
-    if (errorCode !== errorCodes.NONE) return this.#refused(errorCode)
+    if (errorCode !== errorCodes.NONE) return this.#unreadOf(errorCode)
     const records = data?.records ?? new Uint8Array()
     const batches = batchesOf(records, isStable ? (data?.abortedTransactions ?? []) : null)
     if (typeof batches === 'string') return { why: `offset ${fetchOffset} is in ${batches}` }
@@ -240,21 +244,24 @@ export class TopicLog {
  * Checks READ up front. ListOffsets needs only DESCRIBE, so an empty topic would otherwise hide the
  * missing permission.
  */
-export async function openForReading({ client, ceiling }: Visit, name: string): Promise<TopicLog> {
+export async function openForReading(
+  { client, ceiling }: RequestContext,
+  name: string,
+): Promise<TopicLog> {
   const need = ['read', 'topic', name] as const
   if (isBelowCeiling(ceiling, need) && (await firstDenied(client, [need])) === null)
     return TopicLog.open(client, name)
-  throw new Refusal(
+  throw new HttpError(
     403,
     `Not authorized to read ${name}: it requires READ on the topic.`,
-    needText(need),
+    permissionText(need),
   )
 }
 
-export const createdAnew = (topic: string): Refusal =>
-  new Refusal(409, `${topic} was deleted and recreated during the search. Start again.`)
+export const topicRecreated = (topic: string): HttpError =>
+  new HttpError(409, `${topic} was deleted and recreated during the search. Start again.`)
 
-const unanswered = (leaderId: number): Unread => ({
+const leaderUnavailable = (leaderId: number): Unread => ({
   why: leaderId < 0 ? 'there is no leader' : `node ${leaderId} is not responding`,
 })
 
@@ -278,15 +285,15 @@ function unlessDisconnected(error: unknown): null {
 
 /** Returns the responses that arrive in time, with undefined for the others. */
 async function inTime<T extends ReadonlyMap<unknown, unknown>>(
-  questions: readonly Promise<T>[],
+  requests: readonly Promise<T>[],
 ): Promise<(T | undefined)[]> {
   const answers: (T | undefined)[] = []
   const late = Promise.withResolvers<void>()
-  const timers = [setTimeout(late.resolve, answerMs)]
-  const taken = questions.map(async (question, at) => {
+  const timers = [setTimeout(late.resolve, responseTimeoutMs)]
+  const taken = requests.map(async (question, at) => {
     const answer = await question
     answers[at] = answer
-    if (answer.size > 0) timers.push(setTimeout(late.resolve, silentMs).unref())
+    if (answer.size > 0) timers.push(setTimeout(late.resolve, slowLeaderMs).unref())
   })
   await Promise.race([Promise.all(taken), late.promise]).finally(() => timers.forEach(clearTimeout))
   return [...answers]

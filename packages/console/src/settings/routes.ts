@@ -13,12 +13,12 @@ import {
 import type { KafkaConnection } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
 import { counted } from '@trimaran/diagnostics/words'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Need, Operation } from '../rights.ts'
-import { action, get, type Visit } from '../route.ts'
-import { sightOf } from '../sight.ts'
+import { HttpError } from '../refusal.ts'
+import type { Permission, Operation } from '../rights.ts'
+import { action, get, type RequestContext } from '../route.ts'
+import { authorizedViewOf } from '../sight.ts'
 import { requireValid } from '../topics/checks.ts'
 import { byName, topicRowOf } from '../topics/rows.ts'
 import { lossOf, settingWarnings } from './harm.ts'
@@ -48,12 +48,12 @@ function resourceOf({ of, name }: Owner): Resource {
   if (of === 'topic') return topicResource(name)
   if (name === 'default' || /^\d{1,10}$/.test(name))
     return brokerResource(name === 'default' ? '' : String(Number(name)))
-  throw new Refusal(400, 'name must be a node ID, or "default" for all nodes.')
+  throw new HttpError(400, 'name must be a node ID, or "default" for all nodes.')
 }
 
 const needsOf =
   (operation: Operation) =>
-  ({ of, name }: Owner): Need[] => [
+  ({ of, name }: Owner): Permission[] => [
     of === 'topic' ? [operation, 'topic', name] : [operation, 'cluster'],
   ]
 
@@ -61,14 +61,17 @@ const labelOf = ({ of, name }: Owner): string =>
   of === 'topic' ? name : name === 'default' ? 'all nodes' : `node ${name}`
 
 /** A node's configs must be requested from that node. */
-async function connectionFor(visit: Visit, { of, name }: Owner): Promise<KafkaConnection> {
-  if (of === 'topic' || name === 'default') return visit.client.quickestBroker()
-  const sight = await sightOf(visit, [])
-  const broker = sight.brokers.find(({ nodeId }) => nodeId === Number(name))
-  if (broker === undefined) throw new Refusal(404, `There is no broker ${name}.`)
-  if (sight.silent.includes(broker.nodeId))
-    throw new Refusal(503, `Node ${name} is not responding, so its settings cannot be read.`)
-  return visit.client.nodeAt(broker)
+async function connectionFor(
+  context: RequestContext,
+  { of, name }: Owner,
+): Promise<KafkaConnection> {
+  if (of === 'topic' || name === 'default') return context.client.quickestBroker()
+  const view = await authorizedViewOf(context, [])
+  const broker = view.brokers.find(({ nodeId }) => nodeId === Number(name))
+  if (broker === undefined) throw new HttpError(404, `There is no broker ${name}.`)
+  if (view.silent.includes(broker.nodeId))
+    throw new HttpError(503, `Node ${name} is not responding, so its settings cannot be read.`)
+  return context.client.nodeAt(broker)
 }
 
 const sourceOf = (code: number): Source =>
@@ -80,9 +83,9 @@ const sourceOf = (code: number): Source =>
  * Returns the configs in three groups, each sorted by name: own overrides, other non-default
  * values, defaults.
  */
-async function settingsOf(visit: Visit, given: Owner): Promise<SettingRow[]> {
+async function settingsOf(context: RequestContext, given: Owner): Promise<SettingRow[]> {
   const resource = resourceOf(given)
-  const connection = await connectionFor(visit, given)
+  const connection = await connectionFor(context, given)
   const results = await describeConfigs(connection, [resource], {
     includeSynonyms: true,
     includeDocumentation: true,
@@ -129,11 +132,11 @@ const hidden = '(hidden)'
 
 /** Returns null if reading is denied. A user can have ALTER_CONFIGS without DESCRIBE_CONFIGS. */
 async function readableSettingsOf(
-  visit: Visit,
+  context: RequestContext,
   given: Owner,
 ): Promise<ReadonlyMap<string, SettingRow> | null> {
   try {
-    return new Map((await settingsOf(visit, given)).map(row => [row.name, row]))
+    return new Map((await settingsOf(context, given)).map(row => [row.name, row]))
   } catch (error) {
     if (error instanceof ResponseError && isDenial(error.status.errorCode)) return null
     throw error
@@ -141,7 +144,7 @@ async function readableSettingsOf(
 }
 
 function commandOfChanges(
-  visit: Visit,
+  context: RequestContext,
   { of, name }: Owner,
   changes: readonly ConfigChange[],
 ): string {
@@ -149,37 +152,37 @@ function commandOfChanges(
     set: changes.flatMap(([key, value]) => (value === null ? [] : `${key}=${value}`)),
     delete: changes.flatMap(([key, value]) => (value === null ? key : [])),
   }
-  return equalCommand(
-    visit,
+  return equivalentCommand(
+    context,
     `configs alter ${of === 'topic' ? 'topic' : 'broker'}`,
     [name],
     options,
   )
 }
 
-async function replicasOf(visit: Visit, { of, name }: Owner): Promise<number | null> {
+async function replicasOf(context: RequestContext, { of, name }: Owner): Promise<number | null> {
   if (of !== 'topic') return null
-  const sight = await sightOf(visit, [name])
-  return sight.topics[0] === undefined ? null : topicRowOf(sight, sight.topics[0]).replicationFactor
+  const view = await authorizedViewOf(context, [name])
+  return view.topics[0] === undefined ? null : topicRowOf(view, view.topics[0]).replicationFactor
 }
 
 const changeSettings = action({
   input: change,
   needs: input => needsOf('alterConfigs')(input),
-  async preview(visit, input) {
+  async preview(context, input) {
     const changes = [...input.settings]
     if (changes.length === 0)
-      throw new Refusal(400, 'settings is empty, so there is nothing to change.')
+      throw new HttpError(400, 'settings is empty, so there is nothing to change.')
     const results = await alterConfigs(
-      await connectionFor(visit, input),
+      await connectionFor(context, input),
       [resourceOf(input)],
       changes,
       { validateOnly: true },
     )
-    await requireValid(visit, needsOf('alterConfigs')(input), results)
+    await requireValid(context, needsOf('alterConfigs')(input), results)
     const [known, replicas] = await Promise.all([
-      readableSettingsOf(visit, input),
-      replicasOf(visit, input),
+      readableSettingsOf(context, input),
+      replicasOf(context, input),
     ])
     const isSecret = (key: string): boolean => known?.get(key)?.isSecret ?? secretKey.test(key)
     const steps = changes.map(([key, value]) => {
@@ -211,7 +214,7 @@ const changeSettings = action({
       sentences: steps.map(step => step.sentence),
       warnings: [...losses, ...steps.flatMap(step => step.warnings)],
       command: commandOfChanges(
-        visit,
+        context,
         input,
         changes.map(([key, value]) => [key, value !== null && isSecret(key) ? 'SECRET' : value]),
       ),
@@ -219,13 +222,13 @@ const changeSettings = action({
       wayBack:
         known === null || changes.some(([key]) => isSecret(key))
           ? null
-          : commandOfChanges(visit, input, back),
+          : commandOfChanges(context, input, back),
       ...(losses.length > 0 && { confirm: input.name }),
     }
   },
-  async run(visit, input, { wayBack }) {
+  async run(context, input, { wayBack }) {
     const results = await alterConfigs(
-      await connectionFor(visit, input),
+      await connectionFor(context, input),
       [resourceOf(input)],
       [...input.settings],
     )
@@ -242,9 +245,9 @@ export const settingRoutes = {
   settings: get({
     input: owner,
     needs: needsOf('describeConfigs'),
-    async answer(visit, given) {
-      const rows = await settingsOf(visit, given)
-      return { rows, whyNotChange: await visit.whyNot(needsOf('alterConfigs')(given)) }
+    async answer(context, given) {
+      const rows = await settingsOf(context, given)
+      return { rows, whyNotChange: await context.whyNot(needsOf('alterConfigs')(given)) }
     },
   }),
   'actions/change-settings': changeSettings,

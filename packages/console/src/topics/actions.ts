@@ -3,13 +3,13 @@ import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { counted, figure, nodes, sizeText, someOf } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
-import { Refusal } from '../refusal.ts'
-import type { Need } from '../rights.ts'
+import { HttpError } from '../refusal.ts'
+import type { Permission } from '../rights.ts'
 import { action } from '../route.ts'
 import { settingWarnings } from '../settings/harm.ts'
-import { sightOf } from '../sight.ts'
+import { authorizedViewOf } from '../sight.ts'
 import { requireValid } from './checks.ts'
 import { topicRowOf } from './rows.ts'
 
@@ -23,20 +23,22 @@ const newTopic = {
 const wantedOf = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [
   { name: topic, ...sizes, configs: [...settings] },
 ]
-const needsToCreate = ({ topic }: Input<typeof newTopic>): Need[] => [['create', 'topic', topic]]
+const needsToCreate = ({ topic }: Input<typeof newTopic>): Permission[] => [
+  ['create', 'topic', topic],
+]
 
 export const createTopic = action({
   input: newTopic,
   needs: needsToCreate,
-  async preview(visit, input) {
+  async preview(context, input) {
     const { topic, settings } = input
-    const results = await createTopics(visit.client, wantedOf(input), { validateOnly: true })
-    await requireValid(visit, needsToCreate(input), results)
-    const [told] = results
+    const results = await createTopics(context.client, wantedOf(input), { validateOnly: true })
+    await requireValid(context, needsToCreate(input), results)
+    const [result] = results
     const known = (value: number | undefined): number | undefined =>
       (value ?? -1) > 0 ? value : undefined
-    const partitions = input.partitions ?? known(told?.numPartitions)
-    const replicas = input.replicationFactor ?? known(told?.replicationFactor)
+    const partitions = input.partitions ?? known(result?.numPartitions)
+    const replicas = input.replicationFactor ?? known(result?.replicationFactor)
     const size =
       partitions === undefined
         ? 'the default number of partitions'
@@ -59,11 +61,11 @@ export const createTopic = action({
           : []),
         ...[...settings].flatMap(([key, value]) => settingWarnings(key, value, replicas ?? null)),
       ],
-      command: equalCommand(visit, 'topics create', [topic], options),
+      command: equivalentCommand(context, 'topics create', [topic], options),
     }
   },
-  async run(visit, input) {
-    for (const result of await createTopics(visit.client, wantedOf(input))) requireSuccess(result)
+  async run(context, input) {
+    for (const result of await createTopics(context.client, wantedOf(input))) requireSuccess(result)
     return { sentence: `Created ${input.topic}.` }
   },
 })
@@ -71,27 +73,27 @@ export const createTopic = action({
 const growth = { topics: listOf(text(), { min: 1, max: 1000 }), partitions: integer({ min: 1 }) }
 const grownOf = ({ topics, partitions }: Input<typeof growth>) =>
   [...new Set(topics)].map(name => ({ name, count: partitions, assignments: null }))
-const needsToGrow = ({ topics }: Input<typeof growth>): Need[] =>
+const needsToGrow = ({ topics }: Input<typeof growth>): Permission[] =>
   topics.map(name => ['alter', 'topic', name])
 
 export const addPartitions = action({
   input: growth,
   needs: needsToGrow,
-  async preview(visit, input) {
+  async preview(context, input) {
     const names = [...new Set(input.topics)]
-    const sight = await sightOf(visit, names)
-    const counts = names.map(name => [name, sight.topic(name).partitions.length] as const)
+    const view = await authorizedViewOf(context, names)
+    const counts = names.map(name => [name, view.topic(name).partitions.length] as const)
     for (const [name, count] of counts) {
       if (count >= input.partitions)
-        throw new Refusal(
+        throw new HttpError(
           400,
           `${name} already has ${counted(count, 'partition')}, and partitions cannot be removed. Specify a higher count.`,
         )
     }
     await requireValid(
-      visit,
+      context,
       needsToGrow(input),
-      await createPartitions(visit.client, grownOf(input), { validateOnly: true }),
+      await createPartitions(context.client, grownOf(input), { validateOnly: true }),
     )
     const more =
       counts.length > 10
@@ -109,25 +111,27 @@ export const addPartitions = action({
       ],
       warnings: [
         'Most keys will map to a different partition, so per-key ordering is not preserved across the change. This cannot be undone.',
-        ...(names.some(name => sight.topic(name).isInternal)
+        ...(names.some(name => view.topic(name).isInternal)
           ? [
               'Groups and transactions are mapped to coordinators by the partition count of their internal topic, so they would lose their state.',
             ]
           : []),
       ],
       command: names
-        .map(name => equalCommand(visit, 'topics alter', [name], { partitions: input.partitions }))
+        .map(name =>
+          equivalentCommand(context, 'topics alter', [name], { partitions: input.partitions }),
+        )
         .join(' && '),
     }
   },
-  async run(visit, input) {
-    const results = await createPartitions(visit.client, grownOf(input))
+  async run(context, input) {
+    const results = await createPartitions(context.client, grownOf(input))
     const grown = results.filter(each => each.errorCode === errorCodes.NONE).map(each => each.name)
     const failed = results.find(each => each.errorCode !== errorCodes.NONE)
     const sentence = `${someOf(grown)} ${grown.length === 1 ? 'has' : 'have'} ${figure(input.partitions)} partitions now.`
     if (failed === undefined) return { sentence }
     if (grown.length === 0) requireSuccess(failed)
-    throw new Refusal(
+    throw new HttpError(
       400,
       `${sentence} Adding partitions to ${failed.name} failed: ${reasonOf(failed) ?? `error ${failed.errorCode}`}`,
     )
@@ -137,11 +141,11 @@ export const addPartitions = action({
 export const deleteTopic = action({
   input: { topic: text() },
   needs: ({ topic }) => [['delete', 'topic', topic]],
-  async preview(visit, { topic: name }) {
-    const sight = await sightOf(visit, [name])
-    const row = topicRowOf(sight, sight.topic(name))
+  async preview(context, { topic: name }) {
+    const view = await authorizedViewOf(context, [name])
+    const row = topicRowOf(view, view.topic(name))
     const away = row.brokerIds.filter(
-      id => sight.missing.includes(id) || !sight.brokers.some(each => each.nodeId === id),
+      id => view.missing.includes(id) || !view.brokers.some(each => each.nodeId === id),
     )
     const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} across all replicas)` : ''
     const records = row.records ? `about ${counted(row.records, 'record')}` : 'all its records'
@@ -161,12 +165,12 @@ export const deleteTopic = action({
             ]
           : []),
       ],
-      command: equalCommand(visit, 'topics delete', [name]),
+      command: equivalentCommand(context, 'topics delete', [name]),
       confirm: name,
     }
   },
-  async run(visit, { topic }) {
-    for (const result of await deleteTopics(visit.client, [topic])) requireSuccess(result)
+  async run(context, { topic }) {
+    for (const result of await deleteTopics(context.client, [topic])) requireSuccess(result)
     return { sentence: `Deleted ${topic}.` }
   },
 })

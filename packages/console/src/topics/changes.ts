@@ -6,8 +6,8 @@ import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { concerns } from '@trimaran/journal/partition-ranges'
 import { nodes } from '@trimaran/diagnostics/words'
-import type { Visit } from '../route.ts'
-import { sightOf } from '../sight.ts'
+import type { RequestContext } from '../route.ts'
+import { authorizedViewOf } from '../sight.ts'
 
 export interface Change {
   readonly eventId: string
@@ -89,17 +89,17 @@ export function changeOf(event: ClusterEvent): Change | null {
 }
 
 export async function lastChanges(
-  visit: Visit,
+  context: RequestContext,
   {
     topic,
     offset,
     limit,
   }: { readonly topic: string; readonly offset: number; readonly limit: number },
 ) {
-  const sight = await sightOf(visit, [topic])
-  const { partitions } = sight.topic(topic)
-  const asked = sight.brokers.filter(({ nodeId }) => !sight.silent.includes(nodeId))
-  const { events } = await describeEvents(visit.client, {
+  const view = await authorizedViewOf(context, [topic])
+  const { partitions } = view.topic(topic)
+  const asked = view.brokers.filter(({ nodeId }) => !view.silent.includes(nodeId))
+  const { events } = await describeEvents(context.client, {
     streams: ['metadata'],
     limit: eventsMax,
     nodes: asked,

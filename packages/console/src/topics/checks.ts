@@ -1,20 +1,20 @@
 /** Validation shared by the previews of topic and config actions. */
 import { requireSuccess, type ItemStatus } from '@trimaran/admin/client'
 import { isDenial } from '@trimaran/client/outcome'
-import type { Need } from '../rights.ts'
-import type { Visit } from '../route.ts'
+import type { Permission } from '../rights.ts'
+import type { RequestContext } from '../route.ts'
 
 /**
  * Throws the errors of a `validateOnly` request. An authorization error that the preview's
  * `refusal` already explains is ignored, so that the user still gets the equivalent command.
  */
 export async function requireValid(
-  visit: Visit,
-  needs: readonly Need[],
+  context: RequestContext,
+  needs: readonly Permission[],
   statuses: readonly ItemStatus[],
 ): Promise<void> {
   const isExplained =
-    statuses.some(each => isDenial(each.errorCode)) && (await visit.whyNot(needs)) !== null
+    statuses.some(each => isDenial(each.errorCode)) && (await context.whyNot(needs)) !== null
   for (const status of statuses)
     if (!isExplained || !isDenial(status.errorCode)) requireSuccess(status)
 }

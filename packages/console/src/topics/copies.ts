@@ -8,7 +8,7 @@ import { offsetsAt } from '../node-sample.ts'
 import { divergenceOf } from './divergence.ts'
 import type { PartitionMetadata } from './states.ts'
 
-export interface Copy {
+export interface ReplicaState {
   readonly nodeId: NodeId
   /** True if the node has not responded recently. `replica` is then its last reported state. */
   readonly isSilent: boolean
@@ -30,19 +30,19 @@ export interface Ends {
   readonly highWatermark: number
 }
 
-interface Told {
+interface NodeReport {
   readonly timeMs: number
   readonly replicas: ReadonlyMap<number, NodeReplica>
   /** From ListOffsets, for leaders without DescribeNode. */
   readonly ends: ReadonlyMap<number, Ends>
 }
 
-export class CopyWatch {
+export class ReplicaWatch {
   readonly #client: ClusterClient
   readonly #range: { readonly first: number; readonly count: number }
-  readonly #told = new Map<NodeId, Told>()
+  readonly #reports = new Map<NodeId, NodeReport>()
   /** In-flight requests. A hung node gets only one, however often the diagram is refreshed. */
-  readonly #asking = new Map<NodeId, Promise<void>>()
+  readonly #inFlight = new Map<NodeId, Promise<void>>()
   #topicId = ''
   #failure: Error | null = null
 
@@ -62,33 +62,33 @@ export class CopyWatch {
    * Queries the nodes that host replicas. It does not wait for those in `silent`, and keeps late
    * responses for the next call.
    */
-  async look(
+  async poll(
     topic: TopicMetadata,
     nodes: readonly NodeAddress[],
     silent: readonly NodeId[],
-    patienceMs: number,
+    timeoutMs: number,
   ): Promise<void> {
-    if (topic.topicId !== this.#topicId) this.#told.clear()
+    if (topic.topicId !== this.#topicId) this.#reports.clear()
     this.#topicId = topic.topicId
     const hosts = new Set(this.partitionsOf(topic).flatMap(each => each.replicaNodes))
     const awaited: Promise<void>[] = []
     for (const node of nodes.filter(({ nodeId }) => hosts.has(nodeId))) {
       const asked =
-        this.#asking.get(node.nodeId) ??
-        this.#ask(node, topic).finally(() => this.#asking.delete(node.nodeId))
-      this.#asking.set(node.nodeId, asked)
+        this.#inFlight.get(node.nodeId) ??
+        this.#query(node, topic).finally(() => this.#inFlight.delete(node.nodeId))
+      this.#inFlight.set(node.nodeId, asked)
       if (!silent.includes(node.nodeId)) awaited.push(asked)
     }
-    await Promise.race([Promise.all(awaited), sleep(patienceMs, null, { ref: false })])
+    await Promise.race([Promise.all(awaited), sleep(timeoutMs, null, { ref: false })])
     if (this.#failure !== null) throw this.#failure
   }
 
-  copiesOf({ partitionIndex, replicaNodes, leaderId }: PartitionMetadata): Copy[] {
-    const leader = this.#told.get(leaderId)?.replicas.get(partitionIndex) ?? null
+  replicasOf({ partitionIndex, replicaNodes, leaderId }: PartitionMetadata): ReplicaState[] {
+    const leader = this.#reports.get(leaderId)?.replicas.get(partitionIndex) ?? null
     return replicaNodes.map(nodeId => {
-      const told = this.#told.get(nodeId)
-      const ageMs = told === undefined ? null : Math.round(performance.now() - told.timeMs)
-      const replica = told?.replicas.get(partitionIndex) ?? null
+      const report = this.#reports.get(nodeId)
+      const ageMs = report === undefined ? null : Math.round(performance.now() - report.timeMs)
+      const replica = report?.replicas.get(partitionIndex) ?? null
       const fetchedUpTo = leader?.followers.find(each => each.nodeId === nodeId)?.logEndOffset
       return {
         nodeId,
@@ -103,11 +103,11 @@ export class CopyWatch {
 
   /** Returns null if the leader has not reported its offsets. */
   endsOf({ partitionIndex, leaderId }: PartitionMetadata): Ends | null {
-    const told = this.#told.get(leaderId)
-    return told?.replicas.get(partitionIndex) ?? told?.ends.get(partitionIndex) ?? null
+    const report = this.#reports.get(leaderId)
+    return report?.replicas.get(partitionIndex) ?? report?.ends.get(partitionIndex) ?? null
   }
 
-  async #ask(node: NodeAddress, topic: TopicMetadata): Promise<void> {
+  async #query(node: NodeAddress, topic: TopicMetadata): Promise<void> {
     try {
       const connection = await this.#client.nodeAt(node)
       const name = topic.name ?? ''
@@ -133,7 +133,7 @@ export class CopyWatch {
           })
       }
       if (topic.topicId !== this.#topicId) return
-      this.#told.set(node.nodeId, {
+      this.#reports.set(node.nodeId, {
         timeMs: performance.now(),
         replicas: new Map(replicas.map(each => [each.partition, each])),
         ends,

@@ -5,9 +5,9 @@ import type { NodeReplica } from '@trimaran/admin/nodes'
  * null. A replica that is merely longer in the leader's epoch has not diverged; it was sampled a
  * moment later.
  */
-export function divergenceOf(copy: NodeReplica, leader: NodeReplica | null): number | null {
+export function divergenceOf(replica: NodeReplica, leader: NodeReplica | null): number | null {
   if (leader === null) return null
-  for (const [at, { epoch, startOffset }] of copy.epochs.entries()) {
+  for (const [at, { epoch, startOffset }] of replica.epochs.entries()) {
     if (epoch >= leader.leaderEpoch) return null
     const isSkipped =
       leader.epochs.some(each => each.epoch < epoch) &&
@@ -15,7 +15,7 @@ export function divergenceOf(copy: NodeReplica, leader: NodeReplica | null): num
     if (isSkipped) return startOffset
     const leadersEnd =
       leader.epochs.find(each => each.epoch > epoch)?.startOffset ?? leader.logEndOffset
-    if (leadersEnd < (copy.epochs[at + 1]?.startOffset ?? copy.logEndOffset))
+    if (leadersEnd < (replica.epochs[at + 1]?.startOffset ?? replica.logEndOffset))
       return Math.max(startOffset, leadersEnd)
   }
   return null

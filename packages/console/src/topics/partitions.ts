@@ -5,12 +5,12 @@ import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { watchGroups } from '../groups/watch.ts'
 import type { Page } from '../input.ts'
-import { quorumOf, type QuorumPicture } from '../nodes/quorum.ts'
+import { quorumOf, type QuorumSummary } from '../nodes/quorum.ts'
 import { nodeRowsOf, type NodeHealth } from '../nodes/rows.ts'
-import { Refusal } from '../refusal.ts'
-import type { Visit } from '../route.ts'
-import { sightOf, type Sight } from '../sight.ts'
-import { CopyWatch, type Copy } from './copies.ts'
+import { HttpError } from '../refusal.ts'
+import type { RequestContext } from '../route.ts'
+import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
+import { ReplicaWatch, type ReplicaState } from './copies.ts'
 import {
   healthOf,
   partitionStates,
@@ -37,28 +37,28 @@ export interface PartitionRow {
   readonly lacks: readonly { readonly nodeId: NodeId; readonly records: number | null }[]
 }
 
-export interface Picture extends PartitionRow {
+export interface PartitionSnapshot extends PartitionRow {
   readonly minInSyncReplicas: number | null
-  readonly copies: readonly (Copy & { readonly health: NodeHealth })[]
-  readonly quorum: QuorumPicture | null
+  readonly copies: readonly (ReplicaState & { readonly health: NodeHealth })[]
+  readonly quorum: QuorumSummary | null
 }
 
 const frameMs = 250
 const readersMax = 3
 
 function rowsOf(
-  sight: Sight,
+  view: AuthorizedView,
   topic: TopicMetadata,
-  watch: CopyWatch,
-): (PartitionRow & { readonly copies: Copy[] })[] {
-  const figures = sight.figuresOf(topic)
+  watch: ReplicaWatch,
+): (PartitionRow & { readonly copies: ReplicaState[] })[] {
+  const figures = view.statsOf(topic)
   const rowOf = (partition: PartitionMetadata) => {
     const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes } = partition
-    const copies = watch.copiesOf(partition)
+    const copies = watch.replicasOf(partition)
     const ends = watch.endsOf(partition)
     const led = copies.find(each => each.nodeId === leaderId)?.replica
-    const health = healthOf(partition, figures, sight.missing)
-    const lackOf = ({ nodeId, logEndOffset, divergesAt }: Copy) => ({
+    const health = healthOf(partition, figures, view.missing)
+    const lackOf = ({ nodeId, logEndOffset, divergesAt }: ReplicaState) => ({
       nodeId,
       records:
         ends === null || logEndOffset === null
@@ -87,29 +87,29 @@ function rowsOf(
 }
 
 export async function partitionRows(
-  visit: Visit,
+  context: RequestContext,
   {
     topic: name,
     offset,
     limit,
   }: { readonly topic: string; readonly offset: number; readonly limit: number },
 ): Promise<Page<PartitionRow> & { readonly silent: readonly NodeId[] }> {
-  const sight = await sightOf(visit, [name])
-  const topic = sight.topic(name)
-  const watch = new CopyWatch(visit.client, offset, limit)
-  await watch.look(topic, sight.brokers, sight.silent, silenceMs)
-  const rows = rowsOf(sight, topic, watch).map(({ copies: _copies, ...row }) => row)
-  return { rows, offset, total: topic.partitions.length, silent: sight.silent }
+  const view = await authorizedViewOf(context, [name])
+  const topic = view.topic(name)
+  const watch = new ReplicaWatch(context.client, offset, limit)
+  await watch.poll(topic, view.brokers, view.silent, silenceMs)
+  const rows = rowsOf(view, topic, watch).map(({ copies: _copies, ...row }) => row)
+  return { rows, offset, total: topic.partitions.length, silent: view.silent }
 }
 
 /**
  * Returns the groups to mark in the diagram: active ones first, then by highest committed offset.
  */
 export async function readersOf(
-  visit: Visit,
+  context: RequestContext,
   { topic, partition }: { readonly topic: string; readonly partition: number },
 ) {
-  const { groups } = await visit.shared(watchGroups).lookAtAll(visit.client)
+  const { groups } = await context.shared(watchGroups).snapshotAll(context.client)
   const readers = groups.flatMap(({ groupId: group, partitions }) => {
     const place = partitions?.find(each => each.topic === topic && each.partition === partition)
     return place === undefined || place.offset === null
@@ -124,30 +124,30 @@ export async function readersOf(
  * Yields four snapshots per second. Nodes are queried separately, so their offsets are from
  * slightly different times.
  */
-export async function* picturesOf(
-  visit: Visit,
+export async function* snapshotsOf(
+  context: RequestContext,
   name: string,
   partition: number,
-): AsyncIterable<Picture> {
-  const watch = new CopyWatch(visit.client, partition, 1)
-  let sight = await sightOf(visit, [name])
+): AsyncIterable<PartitionSnapshot> {
+  const watch = new ReplicaWatch(context.client, partition, 1)
+  let view = await authorizedViewOf(context, [name])
   let sightMs = performance.now()
-  for (let patienceMs = silenceMs; !visit.signal.aborted; patienceMs = frameMs) {
+  for (let timeoutMs = silenceMs; !context.signal.aborted; timeoutMs = frameMs) {
     const pause = sleep(frameMs)
-    const topic = sight.topic(name)
-    await watch.look(topic, sight.brokers, sight.silent, patienceMs)
-    const [row] = rowsOf(sight, topic, watch)
+    const topic = view.topic(name)
+    await watch.poll(topic, view.brokers, view.silent, timeoutMs)
+    const [row] = rowsOf(view, topic, watch)
     if (row === undefined)
-      throw new Refusal(
+      throw new HttpError(
         404,
         `Topic ${name} has no partition ${partition}: it has ${topic.partitions.length}.`,
       )
-    const healths = new Map(nodeRowsOf(sight).map(node => [node.nodeId, node.state.health]))
+    const healths = new Map(nodeRowsOf(view).map(node => [node.nodeId, node.state.health]))
     yield {
       ...row,
-      minInSyncReplicas: sight.figuresOf(topic).minInSyncReplicas,
+      minInSyncReplicas: view.statsOf(topic).minInSyncReplicas,
       copies: row.copies.map(copy => ({ ...copy, health: healths.get(copy.nodeId) ?? 'down' })),
-      quorum: quorumOf(sight),
+      quorum: quorumOf(view),
     }
     await pause
     // Metadata is large for a topic with thousands of partitions, so refresh it less often, unless
@@ -157,7 +157,7 @@ export async function* picturesOf(
         !isSilent && replica !== null && replica.leaderEpoch > row.leaderEpoch,
     )
     if (!isOutdated && performance.now() - sightMs < silenceMs - frameMs / 2) continue
-    sight = await sightOf(visit, [name])
+    view = await authorizedViewOf(context, [name])
     sightMs = performance.now()
   }
 }

@@ -1,15 +1,15 @@
 import type { NodeId } from '@trimaran/common'
-import { equalCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equal-command.ts'
 import { flag, integer, oneOf, optional, pageOf, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
 import { totalOf } from '../rates.ts'
-import type { Need } from '../rights.ts'
+import type { Permission } from '../rights.ts'
 import { get, stream } from '../route.ts'
-import { sightOf } from '../sight.ts'
+import { authorizedViewOf } from '../sight.ts'
 import { chartPointCount, chartSpanMs, chartsOf, meterRowsOf } from '../traffic.ts'
 import { addPartitions, createTopic, deleteTopic } from './actions.ts'
 import { lastChanges } from './changes.ts'
-import { partitionRows, readersOf, picturesOf } from './partitions.ts'
+import { partitionRows, readersOf, snapshotsOf } from './partitions.ts'
 import { byName, topicRowOf, topicRows, worstFirst, type TopicRow } from './rows.ts'
 
 const measures = {
@@ -40,7 +40,9 @@ export interface Deletion {
   readonly awaited: readonly NodeId[]
 }
 
-const needsToSee = ({ topic }: { readonly topic: string }): Need[] => [['describe', 'topic', topic]]
+const needsToSee = ({ topic }: { readonly topic: string }): Permission[] => [
+  ['describe', 'topic', topic],
+]
 
 const topics = get({
   input: {
@@ -54,8 +56,8 @@ const topics = get({
     ),
     descending: flag(),
   },
-  async answer(visit, input) {
-    const [sight, all] = await Promise.all([sightOf(visit), topicRows(visit)])
+  async answer(context, input) {
+    const [sight, all] = await Promise.all([authorizedViewOf(context), topicRows(context)])
     const wanted = input.filter.trim().toLowerCase()
     const isWanted = (name: string): boolean => name.toLowerCase().includes(wanted)
     const matching = all.filter(
@@ -67,7 +69,7 @@ const topics = get({
     )
     const compare = comparing(input.sort)
     rows.sort((a, b) => (input.descending ? -1 : 1) * compare(a, b) || byName(a, b))
-    const deleted = Map.groupBy(await sight.deletions(visit.client), each => each.topicName)
+    const deleted = Map.groupBy(await sight.deletions(context.client), each => each.topicName)
     const deletions: Deletion[] = [...deleted]
       .filter(([name]) => isWanted(name))
       .map(([name, parts]) => ({
@@ -83,8 +85,8 @@ const topics = get({
       silent: sight.silent,
       sampledMs: sight.sampledMs,
       curvesSinceMs: sight.curvesSinceMs,
-      createCommand: equalCommand(visit, 'topics create', ['orders']),
-      whyNotCreate: await visit.whyNot([['create', 'topic']]),
+      createCommand: equivalentCommand(context, 'topics create', ['orders']),
+      whyNotCreate: await context.whyNot([['create', 'topic']]),
     }
   },
 })
@@ -92,28 +94,28 @@ const topics = get({
 const topic = get({
   input: { topic: text() },
   needs: needsToSee,
-  async answer(visit, { topic: name }) {
-    const sight = await sightOf(visit, [name])
-    const found = sight.topic(name)
+  async answer(context, { topic: name }) {
+    const view = await authorizedViewOf(context, [name])
+    const found = view.topic(name)
     const [write, grow, remove, move] = await Promise.all([
       ...(['write', 'alter', 'delete'] as const).map(operation =>
-        visit.whyNot([[operation, 'topic', name]]),
+        context.whyNot([[operation, 'topic', name]]),
       ),
-      visit.whyNot([['alter', 'cluster']]),
+      context.whyNot([['alter', 'cluster']]),
     ])
-    const row = topicRowOf(sight, found)
+    const row = topicRowOf(view, found)
     const nodeOf = (nodeId: NodeId) => ({
       nodeId,
       replicaCount: found.partitions.filter(each => each.replicaNodes.includes(nodeId)).length,
       leaderCount: found.partitions.filter(each => each.leaderId === nodeId).length,
-      sizeBytes: sight.bytesOn(nodeId, found),
+      sizeBytes: view.bytesOn(nodeId, found),
     })
     return {
       ...row,
       nodes: row.brokerIds.map(nodeOf),
-      meters: (await visit.isTrimaran()) ? meterRowsOf(sight.figuresOf(found).traffic) : [],
-      ...chartsOf(sight, sight.topicCurves(found, chartSpanMs, chartPointCount)),
-      silent: sight.silent,
+      meters: (await context.isTrimaran()) ? meterRowsOf(view.statsOf(found).traffic) : [],
+      ...chartsOf(view, view.topicCurves(found, chartSpanMs, chartPointCount)),
+      silent: view.silent,
       whyNot: {
         write: write ?? null,
         grow: grow ?? null,
@@ -145,7 +147,7 @@ export const topicRoutes = {
   'topic/replicas': stream({
     input: { topic: text(), partition: integer() },
     needs: needsToSee,
-    lines: (visit, input) => picturesOf(visit, input.topic, input.partition),
+    lines: (context, input) => snapshotsOf(context, input.topic, input.partition),
   }),
   'actions/create-topic': createTopic,
   'actions/add-partitions': addPartitions,

@@ -2,8 +2,8 @@ import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import type { Points } from '../curve.ts'
 import type { Rates } from '../rates.ts'
-import type { Visit } from '../route.ts'
-import { sightOf, type Sight } from '../sight.ts'
+import type { RequestContext } from '../route.ts'
+import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
 import { healthOf, healths, topicStateOf, type Health, type State } from './states.ts'
 
 /**
@@ -56,15 +56,15 @@ export const worstFirst = (a: TopicRow, b: TopicRow): number =>
   byName(a, b)
 
 /** Returns the topics that the user is authorized to describe, least healthy first. */
-export async function topicRows(visit: Visit): Promise<TopicRow[]> {
-  const sight = await sightOf(visit)
-  return sight.topics.map(topic => topicRowOf(sight, topic)).sort(worstFirst)
+export async function topicRows(context: RequestContext): Promise<TopicRow[]> {
+  const view = await authorizedViewOf(context)
+  return view.topics.map(topic => topicRowOf(view, topic)).sort(worstFirst)
 }
 
-export function topicRowOf(sight: Sight, topic: TopicMetadata): TopicRow {
-  const figures = sight.figuresOf(topic)
+export function topicRowOf(view: AuthorizedView, topic: TopicMetadata): TopicRow {
+  const figures = view.statsOf(topic)
   const { partitions } = topic
-  const { missing } = sight
+  const { missing } = view
   return {
     name: topic.name ?? '',
     topicId: topic.topicId,
@@ -80,9 +80,9 @@ export function topicRowOf(sight: Sight, topic: TopicMetadata): TopicRow {
     sizeBytes: figures.sizeBytes,
     records: figures.records,
     rates: figures.rates,
-    curve: sight.topicCurves(topic, sparkSpanMs, sparkPointCount).records,
+    curve: view.topicCurves(topic, sparkSpanMs, sparkPointCount).records,
     brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
-    balance: balanceOf(partitions, sight.brokers.length),
+    balance: balanceOf(partitions, view.brokers.length),
   }
 }
 

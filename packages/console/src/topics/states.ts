@@ -6,7 +6,7 @@ import {
   partitionHealths as healths,
   type PartitionHealth as Health,
 } from '@trimaran/diagnostics/partition-health'
-import type { TopicFigures } from '../sight.ts'
+import type { TopicStats } from '../sight.ts'
 
 export interface State {
   /** `bad` means that clients are affected, and `warn` that one more failure may affect them. */
@@ -20,7 +20,7 @@ export { healths, type Health }
 
 export function healthOf(
   { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
-  { refusing, minInSyncReplicas }: TopicFigures,
+  { refusing, minInSyncReplicas }: TopicStats,
   missing: readonly NodeId[],
 ): Health {
   const isBelowMinimum = refusing.has(partitionIndex)

@@ -2,7 +2,7 @@ import { ConnectionError } from '@trimaran/client'
 import { encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { batchesOf, Unpacked } from '../../src/records/batches.ts'
+import { batchesOf, DecompressedBatch } from '../../src/records/batches.ts'
 import { cursorText, parseCursor } from '../../src/records/range.ts'
 import { Scan } from '../../src/records/scan.ts'
 import { searchBudget } from '../../src/records/search.ts'
@@ -232,7 +232,7 @@ test('a search pauses in the middle of a large batch at its time limit', async (
 test('a record with more than 10,000 headers is reported and skipped', () => {
   const headers = Array.from({ length: 10_001 }, () => ({ key: '', value: null }))
   const [batch] = batchesOf(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
-  expect(Unpacked.of(batch, 3)).toBe(
+  expect(DecompressedBatch.of(batch, 3)).toBe(
     'Skipped the batch at offset 0 of partition 3: a record has more than 10,000 headers.',
   )
 })

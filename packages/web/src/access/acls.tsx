@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, useSettled, type AnswerOf } from '../api.ts'
+import { useApi, useDebounced, type ResponseOf } from '../api.ts'
 import { counted } from '../format.ts'
-import { ListField, TextField, Ticks } from '../inputs.tsx'
+import { ListField, TextField, CheckboxGroup } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -11,7 +11,7 @@ import {
   Empty,
   Loaded,
   Notice,
-  Opens,
+  DialogButton,
   State,
   Table,
   Tag,
@@ -20,7 +20,7 @@ import {
 import { useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
 
-type Acl = AnswerOf<'acls'>['rows'][number]
+type Acl = ResponseOf<'acls'>['rows'][number]
 
 const configs = ['describe-configs', 'alter-configs']
 const operationsByType = {
@@ -82,7 +82,7 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
       title="Add an ACL"
       action="actions/create-acl"
       input={isComplete ? input : null}
-      verb="Add ACL"
+      submitLabel="Add ACL"
       onClose={onClose}
     >
       <div class="fields">
@@ -107,7 +107,7 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
           />
         )}
       </div>
-      <Ticks label="Operations" offered={offered} ticked={ticked} onChange={setTicked} />
+      <CheckboxGroup label="Operations" offered={offered} ticked={ticked} onChange={setTicked} />
     </ActionDialog>
   )
 }
@@ -142,22 +142,22 @@ const columns: Column<Acl>[] = [
     hidesTitle: true,
     isNumber: true,
     cell: row => (
-      <Opens label="Delete…" class="small">
+      <DialogButton label="Delete…" class="small">
         {close => (
           <ActionDialog
             title="Delete an ACL"
             action="actions/delete-acl"
             input={row}
-            verb="Delete ACL"
+            submitLabel="Delete ACL"
             onClose={close}
           />
         )}
-      </Opens>
+      </DialogButton>
     ),
   },
 ]
 
-function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
+function PermissionCheck({ topic }: { readonly topic: string | undefined }): VNode {
   const [principal, setPrincipal] = useQuery('user', '')
   const [type, setType] = useQuery('type', 'topic')
   const [name, setName] = useQuery('name', '')
@@ -165,12 +165,12 @@ function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
   const resourceType =
     (topic === undefined && types.find(([each]) => each === type)?.[0]) || 'topic'
   const resourceName = resourceType === 'cluster' ? undefined : (topic ?? name)
-  const question = useSettled(
+  const question = useDebounced(
     principal === '' || resourceName === ''
       ? null
       : { principal, resourceType, resourceName, host: host || undefined },
   )
-  const answer = useApi('acls/check', question, { keepsData: true })
+  const query = useApi('acls/check', question, { keepsData: true })
   return (
     <Card title="Check permissions" note="evaluated with the brokers' authorization rules" padded>
       <div class="fields">
@@ -189,7 +189,7 @@ function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
         )}
       </div>
       {question !== null && (
-        <Loaded answer={answer}>
+        <Loaded query={query}>
           {({ rows, warnings, command }) => (
             <>
               <dl class="facts">
@@ -230,13 +230,13 @@ const noAuthorizer = (
  */
 export function Acls({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
-  const answer = useApi('acls', { topic, search, ...page }, { keepsData: true })
+  const query = useApi('acls', { topic, search, ...page }, { keepsData: true })
   const controls = (
     <>
       {filter('Filter ACLs')}
-      <Opens label="Add ACL…" class="main" whyNot={answer.data?.whyNot}>
+      <DialogButton label="Add ACL…" class="main" whyNot={query.data?.whyNot}>
         {close => <AddAcl topic={topic} onClose={close} />}
-      </Opens>
+      </DialogButton>
     </>
   )
   const none =
@@ -244,7 +244,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
       ? `No ACL${topic === undefined ? 's yet' : ` applies to ${topic}`}`
       : `No ACL matches "${search}"`
   return (
-    <Loaded answer={answer}>
+    <Loaded query={query}>
       {({ rows, total, isEnabled }) =>
         isEnabled ? (
           <div class="split">
@@ -258,7 +258,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
               />
               {pager(total)}
             </Card>
-            <MayUser topic={topic} />
+            <PermissionCheck topic={topic} />
           </div>
         ) : (
           noAuthorizer

@@ -1,12 +1,21 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import { bytesPerSecond, counted } from '../format.ts'
 import { ListField, numberIn, TextField } from '../inputs.tsx'
-import { ActionDialog, Card, type Column, Empty, Loaded, Opens, Table, Tag } from '../kit/index.ts'
+import {
+  ActionDialog,
+  Card,
+  type Column,
+  Empty,
+  Loaded,
+  DialogButton,
+  Table,
+  Tag,
+} from '../kit/index.ts'
 import { usePaged } from '../paged.tsx'
 
-type Quota = AnswerOf<'quotas'>['rows'][number]
+type Quota = ResponseOf<'quotas'>['rows'][number]
 
 const ipKey = 'connection_creation_rate'
 const megabyte = 1_000_000
@@ -47,7 +56,7 @@ function SetQuota({
       title="Set a quota"
       action="actions/set-quotas"
       input={isComplete ? { entity, values: { [key]: value } } : null}
-      verb="Set quota"
+      submitLabel="Set quota"
       onClose={onClose}
     >
       <div class="fields">
@@ -109,20 +118,20 @@ const columns: Column<Quota>[] = [
     isNumber: true,
     cell: row => (
       <>
-        <Opens label="Change…" class="small">
+        <DialogButton label="Change…" class="small">
           {close => <SetQuota quota={row} onClose={close} />}
-        </Opens>{' '}
-        <Opens label="Delete…" class="small">
+        </DialogButton>{' '}
+        <DialogButton label="Delete…" class="small">
           {close => (
             <ActionDialog
               title="Delete a quota"
               action="actions/delete-quotas"
               input={{ entity: row.entity, keys: [row.key] }}
-              verb="Delete quota"
+              submitLabel="Delete quota"
               onClose={close}
             />
           )}
-        </Opens>
+        </DialogButton>
       </>
     ),
   },
@@ -130,18 +139,18 @@ const columns: Column<Quota>[] = [
 
 export function Quotas(): VNode {
   const { search, page, filter, pager } = usePaged()
-  const answer = useApi('quotas', { search, ...page }, { keepsData: true })
+  const query = useApi('quotas', { search, ...page }, { keepsData: true })
   const controls = (
     <>
       {filter('Filter quotas')}
-      <Opens label="Set quota…" class="main" whyNot={answer.data?.whyNot}>
+      <DialogButton label="Set quota…" class="main" whyNot={query.data?.whyNot}>
         {close => <SetQuota onClose={close} />}
-      </Opens>
+      </DialogButton>
     </>
   )
   return (
-    <Card title={answer.data ? counted(answer.data.total, 'quota') : 'Quotas'} end={controls}>
-      <Loaded answer={answer}>
+    <Card title={query.data ? counted(query.data.total, 'quota') : 'Quotas'} end={controls}>
+      <Loaded query={query}>
         {({ rows, total }) => (
           <>
             <Table

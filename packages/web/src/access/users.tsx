@@ -1,9 +1,17 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import { count, counted } from '../format.ts'
 import { ListField, TextField } from '../inputs.tsx'
-import { ActionDialog, Card, type Column, Empty, Loaded, Opens, Table } from '../kit/index.ts'
+import {
+  ActionDialog,
+  Card,
+  type Column,
+  Empty,
+  Loaded,
+  DialogButton,
+  Table,
+} from '../kit/index.ts'
 import { href } from '../location.ts'
 import { usePaged } from '../paged.tsx'
 
@@ -28,7 +36,7 @@ function SetUser({
       title={user === undefined ? 'Add a user' : `Change the password of ${user}`}
       action="actions/set-user"
       input={name === '' || password === '' ? null : { name, password, mechanism }}
-      verb="Set password"
+      submitLabel="Set password"
       onClose={onClose}
     >
       <div class="fields">
@@ -45,7 +53,7 @@ function SetUser({
   )
 }
 
-const columns: Column<AnswerOf<'users'>['rows'][number]>[] = [
+const columns: Column<ResponseOf<'users'>['rows'][number]>[] = [
   { title: 'Name', cell: row => row.name },
   {
     title: 'SCRAM credentials',
@@ -63,20 +71,20 @@ const columns: Column<AnswerOf<'users'>['rows'][number]>[] = [
         <a class="button small" href={href(['access'], { search: `User:${name} `, user: name })}>
           ACLs
         </a>{' '}
-        <Opens label="Change password…" class="small">
+        <DialogButton label="Change password…" class="small">
           {close => <SetUser user={name} onClose={close} />}
-        </Opens>{' '}
-        <Opens label="Delete…" class="small">
+        </DialogButton>{' '}
+        <DialogButton label="Delete…" class="small">
           {close => (
             <ActionDialog
               title={`Delete ${name}`}
               action="actions/delete-user"
               input={{ name }}
-              verb="Delete user"
+              submitLabel="Delete user"
               onClose={close}
             />
           )}
-        </Opens>
+        </DialogButton>
       </>
     ),
   },
@@ -84,22 +92,22 @@ const columns: Column<AnswerOf<'users'>['rows'][number]>[] = [
 
 export function Users(): VNode {
   const { search, page, filter, pager } = usePaged()
-  const answer = useApi('users', { search, ...page }, { keepsData: true })
+  const query = useApi('users', { search, ...page }, { keepsData: true })
   const controls = (
     <>
       {filter('Filter users')}
-      <Opens label="Add user…" class="main" whyNot={answer.data?.whyNot}>
+      <DialogButton label="Add user…" class="main" whyNot={query.data?.whyNot}>
         {close => <SetUser onClose={close} />}
-      </Opens>
+      </DialogButton>
     </>
   )
   return (
     <Card
-      title={answer.data ? counted(answer.data.total, 'user') : 'Users'}
+      title={query.data ? counted(query.data.total, 'user') : 'Users'}
       note="with SCRAM credentials"
       end={controls}
     >
-      <Loaded answer={answer}>
+      <Loaded query={query}>
         {({ rows, total }) => (
           <>
             <Table

@@ -9,7 +9,7 @@ import {
   Empty,
   Loaded,
   Notice,
-  Silent,
+  UnresponsiveNotice,
   Table,
   Tabs,
   Title,
@@ -47,7 +47,7 @@ function Connections(): VNode {
   const { search, page, filter, pager } = usePaged()
   const [chosen] = useQuery('order', 'bytes')
   const order = orders.find(([each]) => each === chosen)?.[0] ?? 'bytes'
-  const answer = useApi('clients', { search, order, ...page }, { keepsData: true })
+  const query = useApi('clients', { search, order, ...page }, { keepsData: true })
   const controls = (
     <>
       {filter('Filter clients')}
@@ -60,11 +60,11 @@ function Connections(): VNode {
     </>
   )
   return (
-    <Card title={answer.data ? counted(answer.data.total, 'client') : 'Clients'} end={controls}>
-      <Loaded answer={answer}>
+    <Card title={query.data ? counted(query.data.total, 'client') : 'Clients'} end={controls}>
+      <Loaded query={query}>
         {({ rows, total, silent, unable, omitted }) => (
           <>
-            <Silent nodes={silent} />
+            <UnresponsiveNotice nodes={silent} />
             {unable.length > 0 && (
               <Notice>{`Node ${listed(unable)} cannot list connections: Apache Kafka and older Trimaran versions do not support this request.`}</Notice>
             )}

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import { count, counted, duration, listed, roughly, unknown } from '../format.ts'
 import {
   ActionDialog,
@@ -8,8 +8,8 @@ import {
   Empty,
   Loaded,
   Notice,
-  Opens,
-  Silent,
+  DialogButton,
+  UnresponsiveNotice,
   State,
   Table,
   Time,
@@ -18,8 +18,8 @@ import {
 import { href } from '../location.ts'
 import { usePaged } from '../paged.tsx'
 
-type Answer = AnswerOf<'transactions'>
-type Producer = AnswerOf<'producers'>['rows'][number]
+type Answer = ResponseOf<'transactions'>
+type Producer = ResponseOf<'producers'>['rows'][number]
 
 interface Open {
   readonly topic: string
@@ -30,34 +30,34 @@ interface Open {
 }
 
 const AbortById = ({ id }: { readonly id: string }): VNode => (
-  <Opens label="Abort…" class="small">
+  <DialogButton label="Abort…" class="small">
     {close => (
       <ActionDialog
         title={`Abort the transaction of ${id}`}
         action="actions/abort-transaction"
         input={{ id }}
-        verb="Abort"
+        submitLabel="Abort"
         onClose={close}
       />
     )}
-  </Opens>
+  </DialogButton>
 )
 
 function Abort({ topic, partition, startOffset, transactionalId, hangs }: Open): VNode | null {
   if (startOffset === null) return null
   if (!hangs) return transactionalId === null ? null : <AbortById id={transactionalId} />
   return (
-    <Opens label="Abort…" class="small">
+    <DialogButton label="Abort…" class="small">
       {close => (
         <ActionDialog
           title="Abort a hanging transaction"
           action="actions/abort-hanging"
           input={{ topic, partition, startOffset }}
-          verb="Abort"
+          submitLabel="Abort"
           onClose={close}
         />
       )}
-    </Opens>
+    </DialogButton>
   )
 }
 
@@ -161,12 +161,12 @@ function idColumns(atMs: number): Column<Answer['rows'][number]>[] {
 
 export function Transactions(): VNode {
   const { search, page, filter, pager } = usePaged()
-  const answer = useApi('transactions', { search, ...page }, { keepsData: true })
+  const query = useApi('transactions', { search, ...page }, { keepsData: true })
   return (
-    <Loaded answer={answer}>
+    <Loaded query={query}>
       {data => (
         <>
-          <Silent nodes={data.silent} />
+          <UnresponsiveNotice nodes={data.silent} />
           {!data.isComplete && (
             <Notice tone="warn">
               A transaction coordinator is not responding. Its transactional IDs are missing, and
@@ -231,13 +231,13 @@ const producerColumns: Column<Producer>[] = [
 /** The Producers tab of a topic page. */
 export function TopicProducers({ topic }: { readonly topic: string }): VNode {
   const { page, pager } = usePaged()
-  const answer = useApi('producers', { topic, ...page })
+  const query = useApi('producers', { topic, ...page })
   return (
     <Card title="Producers" note="tracked by the partition leaders, most recent write first">
-      <Loaded answer={answer}>
+      <Loaded query={query}>
         {({ rows, total, silent }) => (
           <>
-            <Silent nodes={silent} />
+            <UnresponsiveNotice nodes={silent} />
             <Table
               label="Producers"
               rows={rows}

@@ -1,6 +1,6 @@
 import type { Outlook } from '@trimaran/console/groups/outlook'
 import type { VNode } from 'preact'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import { count, counted, duration, rate, roughly, unknown } from '../format.ts'
 import {
   ActionDialog,
@@ -11,8 +11,8 @@ import {
   Loaded,
   Notice,
   Numbers,
-  Opens,
-  Silent,
+  DialogButton,
+  UnresponsiveNotice,
   State,
   Table,
   Title,
@@ -24,8 +24,8 @@ import { typeText } from './groups.tsx'
 import { behindText, lagText, OutlookState, wordsOf } from './outlook.tsx'
 import { ResetGroup } from './reset.tsx'
 
-type Detail = AnswerOf<'group'>
-type Place = Detail['partitions']['rows'][number]
+type Detail = ResponseOf<'group'>
+type GroupPartition = Detail['partitions']['rows'][number]
 
 function adviceOf(outlook: Outlook): string | null {
   if (outlook.kind === 'overtaken')
@@ -38,7 +38,7 @@ function adviceOf(outlook: Outlook): string | null {
     : `${where} The consumer may be hung, or failing repeatedly on the next record.`
 }
 
-function PlaceState({ place }: { readonly place: Place }): VNode {
+function PartitionState({ place }: { readonly place: GroupPartition }): VNode {
   if (place.end === null) return <State tone="warn">Leader not responding</State>
   if (place.overtaken > 0)
     return <State tone="bad">{`${count(place.overtaken)} deleted before consumption`}</State>
@@ -63,9 +63,9 @@ const topicLink = (topic: string, text = topic): VNode => (
  * In a share group, a partition has many consumers, and all records before its start offset are
  * fully processed.
  */
-const placeColumns = (isShare: boolean): (Column<Place> | false)[] => [
+const partitionColumns = (isShare: boolean): (Column<GroupPartition> | false)[] => [
   { title: 'Partition', cell: row => topicLink(row.topic, `${row.topic}-${row.partition}`) },
-  { title: 'State', cell: row => <PlaceState place={row} /> },
+  { title: 'State', cell: row => <PartitionState place={row} /> },
   {
     title: isShare ? 'Start offset' : 'Committed offset',
     isNumber: true,
@@ -197,8 +197,8 @@ const noteOf = ({ group, assignor }: Detail): string =>
 
 export function Group({ id }: { readonly id: string }): VNode {
   const { page, pager } = usePaged()
-  const answer = useApi('group', { id, ...page })
-  const { data } = answer
+  const query = useApi('group', { id, ...page })
+  const { data } = query
   const advice = data && adviceOf(data.group.outlook)
   return (
     <>
@@ -210,7 +210,7 @@ export function Group({ id }: { readonly id: string }): VNode {
         <a class="button" href={href(['why'], { group: id })}>
           View events
         </a>
-        <Opens label="Reset offsets…" whyNot={data?.whyNotReset}>
+        <DialogButton label="Reset offsets…" whyNot={data?.whyNotReset}>
           {close => (
             <ResetGroup
               group={id}
@@ -218,24 +218,24 @@ export function Group({ id }: { readonly id: string }): VNode {
               onClose={close}
             />
           )}
-        </Opens>
-        <Opens label="Delete…" whyNot={data?.whyNotDelete}>
+        </DialogButton>
+        <DialogButton label="Delete…" whyNot={data?.whyNotDelete}>
           {close => (
             <ActionDialog
               title={`Delete ${id}`}
               action="actions/delete-group"
               input={{ group: id }}
-              verb="Delete group"
+              submitLabel="Delete group"
               onDone={() => go(href(['groups']))}
               onClose={close}
             />
           )}
-        </Opens>
+        </DialogButton>
       </Title>
-      <Loaded answer={answer}>
+      <Loaded query={query}>
         {detail => (
           <>
-            <Silent nodes={detail.silent} />
+            <UnresponsiveNotice nodes={detail.silent} />
             {advice && <Notice tone="bad">{advice}</Notice>}
             <div class="halves">
               <Lag {...detail} />
@@ -247,7 +247,7 @@ export function Group({ id }: { readonly id: string }): VNode {
                 label="Partitions"
                 rows={detail.partitions.rows}
                 rowKey={row => `${row.topic}-${row.partition}`}
-                columns={placeColumns(detail.group.type === 'share')}
+                columns={partitionColumns(detail.group.type === 'share')}
                 empty={
                   <Empty title="No committed offsets">
                     The group has no offsets in any topic that you are authorized to describe.

@@ -9,7 +9,7 @@ import {
   Empty,
   Loaded,
   Notice,
-  Silent,
+  UnresponsiveNotice,
   Sparkline,
   Table,
   Tag,
@@ -90,7 +90,7 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
   const [chosen] = useQuery('order', 'worst')
   const order = orders.find(([each]) => each === chosen)?.[0] ?? 'worst'
-  const answer = useApi('groups', { topic, search, order, ...page }, { keepsData: true })
+  const query = useApi('groups', { topic, search, order, ...page }, { keepsData: true })
   const controls = (
     <>
       {filter('Filter groups')}
@@ -103,11 +103,11 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
     </>
   )
   return (
-    <Card title={answer.data ? counted(answer.data.total, 'group') : 'Groups'} end={controls}>
-      <Loaded answer={answer}>
+    <Card title={query.data ? counted(query.data.total, 'group') : 'Groups'} end={controls}>
+      <Loaded query={query}>
         {({ rows, total, silent, loading }) => (
           <>
-            <Silent nodes={silent} />
+            <UnresponsiveNotice nodes={silent} />
             {loading.length > 0 && (
               <Notice tone="warn">{`Node ${listed(loading)} is still loading its groups.`}</Notice>
             )}

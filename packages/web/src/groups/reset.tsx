@@ -102,7 +102,7 @@ export function ResetGroup({ group: given, topics, record, onClose }: ResetProps
       title={given === undefined ? 'Reset offsets' : `Reset the offsets of ${given}`}
       action="actions/reset-group"
       input={group === undefined || position === null ? null : { group, ...place, ...position }}
-      verb="Reset offsets"
+      submitLabel="Reset offsets"
       details={NewOffsets}
       onClose={onClose}
     >

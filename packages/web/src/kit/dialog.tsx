@@ -3,7 +3,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import {
   type ActionPath,
-  type AnswerOf,
+  type ResponseOf,
   asApiError,
   type InputOf,
   preview,
@@ -51,7 +51,7 @@ export function Dialog({ title, onClose, children, hidesTitle, class: look }: Di
 
 const typingMs = 200
 
-interface Asked<P extends ActionPath> {
+interface PreviewState<P extends ActionPath> {
   /** Identifies the input that this preview belongs to. */
   readonly key?: string
   readonly shown?: PreviewOf<P>
@@ -60,7 +60,7 @@ interface Asked<P extends ActionPath> {
 
 function usePreview<P extends ActionPath>(action: P, input: InputOf<P> | null) {
   const key = JSON.stringify([action, input])
-  const [asked, setAsked] = useState<Asked<P>>({})
+  const [asked, setAsked] = useState<PreviewState<P>>({})
   useEffect(() => {
     if (input === null) return undefined
     const stop = new AbortController()
@@ -76,7 +76,7 @@ function usePreview<P extends ActionPath>(action: P, input: InputOf<P> | null) {
       stop.abort()
     }
   }, [key])
-  return { ...(input === null ? ({} as Asked<P>) : asked), isCurrent: asked.key === key }
+  return { ...(input === null ? ({} as PreviewState<P>) : asked), isCurrent: asked.key === key }
 }
 
 const PreviewText = ({
@@ -108,10 +108,10 @@ interface ActionDialogProps<P extends ActionPath> {
    */
   readonly input: InputOf<P> | null
   /** The label of the submit button, such as `Create topic`. */
-  readonly verb: string
+  readonly submitLabel: string
   /** Renders the action-specific part of the preview. */
   readonly details?: (preview: PreviewOf<P>) => ComponentChildren
-  readonly onDone?: (outcome: AnswerOf<P>) => void
+  readonly onDone?: (outcome: ResponseOf<P>) => void
   readonly onClose: () => void
   readonly isLarge?: boolean
   /** The form's `Field`s. */
@@ -171,7 +171,7 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
             Cancel
           </button>
           <button class={classes('main', name !== undefined && 'bad')} disabled={!mayRun}>
-            {isRunning ? 'Working…' : props.verb}
+            {isRunning ? 'Working…' : props.submitLabel}
           </button>
         </div>
       </form>
@@ -201,7 +201,7 @@ const Confirmation = (props: {
   </Field>
 )
 
-interface OpensProps {
+interface DialogButtonProps {
   readonly label: string
   /** `main`, `small`, `bad`, or several. */
   readonly class?: string
@@ -214,7 +214,7 @@ interface OpensProps {
 }
 
 /** A button and the dialog that it opens. */
-export function Opens({ label, whyNot, children, class: look }: OpensProps): VNode {
+export function DialogButton({ label, whyNot, children, class: look }: DialogButtonProps): VNode {
   const [isOpen, setOpen] = useState(false)
   return (
     <>

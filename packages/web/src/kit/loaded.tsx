@@ -1,6 +1,6 @@
 import type { ComponentChildren, ComponentType, VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { Answer } from '../api.ts'
+import type { QueryState } from '../api.ts'
 import { listed } from '../format.ts'
 import { Empty } from './layout.tsx'
 import { Notice } from './state.tsx'
@@ -12,12 +12,12 @@ export const Loading = (): VNode => (
 )
 
 interface LoadedProps<T> {
-  readonly answer: Answer<T>
+  readonly query: QueryState<T>
   readonly children: (data: T) => ComponentChildren
 }
 
 /** Renders the result of `useApi` or `useStream`, including the loading and error states. */
-export function Loaded<T>({ answer: { data, error }, children }: LoadedProps<T>): VNode {
+export function Loaded<T>({ query: { data, error }, children }: LoadedProps<T>): VNode {
   if (data === undefined) return error === undefined ? <Loading /> : <Empty title={error.message} />
   return (
     <>
@@ -31,7 +31,11 @@ export function Loaded<T>({ answer: { data, error }, children }: LoadedProps<T>)
 }
 
 /** Warns that a response lacks the data of unresponsive nodes. */
-export const Silent = ({ nodes }: { readonly nodes: readonly number[] }): VNode | null =>
+export const UnresponsiveNotice = ({
+  nodes,
+}: {
+  readonly nodes: readonly number[]
+}): VNode | null =>
   nodes.length === 0 ? null : (
     <Notice tone="warn">
       {nodes.length === 1

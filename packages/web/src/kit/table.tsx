@@ -137,7 +137,7 @@ export function Table<Row>(props: TableProps<Row>): VNode {
   const { label, rowKey, chosen, onChoose, isLong = false } = props
   const columns = props.columns.filter(column => !!column)
   const [ownSort, setOwnSort] = useState<Sort | null>(null)
-  const [firstInSight, setFirstInSight] = useState(0)
+  const [firstVisible, setFirstVisible] = useState(0)
   const heldOrder = useRef<readonly (string | number)[] | null>(null)
   if (props.rows.length === 0 && props.empty !== undefined) {
     heldOrder.current = null
@@ -146,7 +146,7 @@ export function Table<Row>(props: TableProps<Row>): VNode {
   const wanted = sorted(props.rows, columns, ownSort)
   const rows = heldOrder.current === null ? wanted : inOrderOf(heldOrder.current, wanted, rowKey)
   const first = isLong
-    ? Math.max(0, Math.min(firstInSight - rowsAbove, rows.length - rowsDrawn))
+    ? Math.max(0, Math.min(firstVisible - rowsAbove, rows.length - rowsDrawn))
     : 0
   const drawn = isLong ? rows.slice(first, first + rowsDrawn) : rows
   const tabStop = drawn.find(row => rowKey(row) === chosen) ?? drawn[0]
@@ -157,7 +157,7 @@ export function Table<Row>(props: TableProps<Row>): VNode {
       role="group"
       aria-label={visible(label)}
       onScroll={event =>
-        isLong && setFirstInSight(Math.floor(event.currentTarget.scrollTop / rowPx))
+        isLong && setFirstVisible(Math.floor(event.currentTarget.scrollTop / rowPx))
       }
     >
       <table class={classes(columns.some(({ width }) => width !== undefined) && 'fixed')}>

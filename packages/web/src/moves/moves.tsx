@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, type AnswerOf, type InputOf } from '../api.ts'
+import { useApi, type ResponseOf, type InputOf } from '../api.ts'
 import {
   bytes,
   bytesPerSecond,
@@ -19,8 +19,8 @@ import {
   Empty,
   Loaded,
   Notice,
-  Opens,
-  Silent,
+  DialogButton,
+  UnresponsiveNotice,
   State,
   Table,
   Title,
@@ -28,9 +28,9 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
-import { AssignByHand, ElectPreferred, megabyte, Replicas, SpreadTopics } from './plan.tsx'
+import { AssignManually, ElectPreferred, megabyte, Replicas, SpreadTopics } from './plan.tsx'
 
-type Status = AnswerOf<'moves'>
+type Status = ResponseOf<'moves'>
 type Move = Status['rows'][number]
 
 const Cancel = ({
@@ -40,17 +40,17 @@ const Cancel = ({
   readonly label: string
   readonly scope: InputOf<'actions/cancel-moves'>
 }): VNode => (
-  <Opens label={label} class="small">
+  <DialogButton label={label} class="small">
     {close => (
       <ActionDialog
         title="Cancel reassignment"
         action="actions/cancel-moves"
         input={scope}
-        verb="Cancel reassignment"
+        submitLabel="Cancel reassignment"
         onClose={close}
       />
     )}
-  </Opens>
+  </DialogButton>
 )
 
 function ChangeThrottle({
@@ -67,7 +67,7 @@ function ChangeThrottle({
       title="Reassignment throttle"
       action="actions/throttle-moves"
       input={{ throttle }}
-      verb={throttle === null ? 'Remove throttle' : 'Set throttle'}
+      submitLabel={throttle === null ? 'Remove throttle' : 'Set throttle'}
       onClose={onClose}
     >
       <TextField label="MB/s per node" placeholder="none" value={text} onChange={setText} />
@@ -122,15 +122,15 @@ const moveColumns: Column<Move>[] = [
   },
 ]
 
-function UnderWay({ status, pager }: { readonly status: Status; readonly pager: VNode }): VNode {
+function InProgress({ status, pager }: { readonly status: Status; readonly pager: VNode }): VNode {
   const { total, copiedBytes, totalBytes } = status
   const throttle = status.nodes.find(node => node.throttle !== null)?.throttle ?? undefined
   const buttons = (
     <>
       {(total > 0 || throttle !== undefined) && (
-        <Opens label={total > 0 ? 'Throttle…' : 'Remove throttle…'} class="small">
+        <DialogButton label={total > 0 ? 'Throttle…' : 'Remove throttle…'} class="small">
           {close => <ChangeThrottle now={total > 0 ? throttle : undefined} onClose={close} />}
-        </Opens>
+        </DialogButton>
       )}
       {total > 1 && <Cancel label="Cancel all…" scope={{}} />}
     </>
@@ -242,30 +242,30 @@ const Leaders = ({ leaders, schedule }: Status): VNode => (
 )
 
 /** `#/moves?topic=NAME` opens with a plan for that topic. */
-export function Moves(): VNode {
+export function Reassignments(): VNode {
   const { page, pager } = usePaged()
   const [topic] = useQuery('topic', '')
-  const answer = useApi('moves', page, { keepsData: true })
-  const whyNot = answer.data?.whyNot
+  const query = useApi('moves', page, { keepsData: true })
+  const whyNot = query.data?.whyNot
   return (
     <>
       <Title name="Reassignments">
-        <Opens label="Elect preferred leaders…" whyNot={whyNot}>
+        <DialogButton label="Elect preferred leaders…" whyNot={whyNot}>
           {close => <ElectPreferred onClose={close} />}
-        </Opens>
-        <Opens label="Assign manually…" whyNot={whyNot}>
-          {close => <AssignByHand onClose={close} />}
-        </Opens>
-        <Opens label="Reassign partitions…" whyNot={whyNot} class="main">
+        </DialogButton>
+        <DialogButton label="Assign manually…" whyNot={whyNot}>
+          {close => <AssignManually onClose={close} />}
+        </DialogButton>
+        <DialogButton label="Reassign partitions…" whyNot={whyNot} class="main">
           {close => <SpreadTopics onClose={close} />}
-        </Opens>
+        </DialogButton>
       </Title>
       {topic !== '' && <SpreadTopics topic={topic} onClose={() => setQuery({ topic: null })} />}
-      <Loaded answer={answer}>
+      <Loaded query={query}>
         {status => (
           <>
-            <Silent nodes={status.silent} />
-            <UnderWay status={status} pager={pager(status.total)} />
+            <UnresponsiveNotice nodes={status.silent} />
+            <InProgress status={status} pager={pager(status.total)} />
             <div class="halves">
               <Nodes {...status} />
               <Leaders {...status} />

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, useSettled, type PreviewOf } from '../api.ts'
+import { useApi, useDebounced, type PreviewOf } from '../api.ts'
 import { bytes, count } from '../format.ts'
-import { ListField, numberIn, TextField, Ticks } from '../inputs.tsx'
+import { ListField, numberIn, TextField, CheckboxGroup } from '../inputs.tsx'
 import { ActionDialog, Filter, Pager, Table, visible } from '../kit/index.ts'
 import { go, href } from '../location.ts'
 
@@ -67,7 +67,7 @@ const showMoves = (): void => go(href(['moves']))
 const useChoices = (typed: string) =>
   useApi(
     'moves/choices',
-    { search: useSettled(typed), limit: 500 },
+    { search: useDebounced(typed), limit: 500 },
     { everyMs: null, keepsData: true },
   ).data
 
@@ -92,13 +92,13 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
       title="Reassign partitions"
       action="actions/spread-topics"
       input={topics.length > 0 && nodes.length > 0 ? input : null}
-      verb="Start reassignment"
+      submitLabel="Start reassignment"
       details={Changes}
       onDone={showMoves}
       onClose={onClose}
       isLarge
     >
-      <Ticks
+      <CheckboxGroup
         label={`Topics: ${count(topics.length)} selected`}
         offered={offered}
         ticked={topics}
@@ -117,8 +117,13 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
             None
           </button>
         </div>
-      </Ticks>
-      <Ticks label="Target nodes" offered={data?.nodes ?? []} ticked={nodes} onChange={setNodes} />
+      </CheckboxGroup>
+      <CheckboxGroup
+        label="Target nodes"
+        offered={data?.nodes ?? []}
+        ticked={nodes}
+        onChange={setNodes}
+      />
       <div class="fields">
         <TextField
           label="Replication factor"
@@ -182,7 +187,7 @@ function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
   )
 }
 
-export function AssignByHand({ topic: given, onClose }: PlanProps): VNode {
+export function AssignManually({ topic: given, onClose }: PlanProps): VNode {
   const [typed, setTyped] = useState('')
   const names = useChoices(typed)?.topics
   const [chosen, setTopic] = useState(given)
@@ -209,7 +214,7 @@ export function AssignByHand({ topic: given, onClose }: PlanProps): VNode {
       title="Assign replicas manually"
       action="actions/move-partitions"
       input={moves.length === 0 ? null : { moves, throttle: numberIn(throttle, megabyte) }}
-      verb="Start reassignment"
+      submitLabel="Start reassignment"
       onDone={showMoves}
       onClose={onClose}
       isLarge
@@ -238,7 +243,7 @@ export const ElectPreferred = ({ topic, onClose }: PlanProps): VNode => (
     title="Elect preferred leaders"
     action="actions/elect-preferred"
     input={{ topic }}
-    verb="Elect"
+    submitLabel="Elect"
     onClose={onClose}
   />
 )

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { useApi, useSettled } from '../api.ts'
+import { useApi, useDebounced } from '../api.ts'
 import { Card, CopyButton, Empty, Filter, Loaded, Pager, Table, UserText } from '../kit/index.ts'
 import { hrefWith, setQuery, useQuery } from '../location.ts'
 
@@ -31,8 +31,8 @@ const textOf = (value: unknown): string =>
 export function MetadataTree(): VNode {
   const [path] = useQuery('path', '/')
   const offset = Number(useQuery('offset', '0')[0]) || 0
-  const answer = useApi('metadata', { path: useSettled(path), offset, limit }, { keepsData: true })
-  const names = (answer.data?.path ?? path).split('/').filter(Boolean)
+  const query = useApi('metadata', { path: useDebounced(path), offset, limit }, { keepsData: true })
+  const names = (query.data?.path ?? path).split('/').filter(Boolean)
   return (
     <>
       <div class="row">
@@ -43,7 +43,7 @@ export function MetadataTree(): VNode {
         />
         <Crumbs names={names} />
       </div>
-      <Loaded answer={answer}>
+      <Loaded query={query}>
         {({ rows, total, value }) => (
           <div class="halves">
             <Card title="Children" note="read-only, using Kafka's ZooKeeper paths">

@@ -1,12 +1,12 @@
 import type { VNode } from 'preact'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import { bytes, count, counted, duration, roughly } from '../format.ts'
 import { Card, Empty, Facts, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { Charts, Meters } from '../topics/traffic.tsx'
 import { Disk, NodeState, Roles } from './nodes.tsx'
 
-type Described = AnswerOf<'node'>
+type Described = ResponseOf<'node'>
 
 const TopicList = lazy(async () => (await import('../topics/topics.tsx')).TopicList)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
@@ -106,8 +106,8 @@ export function Node({
   readonly id: string
   readonly tab?: string
 }): VNode {
-  const answer = useApi('node', { node: Number(id) })
-  const { data } = answer
+  const query = useApi('node', { node: Number(id) })
+  const { data } = query
   const draw =
     tabs.find(([each]) => each === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
   const note = data && (
@@ -124,7 +124,7 @@ export function Node({
         current={tab}
         tabs={tabs.map(([each, label]) => ({ id: each, label, href: href(['nodes', id, each]) }))}
       />
-      <Loaded key={id} answer={answer}>
+      <Loaded key={id} query={query}>
         {draw}
       </Loaded>
     </>

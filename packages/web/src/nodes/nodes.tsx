@@ -1,7 +1,7 @@
-import type { QuorumPicture } from '@trimaran/console/nodes/quorum'
+import type { QuorumSummary } from '@trimaran/console/nodes/quorum'
 import type { NodeRow } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import {
   bytes,
   bytesPerSecond,
@@ -106,7 +106,7 @@ const columnsOf = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => [
 
 interface LinksProps {
   readonly rows: readonly NodeRow[]
-  readonly quorum: QuorumPicture
+  readonly quorum: QuorumSummary
 }
 
 function Link({
@@ -159,7 +159,7 @@ const Links = ({ rows, quorum }: LinksProps): VNode => (
   </Card>
 )
 
-const NodeList = ({ rows, quorum, seesCluster }: AnswerOf<'nodes'>): VNode => (
+const NodeList = ({ rows, quorum, seesCluster }: ResponseOf<'nodes'>): VNode => (
   <>
     {!seesCluster && (
       <Notice>
@@ -193,8 +193,8 @@ const tabs = [
 
 export function Nodes(): VNode {
   const [tab] = useQuery('tab', 'nodes')
-  const answer = useApi('nodes', {})
-  const { data } = answer
+  const query = useApi('nodes', {})
+  const { data } = query
   return (
     <>
       <Title
@@ -213,7 +213,7 @@ export function Nodes(): VNode {
           href: href(['nodes'], { tab: id === 'nodes' ? null : id }),
         }))}
       />
-      {tab === 'nodes' && <Loaded answer={answer}>{nodes => <NodeList {...nodes} />}</Loaded>}
+      {tab === 'nodes' && <Loaded query={query}>{nodes => <NodeList {...nodes} />}</Loaded>}
       {tab === 'settings' && <Settings of="node" name="default" />}
       {tab === 'metadata' && <MetadataTree />}
       {!tabs.some(([id]) => id === tab) && <Empty title={`Unknown tab "${tab}"`} />}

@@ -1,4 +1,4 @@
-import type { QuorumPicture, Voter } from '@trimaran/console/nodes/quorum'
+import type { QuorumSummary, Voter } from '@trimaran/console/nodes/quorum'
 import type { VNode } from 'preact'
 import { formatNodes } from '@trimaran/common/format'
 import { count, duration, roughly } from '../format.ts'
@@ -37,7 +37,7 @@ function placesOf(voters: readonly Voter[]): Placed[] {
   })
 }
 
-function doingOf({ role, isWithLeader }: Voter, isLeader: boolean): string {
+function roleLabelOf({ role, isWithLeader }: Voter, isLeader: boolean): string {
   if (isLeader) return 'leader'
   if (role === null) return 'unreachable'
   if (isWithLeader) return 'follower'
@@ -105,7 +105,7 @@ function Member({
 }): VNode {
   const { x, y, nodeId, isWithLeader, logEndOffset } = voter
   const side = x < width / 2 - 1 ? -1 : 1
-  const doing = doingOf(voter, isLeader)
+  const doing = roleLabelOf(voter, isLeader)
   // Only eleven characters fit next to a voter, so longer labels wrap.
   const cut = doing.length > 11 && Math.abs(x - width / 2) > 30 ? doing.indexOf(' ', 5) : -1
   const words = cut < 0 ? [doing] : [doing.slice(0, cut), doing.slice(cut + 1)]
@@ -137,7 +137,7 @@ function Member({
   )
 }
 
-function sentencesOf({ voters, leaderId }: QuorumPicture): readonly [fact: string, rest: string] {
+function sentencesOf({ voters, leaderId }: QuorumSummary): readonly [fact: string, rest: string] {
   const majority = Math.floor(voters.length / 2) + 1
   const away = voters.filter(each => !each.isWithLeader).map(each => each.nodeId)
   const present = voters.length - away.length
@@ -168,7 +168,7 @@ export function QuorumCard({
   quorum,
   election,
 }: {
-  readonly quorum: QuorumPicture
+  readonly quorum: QuorumSummary
   readonly election?: Election | null | undefined
 }): VNode {
   const { leaderId, epoch, highWatermark } = quorum
@@ -199,7 +199,7 @@ export function QuorumCard({
           viewBox={`0 0 ${width} ${height}`}
           role="img"
           aria-label={voters
-            .map(each => `Node ${each.nodeId}: ${doingOf(each, each.nodeId === leaderId)}.`)
+            .map(each => `Node ${each.nodeId}: ${roleLabelOf(each, each.nodeId === leaderId)}.`)
             .join(' ')}
         >
           {voters.flatMap((a, at) =>

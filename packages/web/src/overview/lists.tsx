@@ -1,11 +1,11 @@
 import type { VNode } from 'preact'
-import type { AnswerOf } from '../api.ts'
+import type { ResponseOf } from '../api.ts'
 import { bytes, count, rate, roughly } from '../format.ts'
 import { behindText, lagText, OutlookState, wordsOf } from '../groups/outlook.tsx'
 import { Card, Empty, Sign, Sparkline, State, Table, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 
-type Overview = AnswerOf<'overview'>
+type Overview = ResponseOf<'overview'>
 
 const Name = ({ folder, name }: { readonly folder: string; readonly name: string }): VNode => (
   <a class="name" href={href([folder, name])}>
@@ -112,7 +112,7 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
 }
 
 /** Shown instead of the suggested fixes while the cluster is healthy. */
-export const Lately = ({
+export const RecentIncidents = ({
   incidents,
   nowMs,
 }: {

@@ -1,11 +1,11 @@
 import type { NodeRow, ReplicaCounts } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
-import type { AnswerOf } from '../api.ts'
+import type { ResponseOf } from '../api.ts'
 import { bytes, bytesPerSecond, clock, count, percent, roughly } from '../format.ts'
 import { Card, classes, type Fact, Legend, Numbers, State, Tag } from '../kit/index.ts'
 import { href } from '../location.ts'
 
-type Overview = AnswerOf<'overview'>
+type Overview = ResponseOf<'overview'>
 
 const rows = 3
 const columnsMax = 35

@@ -1,16 +1,16 @@
 import type { Verdict } from '@trimaran/diagnostics/verdict'
 import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
-import { type AnswerOf, useApi } from '../api.ts'
+import { type ResponseOf, useApi } from '../api.ts'
 import { clock, counted, roughly, duration } from '../format.ts'
 import { Card, classes, Command, Loaded, Sign, State, UserText, useTitle } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { shownVerdict } from '../verdict.ts'
 import { timesOf } from '../why/steps.ts'
-import { Lately, WorstGroups, WorstTopics } from './lists.tsx'
+import { RecentIncidents, WorstGroups, WorstTopics } from './lists.tsx'
 import { NodeCards } from './node-cards.tsx'
 
-export type OverviewAnswer = AnswerOf<'overview'>
+export type OverviewAnswer = ResponseOf<'overview'>
 
 const urgencies = {
   bad: 'Action required',
@@ -55,7 +55,7 @@ function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
   )
 }
 
-const Remedies = ({ verdict }: { readonly verdict: Verdict }): VNode => (
+const SuggestedFixes = ({ verdict }: { readonly verdict: Verdict }): VNode => (
   <Card title="Suggested fix">
     <ol class="body remedies">
       {verdict.remedies.map(({ text, command }) => (
@@ -142,8 +142,8 @@ function Shown({ overview }: { readonly overview: OverviewAnswer }): VNode {
     <>
       <section class={classes('verdict', (hasRemedies || isCalm) && 'split')}>
         <Sentence verdict={verdict} />
-        {hasRemedies && <Remedies verdict={verdict} />}
-        {isCalm && <Lately incidents={lately} nowMs={verdict.atMs} />}
+        {hasRemedies && <SuggestedFixes verdict={verdict} />}
+        {isCalm && <RecentIncidents incidents={lately} nowMs={verdict.atMs} />}
       </section>
       {verdict.chain.length > 0 && <Chain overview={overview} />}
       <NodeCards overview={overview} />
@@ -156,15 +156,15 @@ function Shown({ overview }: { readonly overview: OverviewAnswer }): VNode {
 }
 
 export function Overview(): VNode {
-  const answer = useApi('overview', {})
+  const query = useApi('overview', {})
   useEffect(() => {
-    if (answer.error !== undefined) shownVerdict.value = undefined
-    else if (answer.data !== undefined) shownVerdict.value = answer.data.verdict
-  }, [answer])
+    if (query.error !== undefined) shownVerdict.value = undefined
+    else if (query.data !== undefined) shownVerdict.value = query.data.verdict
+  }, [query])
   return (
     <>
-      {answer.data === undefined && <h1 class="unseen">Overview</h1>}
-      <Loaded answer={answer}>{overview => <Shown overview={overview} />}</Loaded>
+      {query.data === undefined && <h1 class="unseen">Overview</h1>}
+      <Loaded query={query}>{overview => <Shown overview={overview} />}</Loaded>
     </>
   )
 }

@@ -1,4 +1,4 @@
-import type { RecordDetail, Shown } from '@trimaran/console/records/one-record'
+import type { RecordDetail, RecordPart } from '@trimaran/console/records/one-record'
 import type { Readers } from '@trimaran/console/records/readers'
 import type { Column, Excerpt } from '@trimaran/console/records/rows'
 import type { ComponentChildren, VNode } from 'preact'
@@ -13,7 +13,7 @@ import {
   Facts,
   Loading,
   Notice,
-  Opens,
+  DialogButton,
   toast,
   UserText,
 } from '../kit/index.ts'
@@ -72,7 +72,7 @@ function Content({
   part,
   marks,
 }: {
-  readonly shown: Shown
+  readonly shown: RecordPart
   readonly part: Part
   readonly marks: readonly Column[]
 }): VNode {
@@ -127,7 +127,7 @@ const inline = ({ text, format, isCut }: Excerpt): string =>
   `${format === 'binary' ? '0x' : ''}${text.slice(0, 300)}${isCut || text.length > 300 ? '…' : ''}`
 
 /** Returns null if the key cannot be expressed in a filter. */
-function filterForKey({ text, format, isCut }: Shown): string | null {
+function filterForKey({ text, format, isCut }: RecordPart): string | null {
   const literal =
     format === 'binary'
       ? `0x${text}`
@@ -262,13 +262,13 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
             Download
           </button>
         )}
-        <Opens label="Produce again…">
+        <DialogButton label="Produce again…">
           {close => <ProduceAgain topic={topic} record={record} onClose={close} />}
-        </Opens>
+        </DialogButton>
         {hasReaders && (
-          <Opens label="Reset offsets…">
+          <DialogButton label="Reset offsets…">
             {close => <ResetGroup topics={[topic]} record={record} onClose={close} />}
-          </Opens>
+          </DialogButton>
         )}
       </div>
     </>

@@ -164,7 +164,7 @@ export function Produce({ topic, onClose }: DialogProps): VNode {
     <ActionDialog
       title={`Produce to ${topic}`}
       action="actions/produce"
-      verb="Produce"
+      submitLabel="Produce"
       input={input}
       onDone={changed}
       onClose={onClose}
@@ -223,7 +223,7 @@ export function ProduceAgain({
   return (
     <ActionDialog<'actions/produce' | 'actions/produce-again'>
       title="Produce again"
-      verb="Produce"
+      submitLabel="Produce"
       action={draft === null ? 'actions/produce-again' : 'actions/produce'}
       input={place && (draft === null ? { ...place, from } : { ...place, ...draft })}
       onDone={changed}
@@ -274,7 +274,7 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
     <ActionDialog
       title={`Delete records of ${topic}`}
       action="actions/delete-records"
-      verb="Delete records"
+      submitLabel="Delete records"
       input={input}
       onDone={changed}
       onClose={onClose}

@@ -26,13 +26,13 @@ const fileBytesMax = 1_000_000_000
 async function save(
   job: Job,
   stop: AbortSignal,
-  tell: (progress: Progress) => void,
+  onProgress: (progress: Progress) => void,
 ): Promise<void> {
   const parts: Blob[] = []
   const notices = new Set<string>()
   const state = { rows: 0, bytes: 0, end: undefined as Ending | undefined }
   const report = (isDone: boolean): void =>
-    tell({ ...state, notices: [...notices].slice(0, 25), isDone })
+    onProgress({ ...state, notices: [...notices].slice(0, 25), isDone })
   try {
     do {
       const input = { ...job, cursor: state.end?.cursor, limit: rowsMax - state.rows }

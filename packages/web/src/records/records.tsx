@@ -2,7 +2,7 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { bytes } from '../format.ts'
-import { Card, Empty, Loading, Opens } from '../kit/index.ts'
+import { Card, Empty, Loading, DialogButton } from '../kit/index.ts'
 import { place } from '../location.ts'
 import { type Choices, choicesOf, searchOf } from './choices.ts'
 import { Detail } from './detail.tsx'
@@ -56,9 +56,9 @@ function Nothing({
   if (found.isRunning) return found.coverage === undefined ? <Loading /> : null
   if (found.whyEmpty !== null) {
     const action = (
-      <Opens label="Produce a record…" whyNot={whyNotProduce}>
+      <DialogButton label="Produce a record…" whyNot={whyNotProduce}>
         {close => <Produce topic={topic} onClose={close} />}
-      </Opens>
+      </DialogButton>
     )
     return <Empty title={found.whyEmpty} action={action} />
   }

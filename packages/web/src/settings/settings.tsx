@@ -12,7 +12,7 @@ import {
   Field,
   Filter,
   Loaded,
-  Opens,
+  DialogButton,
   Table,
   Tag,
   UserText,
@@ -87,7 +87,7 @@ function Change({ of, name, row, onDone, onClose }: ChangeProps): VNode {
       title={row === undefined ? 'Set a value' : `Change ${row.name}`}
       action="actions/change-settings"
       input={isChanged ? { of, name, settings: { [key.trim()]: isRemoved ? null : value } } : null}
-      verb="Change setting"
+      submitLabel="Change setting"
       onDone={({ wayBack }) => onDone(wayBack)}
       onClose={onClose}
     >
@@ -152,17 +152,17 @@ const shownColumns: readonly Column<SettingRow>[] = [
 ]
 
 export function Settings(owner: Owner): VNode {
-  const answer = useApi('settings', { of: owner.of, name: owner.name }, { everyMs: 5000 })
+  const query = useApi('settings', { of: owner.of, name: owner.name }, { everyMs: 5000 })
   const [filter, setFilter] = useQuery('filter', '')
   const [wayBack, setWayBack] = useState<string | null>(null)
-  const whyNot = answer.data?.whyNotChange
+  const whyNot = query.data?.whyNotChange
   const change = (row: SettingRow): VNode =>
     row.isReadOnly ? (
       <span class="soft">requires a restart</span>
     ) : (
-      <Opens label="Change…" class="small" whyNot={whyNot}>
+      <DialogButton label="Change…" class="small" whyNot={whyNot}>
         {close => <Change {...owner} row={row} onDone={setWayBack} onClose={close} />}
-      </Opens>
+      </DialogButton>
     )
   const empty = (
     <Empty title={filter === '' ? 'No cluster-wide settings' : `No setting matches "${filter}"`} />
@@ -172,9 +172,9 @@ export function Settings(owner: Owner): VNode {
       <div class="row">
         <Filter label="Filter by name" value={filter} onChange={setFilter} />
         <div class="row end">
-          <Opens label="Set a value…" whyNot={whyNot}>
+          <DialogButton label="Set a value…" whyNot={whyNot}>
             {close => <Change {...owner} onDone={setWayBack} onClose={close} />}
-          </Opens>
+          </DialogButton>
         </div>
       </div>
       {wayBack !== null && (
@@ -182,7 +182,7 @@ export function Settings(owner: Owner): VNode {
           <Command>{wayBack}</Command>
         </Card>
       )}
-      <Loaded answer={answer}>
+      <Loaded query={query}>
         {({ rows }) => (
           <Card
             title="Settings"

@@ -59,7 +59,7 @@ export function CreateTopic({ onClose }: Closes): VNode {
       title="Create a topic"
       action="actions/create-topic"
       input={topic === '' || wrong !== undefined ? null : input}
-      verb="Create topic"
+      submitLabel="Create topic"
       onDone={() => go(href(['topics', topic]))}
       onClose={onClose}
     >
@@ -116,7 +116,7 @@ export function AddPartitions({ topics, onClose, onDone = () => {} }: GrowProps)
       input={
         partitions === undefined ? null : { topics: topics.map(each => each.name), partitions }
       }
-      verb="Add partitions"
+      submitLabel="Add partitions"
       onDone={onDone}
       onClose={onClose}
     >
@@ -130,7 +130,7 @@ export const DeleteTopic = ({ topic, onClose }: Closes & { readonly topic: strin
     title={`Delete ${topic}`}
     action="actions/delete-topic"
     input={{ topic }}
-    verb="Delete topic"
+    submitLabel="Delete topic"
     onDone={() => go(href(['topics']))}
     onClose={onClose}
   />

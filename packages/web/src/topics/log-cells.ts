@@ -1,7 +1,7 @@
 /** Divides the log tails of a partition's replicas into the cells of the replica diagram. */
-import type { Picture } from '@trimaran/console/topics/partitions'
+import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 
-type Copy = Picture['copies'][number]
+type Copy = PartitionSnapshot['copies'][number]
 type Replica = NonNullable<Copy['replica']>
 
 /** An offset range: `from` is inclusive and `to` is exclusive. */
@@ -21,14 +21,14 @@ const leadIn = 4
 export const epochAt = (replica: Replica | null | undefined, offset: number): number | null =>
   replica?.epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
 
-export const leaderOf = ({ copies, leaderId }: Picture): Replica | null =>
+export const leaderOf = ({ copies, leaderId }: PartitionSnapshot): Replica | null =>
   copies.find(({ nodeId }) => nodeId === leaderId)?.replica ?? null
 
 /**
  * If the leader has not reported the high watermark, the highest value among the replicas is a
  * lower bound.
  */
-export const highWatermarkOf = ({ highWatermark, copies }: Picture): number =>
+export const highWatermarkOf = ({ highWatermark, copies }: PartitionSnapshot): number =>
   highWatermark ?? Math.max(0, ...copies.map(({ replica }) => replica?.highWatermark ?? 0))
 
 /**
@@ -36,7 +36,7 @@ export const highWatermarkOf = ({ highWatermark, copies }: Picture): number =>
  * divergence point fall on a span boundary, so all records in a cell have the same state. Short
  * ranges get one cell per record, and long ranges share the remaining cells.
  */
-export function spansOf(picture: Picture, countMax: number): Span[] {
+export function spansOf(picture: PartitionSnapshot, countMax: number): Span[] {
   const leader = leaderOf(picture)
   const replicas = picture.copies.flatMap(({ replica }) => replica ?? [])
   const ends = picture.copies.flatMap(({ logEndOffset }) => logEndOffset ?? [])
@@ -76,7 +76,7 @@ export function spansOf(picture: Picture, countMax: number): Span[] {
 
 /** Returns one cell per span, or null where the replica has no records. */
 export function cellsOf(
-  picture: Picture,
+  picture: PartitionSnapshot,
   { replica, logEndOffset, divergesAt }: Copy,
   spans: readonly Span[],
 ): (Cell | null)[] {

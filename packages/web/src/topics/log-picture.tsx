@@ -1,9 +1,9 @@
-import type { Picture } from '@trimaran/console/topics/partitions'
+import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
 import { count, counted } from '../format.ts'
 import { classes, useWidth, visible } from '../kit/index.ts'
 import { cellsOf, highWatermarkOf, leaderOf, spansOf, type Cell, type Span } from './log-cells.ts'
-import { doomedOf, roleOf } from './log-words.ts'
+import { divergentRecordsOf, roleOf } from './log-words.ts'
 
 export interface Reader {
   readonly group: string
@@ -28,7 +28,7 @@ interface Frame {
   xOf(offset: number): number
 }
 
-function frameOf(picture: Picture, width: number): Frame {
+function frameOf(picture: PartitionSnapshot, width: number): Frame {
   const isNarrow = width < 560
   const left = isNarrow ? 0 : 134
   const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(picture)).length * characterPx
@@ -54,7 +54,7 @@ interface Mark {
   readonly isMain?: boolean
 }
 
-function marksOf(picture: Picture, readers: readonly Reader[], { spans }: Frame): Mark[] {
+function marksOf(picture: PartitionSnapshot, readers: readonly Reader[], { spans }: Frame): Mark[] {
   const leader = leaderOf(picture)
   const highWatermark = highWatermarkOf(picture)
   const marks: Mark[] = [
@@ -140,8 +140,8 @@ function CellAt({
 }
 
 interface RowProps {
-  readonly picture: Picture
-  readonly copy: Picture['copies'][number]
+  readonly picture: PartitionSnapshot
+  readonly copy: PartitionSnapshot['copies'][number]
   readonly frame: Frame
   readonly y: number
 }
@@ -240,11 +240,11 @@ const Marks = ({
   </>
 )
 
-export function LogPicture({
+export function ReplicaDiagram({
   picture,
   readers,
 }: {
-  readonly picture: Picture
+  readonly picture: PartitionSnapshot
   readonly readers: readonly Reader[]
 }): VNode {
   const [element, width] = useWidth()
@@ -255,7 +255,7 @@ export function LogPicture({
   const top = rulerY + (frame.isNarrow ? 26 : 8)
   const bottom = top + (picture.copies.length - 1) * frame.rowPx + 38
   const [doomed] = picture.copies.flatMap(copy => {
-    const records = doomedOf(copy)
+    const records = divergentRecordsOf(copy)
     return records === null ? [] : [{ ...records, nodeId: copy.nodeId }]
   })
   const ends = picture.copies.map(

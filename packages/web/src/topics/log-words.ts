@@ -1,15 +1,15 @@
 /** The labels and summary text of the replica diagram. */
 import { capitalize as capital, formatNodes as nodes } from '@trimaran/common/format'
-import type { Picture } from '@trimaran/console/topics/partitions'
+import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import { count, counted, roughly } from '../format.ts'
 
-type Copy = Picture['copies'][number]
+type Copy = PartitionSnapshot['copies'][number]
 
 /**
  * Returns a replica's divergent records, which the leader does not have, and how many of them are
  * below the replica's high watermark.
  */
-export function doomedOf({
+export function divergentRecordsOf({
   replica,
   divergesAt: from,
 }: Copy): { readonly from: number; readonly all: number; readonly committed: number } | null {
@@ -22,7 +22,7 @@ export function doomedOf({
 }
 
 export function roleOf(
-  { leaderId, leaderEpoch, isr }: Picture,
+  { leaderId, leaderEpoch, isr }: PartitionSnapshot,
   { nodeId, health, isSilent, ageMs, replica }: Copy,
 ): string {
   const sync = leaderId !== null && isr.includes(nodeId) ? 'in sync' : 'out of sync'
@@ -38,10 +38,10 @@ export function roleOf(
   return leaderId === null ? 'no leader' : `follower, ${sync}`
 }
 
-function doomText(picture: Picture): string {
+function divergenceText(picture: PartitionSnapshot): string {
   return picture.copies
     .flatMap(copy => {
-      const doomed = doomedOf(copy)
+      const doomed = divergentRecordsOf(copy)
       if (doomed === null) return []
       // Only a leader knows the high watermark exactly.
       const uncommitted =
@@ -58,9 +58,9 @@ function doomText(picture: Picture): string {
 }
 
 /** Returns the partition's state and its consequence, as two sentences. */
-export function sentencesOf(picture: Picture): readonly [fact: string, rest: string] {
+export function sentencesOf(picture: PartitionSnapshot): readonly [fact: string, rest: string] {
   const { leaderId, isr, replicas, copies, state, minInSyncReplicas, lacks } = picture
-  const doom = doomText(picture)
+  const divergence = divergenceText(picture)
   if (leaderId === null)
     return [
       'The partition has no leader.',
@@ -71,30 +71,30 @@ export function sentencesOf(picture: Picture): readonly [fact: string, rest: str
       `Node ${leaderId} is the leader, but is not responding.`,
       'Once the controller fences it, an in-sync replica takes over.',
     ]
-  const deaf = copies.find(
+  const staleLeader = copies.find(
     ({ nodeId, replica, isSilent }) =>
       nodeId !== leaderId &&
       !isSilent &&
       replica?.role === 'leader' &&
       replica.leaderEpoch < picture.leaderEpoch,
   )
-  if (deaf !== undefined)
+  if (staleLeader !== undefined)
     return [
-      `Node ${leaderId} is the new leader, but node ${deaf.nodeId} still acts as leader.`,
-      doom || 'The stale leader cannot commit records, because no replica fetches from it.',
+      `Node ${leaderId} is the new leader, but node ${staleLeader.nodeId} still acts as leader.`,
+      divergence || 'The stale leader cannot commit records, because no replica fetches from it.',
     ]
   if (state.health === 'refusing') {
     const required = minInSyncReplicas === null ? 'more are' : `${minInSyncReplicas} are`
     return [
       `Node ${leaderId} rejects writes with acks=all.`,
-      `${counted(isr.length, 'replica is', 'replicas are')} in sync and ${required} required, so the high watermark cannot advance. ${doom}`,
+      `${counted(isr.length, 'replica is', 'replicas are')} in sync and ${required} required, so the high watermark cannot advance. ${divergence}`,
     ]
   }
   if (lacks.length > 0) {
     const ids = lacks.map(({ nodeId }) => nodeId)
     return [
       `${capital(nodes(ids))} ${ids.length === 1 ? 'is' : 'are'} out of sync.`,
-      `A record is committed as soon as it is on ${nodes(isr)}. ${doom}`,
+      `A record is committed as soon as it is on ${nodes(isr)}. ${divergence}`,
     ]
   }
   if (replicas.length === 1)

@@ -1,7 +1,7 @@
-import type { PartitionRow, Picture } from '@trimaran/console/topics/partitions'
+import type { PartitionRow, PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import { useApi, useStream, type AnswerOf } from '../api.ts'
+import { useApi, useStream, type ResponseOf } from '../api.ts'
 import { bytes, count, counted, roughly, unknown } from '../format.ts'
 import {
   Card,
@@ -16,11 +16,11 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { QuorumCard } from '../nodes/quorum.tsx'
-import { LogPicture, type Reader } from './log-picture.tsx'
+import { ReplicaDiagram, type Reader } from './log-picture.tsx'
 import { sentencesOf } from './log-words.ts'
 
 const limit = 50
-type Changes = AnswerOf<'topic/changes'>
+type Changes = ResponseOf<'topic/changes'>
 
 const ReplicaChips = ({
   row: { replicas, isr, leaderId },
@@ -69,9 +69,9 @@ function columnsOf(
   rows: readonly PartitionRow[],
   changes: Changes | undefined,
 ): (Column<PartitionRow> | false)[] {
-  const lackers = [...new Set(rows.flatMap(row => row.lacks.map(({ nodeId }) => nodeId)))].sort(
-    (a, b) => a - b,
-  )
+  const laggingNodes = [
+    ...new Set(rows.flatMap(row => row.lacks.map(({ nodeId }) => nodeId))),
+  ].sort((a, b) => a - b)
   const lackOf =
     (nodeId: number) =>
     (row: PartitionRow): string => {
@@ -103,7 +103,7 @@ function columnsOf(
       isNumber: true,
       cell: row => bytes(row.sizeBytes),
     },
-    ...lackers
+    ...laggingNodes
       .filter(nodeId =>
         rows.some(row => row.lacks.some(each => each.nodeId === nodeId && each.records !== null)),
       )
@@ -120,7 +120,7 @@ function Logs({
   picture,
   readers,
 }: {
-  readonly picture: Picture
+  readonly picture: PartitionSnapshot
   readonly readers: readonly Reader[]
 }): VNode {
   const [fact, rest] = sentencesOf(picture)
@@ -131,7 +131,7 @@ function Logs({
         <p class="says steady">
           <b>{fact}</b> {rest}
         </p>
-        {isDrawn && <LogPicture picture={picture} readers={readers} />}
+        {isDrawn && <ReplicaDiagram picture={picture} readers={readers} />}
       </div>
       {isDrawn ? (
         <div class="foot">
@@ -189,7 +189,7 @@ function Live({
           />
         }
       >
-        <Loaded answer={pictures}>
+        <Loaded query={pictures}>
           {picture => <Logs picture={picture} readers={readers.current} />}
         </Loaded>
       </Card>
@@ -212,13 +212,13 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
   const [chosen] = useQuery('partition', '0')
   const partition = /^\d{1,9}$/.test(chosen) ? Number(chosen) : 0
   const page = { topic, offset: partition - (partition % limit), limit }
-  const answer = useApi('topic/partitions', page, { everyMs: 1000, keepsData: true })
+  const query = useApi('topic/partitions', page, { everyMs: 1000, keepsData: true })
   const { data: changes } = useApi('topic/changes', page, { everyMs: 3000 })
   return (
     <>
       <Live key={partition} topic={topic} partition={partition} changes={changes} />
       <Card title="All partitions" note="replicas in preferred order">
-        <Loaded answer={answer}>
+        <Loaded query={query}>
           {({ rows, total, offset }) => (
             <>
               <Table

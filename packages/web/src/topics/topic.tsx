@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, type AnswerOf } from '../api.ts'
+import { useApi, type ResponseOf } from '../api.ts'
 import { bytes, count, counted } from '../format.ts'
 import {
   Card,
@@ -8,7 +8,7 @@ import {
   lazy,
   Loaded,
   Menu,
-  Opens,
+  DialogButton,
   State,
   Table,
   Tabs,
@@ -19,7 +19,7 @@ import { href } from '../location.ts'
 import { AddPartitions, DeleteTopic } from './dialogs.tsx'
 import { Charts, Meters } from './traffic.tsx'
 
-type Described = AnswerOf<'topic'>
+type Described = ResponseOf<'topic'>
 
 const Records = lazy(async () => (await import('../records/records.tsx')).Records)
 const Replicas = lazy(async () => (await import('./replicas.tsx')).Replicas)
@@ -33,7 +33,7 @@ const WhyOf = lazy(async () => (await import('../why/why.tsx')).WhyOf)
 const Produce = lazy(async () => (await import('../records/dialogs.tsx')).Produce)
 const DeleteRecords = lazy(async () => (await import('../records/dialogs.tsx')).DeleteRecords)
 const SpreadTopics = lazy(async () => (await import('../moves/plan.tsx')).SpreadTopics)
-const AssignByHand = lazy(async () => (await import('../moves/plan.tsx')).AssignByHand)
+const AssignManually = lazy(async () => (await import('../moves/plan.tsx')).AssignManually)
 const ElectPreferred = lazy(async () => (await import('../moves/plan.tsx')).ElectPreferred)
 
 const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
@@ -78,7 +78,7 @@ const tabs: readonly (readonly [id: string, label: string, draw: (topic: Describ
   ['why', 'Why', ({ name }) => <WhyOf topic={name} />],
 ]
 
-interface Deed {
+interface TopicAction {
   readonly label: string
   /** The tab on which the action has its own button. On other tabs it is in the menu. */
   readonly tab?: string
@@ -86,7 +86,7 @@ interface Deed {
   readonly dialog: (close: () => void) => ComponentChildren
 }
 
-const deedsOf = (described: Described, topic = described.name): Deed[] => [
+const actionsOf = (described: Described, topic = described.name): TopicAction[] => [
   {
     label: 'Produce…',
     tab: 'records',
@@ -108,7 +108,7 @@ const deedsOf = (described: Described, topic = described.name): Deed[] => [
   {
     label: 'Assign replicas manually…',
     whyNot: described.whyNot.move,
-    dialog: close => <AssignByHand topic={topic} onClose={close} />,
+    dialog: close => <AssignManually topic={topic} onClose={close} />,
   },
   {
     label: 'Add partitions…',
@@ -127,22 +127,22 @@ const deedsOf = (described: Described, topic = described.name): Deed[] => [
   },
 ]
 
-function Deeds({ topic, tab }: { readonly topic: Described; readonly tab: string }): VNode {
+function TopicActions({ topic, tab }: { readonly topic: Described; readonly tab: string }): VNode {
   // Dialogs are rendered outside the menu, since closing the menu would hide them.
   const [opened, open] = useState<string | null>(null)
-  const deeds = deedsOf(topic)
+  const actions = actionsOf(topic)
   return (
     <>
-      {deeds
-        .filter(deed => deed.tab === tab)
+      {actions
+        .filter(action => action.tab === tab)
         .map(({ label, whyNot, dialog }) => (
-          <Opens key={label} label={label} whyNot={whyNot}>
+          <DialogButton key={label} label={label} whyNot={whyNot}>
             {dialog}
-          </Opens>
+          </DialogButton>
         ))}
       <Menu label="More">
-        {deeds
-          .filter(deed => deed.tab !== tab)
+        {actions
+          .filter(action => action.tab !== tab)
           .map(({ label, whyNot }) => (
             <button
               key={label}
@@ -155,7 +155,7 @@ function Deeds({ topic, tab }: { readonly topic: Described; readonly tab: string
             </button>
           ))}
       </Menu>
-      {deeds.find(({ label }) => label === opened)?.dialog(() => open(null))}
+      {actions.find(({ label }) => label === opened)?.dialog(() => open(null))}
     </>
   )
 }
@@ -183,8 +183,8 @@ export function Topic({
   readonly topic: string
   readonly tab?: string
 }): VNode {
-  const answer = useApi('topic', { topic: name })
-  const { data } = answer
+  const query = useApi('topic', { topic: name })
+  const { data } = query
   const draw =
     tabs.find(([id]) => id === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
   return (
@@ -194,14 +194,14 @@ export function Topic({
         parent={{ label: 'Topics', href: href(['topics']) }}
         note={data && <Note topic={data} />}
       >
-        {data && <Deeds topic={data} tab={tab} />}
+        {data && <TopicActions topic={data} tab={tab} />}
       </Title>
       <Tabs
         label="Topic"
         current={tab}
         tabs={tabs.map(([id, label]) => ({ id, label, href: href(['topics', name, id]) }))}
       />
-      <Loaded key={name} answer={answer}>
+      <Loaded key={name} query={query}>
         {draw}
       </Loaded>
     </>

@@ -2,7 +2,7 @@ import type { TopicOrder } from '@trimaran/console/topics/routes'
 import type { Balance, TopicRow } from '@trimaran/console/topics/rows'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useApi, useSettled, type AnswerOf } from '../api.ts'
+import { useApi, useDebounced, type ResponseOf } from '../api.ts'
 import { formatNodes } from '@trimaran/common/format'
 import { bytes, bytesPerSecond, clock, count, counted, percent, rate } from '../format.ts'
 import {
@@ -13,9 +13,9 @@ import {
   Filter,
   Loaded,
   Notice,
-  Opens,
+  DialogButton,
   Pager,
-  Silent,
+  UnresponsiveNotice,
   Sparkline,
   State,
   Table,
@@ -29,7 +29,7 @@ import { href, setQuery, useQuery } from '../location.ts'
 import { AddPartitions, CreateTopic } from './dialogs.tsx'
 
 const limit = 100
-type List = AnswerOf<'topics'>
+type List = ResponseOf<'topics'>
 type Marked = ReadonlyMap<string, TopicRow>
 
 const numeric = (
@@ -141,9 +141,9 @@ const marking = (marked: Marked, setMarked: (marked: Marked) => void): Column<To
 })
 
 const Create = ({ whyNot }: { readonly whyNot: string | null | undefined }): VNode => (
-  <Opens label="Create topic…" class="main" whyNot={whyNot}>
+  <DialogButton label="Create topic…" class="main" whyNot={whyNot}>
     {close => <CreateTopic onClose={close} />}
-  </Opens>
+  </DialogButton>
 )
 
 function Nothing({
@@ -186,7 +186,7 @@ function useTopics(node: number | undefined) {
   const internal = useQuery('internal', '')[0] !== ''
   const offset = Number(useQuery('offset', '0')[0]) || 0
   const input = {
-    filter: useSettled(filter),
+    filter: useDebounced(filter),
     sort: by,
     descending: isDescending,
     internal,
@@ -212,7 +212,7 @@ interface RowsProps {
 
 const Rows = ({ list, sort, view, marks, empty }: RowsProps): VNode => (
   <>
-    <Silent nodes={list.silent} />
+    <UnresponsiveNotice nodes={list.silent} />
     <Deletions list={list} />
     <Card
       foot={
@@ -270,7 +270,7 @@ export function TopicList({
         </Check>
         <div class="row end">
           {marked.size > 0 && (
-            <Opens label={`Add partitions to ${counted(marked.size, 'topic')}…`}>
+            <DialogButton label={`Add partitions to ${counted(marked.size, 'topic')}…`}>
               {close => (
                 <AddPartitions
                   topics={[...marked.values()]}
@@ -278,7 +278,7 @@ export function TopicList({
                   onClose={close}
                 />
               )}
-            </Opens>
+            </DialogButton>
           )}
           <Choice
             label="Columns"
@@ -291,7 +291,7 @@ export function TopicList({
           />
         </div>
       </div>
-      <Loaded answer={answer}>
+      <Loaded query={answer}>
         {list => (
           <Rows
             list={list}

@@ -1,5 +1,5 @@
 import type { Rates } from '@trimaran/console/rates'
-import type { Spans } from '@trimaran/console/sight'
+import type { RateSeries } from '@trimaran/console/sight'
 import type { MeterRow } from '@trimaran/console/traffic'
 import type { VNode } from 'preact'
 import { bytes, bytesPerSecond, count, rate } from '../format.ts'
@@ -7,7 +7,7 @@ import { Card, Chart, Empty, Table } from '../kit/index.ts'
 
 interface TrafficProps {
   readonly rates: Rates
-  readonly curves: Spans
+  readonly curves: RateSeries
   readonly curvesFromMs: number
   readonly sampledMs: number
 }

@@ -26,7 +26,7 @@ export function ticksOf(
   return { stepMs, times }
 }
 
-export interface Wish {
+export interface LabelRequest {
   readonly x: number
   /** The end of a span. The label is placed inside the span, or before it with an arrow. */
   readonly endX?: number
@@ -48,10 +48,10 @@ const charactersMin = 10
  * Places labels in priority order, avoiding dots and labels already placed. Returns null for a
  * label that does not fit.
  */
-export function labelsOf(wishes: readonly Wish[], width: number): (Label | null)[] {
+export function labelsOf(requests: readonly LabelRequest[], width: number): (Label | null)[] {
   const taken: (readonly [from: number, to: number])[] = []
-  return wishes.map(({ x, endX = width, label }, index) => {
-    const dots = wishes.flatMap(other =>
+  return requests.map(({ x, endX = width, label }, index) => {
+    const dots = requests.flatMap(other =>
       Math.abs(other.x - x) > gapPx / 2 ? [[other.x - 5, other.x + 5] as const] : [],
     )
     const obstacles = [...taken, ...dots]
@@ -64,7 +64,7 @@ export function labelsOf(wishes: readonly Wish[], width: number): (Label | null)
     const isLeft =
       roomRight < Math.min(characters.length, 3 * charactersMin) * characterPx &&
       roomLeft > roomRight
-    const suffix = isLeft && wishes[index]?.endX !== undefined ? ' →' : ''
+    const suffix = isLeft && requests[index]?.endX !== undefined ? ' →' : ''
     const fitting = Math.floor((isLeft ? roomLeft : roomRight) / characterPx) - suffix.length
     if (fitting < Math.min(characters.length, charactersMin)) return null
     const text =

@@ -1,11 +1,11 @@
 import type { Lane, Mark, Span } from '@trimaran/diagnostics/lanes'
 import type { VNode } from 'preact'
-import type { AnswerOf } from '../api.ts'
+import type { ResponseOf } from '../api.ts'
 import { clock, day, rate } from '../format.ts'
 import { classes, curveOf, useWidth, visible } from '../kit/index.ts'
 import { characterPx, labelsOf, ticksOf } from './axis.ts'
 
-type Why = AnswerOf<'why'>
+type Why = ResponseOf<'why'>
 
 const lanePx = 27
 const topPx = 38

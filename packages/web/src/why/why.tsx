@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useRef } from 'preact/hooks'
-import { type AnswerOf, asApiError, save, useApi } from '../api.ts'
+import { type ResponseOf, asApiError, save, useApi } from '../api.ts'
 import { formatNodes } from '@trimaran/common/format'
 import { clock, count, counted, duration } from '../format.ts'
 import {
@@ -20,7 +20,7 @@ import { place, setQuery, useQuery } from '../location.ts'
 import { Timeline } from './timeline.tsx'
 import { Detail, Tree } from './tree.tsx'
 
-type Answer = AnswerOf<'why'>
+type Answer = ResponseOf<'why'>
 
 /** The filter of the screen. An empty filter selects the whole cluster. */
 interface About {
@@ -181,7 +181,7 @@ function useWhy(about: About) {
   return {
     answer,
     controls,
-    story: <Loaded answer={answer}>{why => <Story why={why} eventId={eventId} />}</Loaded>,
+    story: <Loaded query={answer}>{why => <Story why={why} eventId={eventId} />}</Loaded>,
   }
 }
 
