@@ -147,7 +147,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
       expect.stringContaining('Offset 99 is out of range for orders-0'),
     ])
     expect(await reset({ to: '2026-12-01T10:00' })).toEqual(refusal(400, 'with a zone'))
-    expect(await reset({ to: 'latest', by: 1 })).toEqual(refusal(400, 'either'))
+    expect(await reset({ to: 'latest', by: 1 })).toEqual(refusal(400, 'exactly one of'))
     expect(await reset({ by: 1, topic: 'orders', partition: 2 })).toEqual(
       refusal(404, 'partition 2'),
     )
