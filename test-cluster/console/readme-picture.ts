@@ -54,7 +54,7 @@ async function produceFor(seconds: number): Promise<void> {
 await produceFor(55)
 await cluster.kill(2)
 await produceFor(20)
-await viewer.sees(/audit-log refuses writes/)
+await viewer.sees(/audit-log rejects writes/)
 writeFileSync(
   new URL('../../docs/console.svg', import.meta.url),
   await viewer.page.evaluate(drawPage),

@@ -8,7 +8,7 @@ import { walk } from '../walk.ts'
 walk('Overview shows a healthy cluster, with every node', async ({ viewer }) => {
   await viewer.open('#/')
   await viewer.sees('Quorum: 3 of 3 voters, 1 to spare')
-  await viewer.page.getByRole('heading', { level: 1, name: 'All is well' }).waitFor()
+  await viewer.page.getByRole('heading', { level: 1, name: 'The cluster is healthy' }).waitFor()
   expect(await viewer.page.locator('.node h2').allInnerTexts()).toEqual([
     'Node 1',
     'Node 2',
@@ -23,7 +23,7 @@ walk(
     const { page } = viewer
     await viewer.open('#/')
     await cluster.kill(2)
-    await page.getByRole('heading', { level: 1, name: /audit-log refuses writes/ }).waitFor()
+    await page.getByRole('heading', { level: 1, name: /audit-log rejects writes/ }).waitFor()
     const lastLink = page.locator('.chain li').last()
     await lastLink.filter({ hasText: /^now.*audit-log/ }).waitFor()
     await viewer.sees('Quorum: 2 of 3 voters, none to spare')
@@ -56,7 +56,7 @@ walk(
       viewer.click('Save as report'),
     ])
     expect(await readFile(await report.path(), 'utf8')).toMatch(
-      /audit-log refuses writes.*Node 2 stopped/s,
+      /audit-log rejects writes.*Node 2 crashed/s,
     )
     await cluster.restart(2)
   },
