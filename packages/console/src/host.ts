@@ -28,7 +28,7 @@ export interface Account {
  * The console's authentication policy. Without `key`, `account` or `hasSasl`, login is impossible.
  */
 export interface Policy {
-  /** Who has guest access without logging in. */
+  /** The clients that have guest access without logging in. */
   readonly admits: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
   readonly hasAnonymousWrite?: boolean

@@ -26,7 +26,7 @@ test(
     await viewer.click('See what happened')
     await viewer.sees(/The lab killed node \d/)
     const { code, stdout, left } = await lab.end()
-    expect(stdout).toMatch(/\d+ records acknowledged, 0 lost, 0 stored twice/)
+    expect(stdout).toMatch(/\d+ records acknowledged, 0 lost, 0 duplicated/)
     expect({ code, left }).toEqual({ code: 0, left: [] })
   },
 )
