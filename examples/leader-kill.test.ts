@@ -2,7 +2,7 @@ import { Kafka } from 'kafkajs'
 import { startCluster } from 'trimaran'
 import { expect, test } from 'vitest'
 
-test('the leader dies in mid-stream, and every acknowledged record is seen', async () => {
+test('a consumer receives every acknowledged record across a leader failover', async () => {
   await using cluster = await startCluster({ config: { 'min.insync.replicas': 2 } })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const kafka = cluster.connect(Kafka)

@@ -15,13 +15,13 @@ test('a group loses its coordinator and a member, and misses no order', async ({
   await cluster.until.members('billing', 2)
   await cluster.kill(cluster.coordinatorOf('billing')!)
   await second.disconnect()
-  await cluster.clock.advance(2000) // the sessions of members that are gone end
+  await cluster.clock.advance(2000) // expire the sessions of disconnected members
   await cluster.produce('orders', ...orders(100))
   await cluster.until.consumed('billing')
   expect(seen.size).toBe(100)
 })
 
-test('a poison message goes to orders.dlt, and the rest goes on', async ({ cluster }) => {
+test('a poison message goes to orders.dlt, and processing continues', async ({ cluster }) => {
   const records = [{ value: { id: 'a' } }, { value: '{not json' }, { value: { id: 'b' } }]
   await cluster.createTopic({ name: 'orders', partitions: 1, records })
   await cluster.createTopic({ name: 'orders.dlt', partitions: 1 })
@@ -32,7 +32,7 @@ test('a poison message goes to orders.dlt, and the rest goes on', async ({ clust
   expect(await cluster.records('orders.dlt')).toMatchObject([{ headers: { from: 'orders/0@1' } }])
 })
 
-test('orders are replayed from a moment on', async ({ cluster }) => {
+test('orders are replayed from a timestamp', async ({ cluster }) => {
   const noon = Date.now()
   const records = [
     { value: { id: 'yesterday' }, timestamp: noon - 86_400_000 },
@@ -48,7 +48,7 @@ test('orders are replayed from a moment on', async ({ cluster }) => {
   await expect.poll(() => seen).toEqual(['yesterday', 'today', 'today'])
 })
 
-test('an older version of an order that comes later changes nothing', async ({ cluster }) => {
+test('an outdated version of an order that arrives late is ignored', async ({ cluster }) => {
   const records = [1, 3, 2].map(version => ({ key: 'a', value: { id: 'a', version } }))
   await cluster.createTopic({ name: 'orders', partitions: 3, records })
   const state = new Map<string, number>()
@@ -59,7 +59,7 @@ test('an older version of an order that comes later changes nothing', async ({ c
   expect(state.get('a')).toBe(3)
 })
 
-test('the lag monitor sees a stuck consumer, and that it catches up', async ({ cluster }) => {
+test('the lag monitor reports a stuck consumer and its recovery', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders', partitions: 1, records: orders(50) })
   const consumer = cluster.connect(Consumer, {
     groupId: 'billing',

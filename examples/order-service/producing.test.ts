@@ -5,7 +5,7 @@ import { sendOrder } from './service.ts'
 
 const order = { id: 'a', version: 1, total: 10 }
 
-test('a producer retries what can be retried, and stores the order once', async ({ cluster }) => {
+test('a producer retries retriable errors and stores the order once', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const producer = cluster.connect(Kafka).producer()
   await producer.connect()
@@ -17,7 +17,7 @@ test('a producer retries what can be retried, and stores the order once', async 
   expect(await cluster.records('orders')).toMatchObject([{ key: 'a', value: { total: 10 } }])
 })
 
-test('kafkajs: an answer that gets lost stores no order twice', async ({ cluster }) => {
+test('kafkajs: a lost response does not duplicate an order', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const producer = cluster.connect(Kafka).producer({ idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
@@ -27,7 +27,7 @@ test('kafkajs: an answer that gets lost stores no order twice', async ({ cluster
   expect(await cluster.records('orders')).toHaveLength(1)
 })
 
-test('@platformatic/kafka: an answer that gets lost stores no order twice', async ({ cluster }) => {
+test('@platformatic/kafka: a lost response does not duplicate an order', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const producer = cluster.connect(Producer, { serializers: stringSerializers, idempotent: true })
   const { happened } = cluster.failNext({ api: 'produce', after: 'stored' })
@@ -36,7 +36,7 @@ test('@platformatic/kafka: an answer that gets lost stores no order twice', asyn
   expect(await cluster.records('orders')).toHaveLength(1)
 })
 
-test('an invoice of 2 MB is refused, unless the topic allows it', async ({ cluster }) => {
+test('a 2 MB invoice is rejected unless the topic allows it', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders' })
   await cluster.createTopic({ name: 'invoices', configs: { 'max.message.bytes': 3_000_000 } })
   const producer = cluster.connect(Kafka).producer({ retry: { retries: 0 } })

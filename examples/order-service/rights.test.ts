@@ -19,17 +19,17 @@ const test = testWith({
 
 const order = { id: 'a', version: 1, total: 10 }
 
-test('the rights of production are enough, also for a dead letter', async ({ cluster }) => {
+test('the production ACLs are sufficient, including for dead letters', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders' })
   await cluster.createTopic({ name: 'orders.dlt' })
-  // A service that makes its own client takes `cluster.credentials('shop')` instead.
+  // A service that creates its own client can use `cluster.credentials('shop')` instead.
   const producer = cluster.connect(Kafka, { as: 'shop' }).producer()
   await producer.connect()
   await sendOrder(producer, order)
   await runOrders(cluster.connect(Kafka, { as: 'billing' }), () => {
     throw new Error('no such customer')
   })
-  // If a right were missing, this wait would fail and name it.
+  // If an ACL were missing, this wait would fail and name it.
   await cluster.until.stored('orders.dlt', 1)
   expect(cluster.explain().refusals).toEqual([])
 })
@@ -42,7 +42,7 @@ test('billing cannot forge an order', async ({ cluster }) => {
   expect(await cluster.records('orders')).toEqual([])
 })
 
-test('a wrong password is an error, and not retried for ever', async ({ cluster }) => {
+test('a wrong password fails instead of being retried forever', async ({ cluster }) => {
   const kafka = cluster.connect(Kafka, { as: { username: 'shop', password: 'of last year' } })
   await expect(kafka.producer().connect()).rejects.toThrow(/authentication failed/i)
 })

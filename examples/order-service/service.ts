@@ -1,4 +1,4 @@
-/** The order service under test: what a team would have in its own `src`. */
+/** The order service under test. In a real project this file would be in `src`. */
 import type { Consumer, EachMessagePayload, Kafka, Producer } from 'kafkajs'
 
 export interface Order {
@@ -14,12 +14,15 @@ export async function sendOrder(producer: Producer, order: Order): Promise<void>
   await producer.send({ topic: 'orders', messages })
 }
 
-/** Handles orders as the group `billing`. An order that fails three times goes to the topic `orders.dlt`. */
+/**
+ * Handles orders as the group `billing`. An order that fails three times goes to the topic
+ * `orders.dlt`.
+ */
 export async function runOrders(
   kafka: Kafka,
   handle: (order: Order, at: EachMessagePayload) => Promise<void> | void,
 ): Promise<Consumer> {
-  // A consumer that stops waits for the fetch that is under way.
+  // `disconnect()` waits for the in-flight fetch, so a short fetch wait speeds up shutdown.
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 200 })
   const deadLetters = kafka.producer()
   await Promise.all([consumer.connect(), deadLetters.connect()])

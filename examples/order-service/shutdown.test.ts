@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { expect, test } from 'trimaran/vitest'
 
-test('SIGTERM: the order in hand is finished, and none is handled twice', async ({ cluster }) => {
+test('SIGTERM: the current order is finished, and none is handled twice', async ({ cluster }) => {
   const ids = Array.from({ length: 30 }, (_, n) => `${n}`)
   const records = ids.map(id => ({ value: { id } }))
   await cluster.createTopic({ name: 'orders', partitions: 1, records })

@@ -1,4 +1,6 @@
-/** The service as a process: prints the orders that it has handled, and stops in order on SIGTERM. */
+/**
+ * Runs the service as a process. Prints each handled order and shuts down gracefully on SIGTERM.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel } from 'kafkajs'
 import { runOrders } from './service.ts'

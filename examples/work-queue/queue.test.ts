@@ -8,14 +8,14 @@ const jobs = (...images: string[]) => images.map(image => ({ value: { image } })
 
 beforeEach<Fixtures>(async ({ cluster }) => {
   await cluster.createTopic({ name: 'jobs', partitions: 1 })
-  // A new share group would begin at the end of its topics.
+  // By default, a new share group starts at the end of its topics.
   await cluster.configureGroup('thumbnails', {
     'share.auto.offset.reset': 'earliest',
     'share.delivery.count.limit': 3,
   })
 })
 
-test('a slow job holds up no other job of its partition', async ({ cluster }) => {
+test('a slow job does not block other jobs in its partition', async ({ cluster }) => {
   await cluster.produce('jobs', ...jobs('huge', 'a', 'b', 'c'))
   const done: string[] = []
   const others = Promise.withResolvers<void>()
@@ -29,18 +29,18 @@ test('a slow job holds up no other job of its partition', async ({ cluster }) =>
   expect(done).toEqual(['a', 'b', 'c', 'huge'])
 })
 
-test('a job that fails is tried three times, and a broken record never', async ({ cluster }) => {
-  await cluster.produce('jobs', { value: 'no JSON' }, ...jobs('corrupt', 'a'))
+test('a failing job is tried three times, and a malformed record never', async ({ cluster }) => {
+  await cluster.produce('jobs', { value: 'not JSON' }, ...jobs('corrupt', 'a'))
   const attempts: string[] = []
   void work(cluster.connect(ShareConsumer, worker), ({ image }, attempt) => {
     attempts.push(`${image} ${attempt}`)
-    if (image === 'corrupt') throw new Error('this is no image')
+    if (image === 'corrupt') throw new Error('not an image')
   })
   await cluster.until.consumed('thumbnails')
   expect(attempts.toSorted()).toEqual(['a 1', 'corrupt 1', 'corrupt 2', 'corrupt 3'])
 })
 
-test('a job is done again if its leader dies before it is accepted', async ({ cluster }) => {
+test('a job is redelivered if its leader dies before it is accepted', async ({ cluster }) => {
   await cluster.produce('jobs', ...jobs('a'))
   const started: string[] = []
   void work(cluster.connect(ShareConsumer, worker), async ({ image }) => {

@@ -1,11 +1,17 @@
-/** A worker of a queue: what a team would have in its own `src`. Any number of them may share one partition. */
+/**
+ * A queue worker. In a real project this file would be in `src`. Any number of workers can share
+ * one partition.
+ */
 import type { ShareConsumer } from 'trimaran/client'
 
 export interface Job {
   readonly image: string
 }
 
-/** Resolves when the consumer is closed. A job that throws is tried again, by any worker, up to the group's limit. */
+/**
+ * Resolves when the consumer is closed. A job that throws is redelivered to any worker, up to the
+ * group's delivery limit.
+ */
 export async function work(
   consumer: ShareConsumer,
   handle: (job: Job, attempt: number) => Promise<void> | void,
@@ -15,7 +21,7 @@ export async function work(
       const job = jobOf(record.value)
       try {
         if (job !== null) await handle(job, record.deliveryCount)
-        // No further attempt would make sense of a record that is not a job.
+        // Retrying cannot fix a malformed record, so reject it.
         consumer.acknowledge(record, job === null ? 'reject' : 'accept')
       } catch {
         consumer.acknowledge(record, 'release')

@@ -1,10 +1,13 @@
 import type { ClusterEvent, EventId } from '@trimaran/common'
 import { isFault, remedyOf, type Action, type Fault } from './faults.ts'
 
-/** A lab that runs for days keeps the newest ones. */
+/** Bounds memory in a long-running lab. The oldest events are dropped first. */
 const eventsMax = 10_000
 
-/** The faults that a tool injects, as events. No node knows of them, and they are the first cause of what the nodes tell. */
+/**
+ * Records injected faults as events. The nodes are unaware of the injection, so these events supply
+ * the root cause for what the nodes report.
+ */
 export class FaultEvents {
   readonly #tool: 'chaos' | 'lab'
   readonly #events: ClusterEvent[] = []

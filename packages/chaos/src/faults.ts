@@ -1,47 +1,47 @@
 /**
- * This table names the faults for scenarios, hooks files and histories. `remedy` ends a fault, and `by` says how it is
- * injected into a process of this machine.
+ * The fault names used in scenarios, hook scripts and histories. `remedy` is the action that
+ * reverts a fault, and `by` is the mechanism that injects it into a local process.
  */
 const faultTable = {
-  /** The process dies at once. */
+  /** Kills the process with SIGKILL. */
   kill: { remedy: 'start', by: 'signal' },
-  /** The node hands over its leaderships and stops. */
+  /** Controlled shutdown: the node transfers leadership and exits. */
   stop: { remedy: 'start', by: 'signal' },
-  /** The process hangs with its connections open. */
+  /** Suspends the process. Its connections stay open. */
   pause: { remedy: 'resume', by: 'signal' },
-  /** The node and the other nodes do not hear each other; clients still reach it. */
+  /** Partitions the node from the other nodes. Clients can still reach it. */
   cut: { remedy: 'reconnect', by: 'proxy' },
-  /** Neither nodes nor clients reach the node. */
+  /** Partitions the node from both the other nodes and the clients. */
   unplug: { remedy: 'reconnect', by: 'proxy' },
-  /** The node hears the other nodes, and they do not hear it. */
+  /** One-way partition: blocks traffic from the node to the other nodes. */
   mute: { remedy: 'reconnect', by: 'proxy' },
-  /** The other nodes hear the node, and it does not hear them. */
+  /** One-way partition: blocks traffic from the other nodes to the node. */
   deafen: { remedy: 'reconnect', by: 'proxy' },
-  /** Everything between the node and its peers and clients takes longer. */
+  /** Adds latency between the node and its peers and clients. */
   'slow-links': { remedy: 'reconnect', by: 'proxy' },
-  /** Every operation that waits for the disk takes longer. */
+  /** Adds latency to every operation that waits for the disk. */
   'slow-disk': { remedy: 'repair-disk', by: 'route' },
-  /** The disk takes no byte, and the next write is cut short; the node is expected to live. */
+  /** Simulates a full disk, starting with a partial write. The node must keep running. */
   'fill-disk': { remedy: 'repair-disk', by: 'route' },
-  /** The node dies, and loses what it had not synced. */
+  /** Simulates power loss: the node dies and loses data that was not fsynced. */
   'cut-power': { remedy: 'start', by: 'route' },
-  /** Folders of partitions vanish. This fault and the following ones strike a node that is down. */
+  /** Deletes partition directories. This fault and those below require a stopped node. */
   'remove-partitions': { remedy: 'start', by: 'files' },
-  /** Segments lose all their bytes. */
+  /** Truncates segments to zero bytes. */
   'empty-segments': { remedy: 'start', by: 'files' },
-  /** Segments lose their ends. */
+  /** Truncates segments at a random position. */
   'shorten-segments': { remedy: 'start', by: 'files' },
-  /** Segments have zeros in the place of a page. */
+  /** Overwrites one page of each chosen segment with zeros. */
   'zero-pages': { remedy: 'start', by: 'files' },
-  /** The files `partition.metadata` lose all their bytes. */
+  /** Truncates `partition.metadata` files to zero bytes. */
   'empty-topic-ids': { remedy: 'start', by: 'files' },
-  /** The quorum's folder vanishes, and the partitions stay. */
+  /** Deletes the quorum directory and keeps the partitions. */
   'remove-quorum': { remedy: 'start', by: 'files' },
-  /** Everything vanishes. */
+  /** Deletes all of the node's data. */
   'new-disk': { remedy: 'start', by: 'files' },
-  /** Everything but the quorum's folder comes back from the node's backup. */
+  /** Restores everything except the quorum directory from the node's backup. */
   'restore-data': { remedy: 'start', by: 'files' },
-  /** The quorum's folder alone comes back from the node's backup. */
+  /** Restores only the quorum directory from the node's backup. */
   'restore-quorum': { remedy: 'start', by: 'files' },
 } as const
 
@@ -58,7 +58,7 @@ export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const meansOf = (fault: Fault): Means => faultTable[fault].by
 export const isHarm = (word: string): word is Harm => isFault(word) && meansOf(word) === 'files'
 export const harms: readonly Harm[] = faults.filter(isHarm)
-/** These need a `back-up` of the node before. */
+/** These faults require an earlier `back-up` of the node. */
 export const restores: readonly Harm[] = ['restore-data', 'restore-quorum']
 
 /** A node with `test.faults=true` serves these routes. */

@@ -17,10 +17,10 @@ import {
   type StableEnd,
 } from './history/index.ts'
 
-/** Lines are buffered up to this size, so that not every one costs a system call. */
+/** Lines are buffered up to this size to avoid one system call per line. */
 const bufferBytesMax = 64 * 1024
 
-/** Writes a history while it happens. What is not on the disk yet never exceeds one buffer. */
+/** Writes a history incrementally during a run. At most one buffer of lines is unwritten. */
 export class HistoryFile {
   readonly path: string
   readonly #file: number
@@ -34,21 +34,21 @@ export class HistoryFile {
     try {
       this.#file = openSync(path, 'w')
     } catch (error) {
-      throw new UsageError(`The history cannot be written: ${(error as Error).message}`)
+      throw new UsageError(`Cannot write the history file: ${(error as Error).message}`)
     }
   }
 
-  /** Returns the milliseconds since the history began. */
+  /** Milliseconds since the start of the history. */
   get now(): number {
     return this.timeOf(performance.now())
   }
 
-  /** Returns the history's time for a reading of `performance.now()`. */
+  /** Converts a `performance.now()` value to history time. */
   timeOf(ms: number): number {
     return Math.round((ms - this.#startedMs) * 1000) / 1000
   }
 
-  /** Returns the number of the send, which `acknowledged` or `unknown` needs. */
+  /** Returns the operation ID to pass to `acknowledged` or `unknown`. */
   beginSend(
     send: Pick<
       Send,
@@ -73,7 +73,7 @@ export class HistoryFile {
       process,
       partition,
       values,
-      // JSON omits them where they are undefined.
+      // `JSON.stringify` omits these fields when they are undefined.
       keys,
       tombstones,
       transaction: send.transaction,
@@ -92,7 +92,10 @@ export class HistoryFile {
     this.#write({ f: 'send', type: 'info', op, time: this.now, error })
   }
 
-  /** Returns the number of the transaction. `version` is that of its protocol, for people who read the file. */
+  /**
+   * Returns the transaction's operation ID. `version` is the transaction protocol version, recorded
+   * for debugging only.
+   */
   beginTransaction(process: string, version: number): number {
     const op = this.#nextOp++
     this.#write({ f: 'txn', type: 'invoke', op, time: this.now, process, version })
@@ -105,7 +108,7 @@ export class HistoryFile {
     return op
   }
 
-  /** A member of a share group has got these records, and begins to acknowledge them. */
+  /** Records that a share group member received these records and is about to acknowledge them. */
   beginDelivery(delivery: Omit<Delivery, 'invokedAt' | 'endedAt' | 'status'>): number {
     const op = this.#nextOp++
     const { requestedAt: invoked, ...rest } = delivery
@@ -139,19 +142,19 @@ export class HistoryFile {
     this.#write({ f: 'poll', invoked, time: this.now, ...rest, records: pairs })
   }
 
-  /** With `retentionMs` null, the last record of a key stays however old it is. */
+  /** A null `retentionMs` means that the latest record of each key never expires. */
   compacted(partition: string, retentionMs: number | null): void {
     this.#write({ f: 'compacted', partition, ...(retentionMs === null ? {} : { retentionMs }) })
   }
 
-  /** The stream has read the partition from its start to its end. */
+  /** Records that the stream read the whole partition, from start to end. */
   readToEnd(partition: string, stream: string): void {
     this.#write({ f: 'read-to-end', partition, stream })
   }
 
   fault(what: string, node: number, harms: boolean): void {
     this.#write({ f: 'fault', time: this.now, what, node, harms })
-    // If the run hangs, its file already shows the last fault.
+    // Flush so that the file shows the last fault even if the run hangs.
     this.flush()
   }
 
@@ -179,7 +182,9 @@ export class HistoryFile {
   }
 }
 
-/** Yields the text of a file piece by piece, however it was saved: a history may be longer than a string can be. */
+/**
+ * Decodes a file in chunks, detecting its encoding. A history can exceed the maximum string length.
+ */
 async function* textOf(path: string): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined
   for await (const bytes of createReadStream(path) as AsyncIterable<Buffer>) {
@@ -188,7 +193,7 @@ async function* textOf(path: string): AsyncGenerator<string> {
   }
 }
 
-/** Reads a history. A last line that was cut off, for example by a kill, is left out. */
+/** Reads a history file. A truncated last line, for example after a kill, is ignored. */
 export async function readHistory(path: string): Promise<History> {
   const history = new History()
   const reader = new HistoryReader(history)
@@ -205,13 +210,13 @@ export async function readHistory(path: string): Promise<History> {
         reader.take(line)
       } catch (error) {
         if (!(error instanceof HistoryFormatError)) throw error
-        broken = `${path}:${number}: ${error.message}. docs/reference/history-format.md has the format.`
+        broken = `${path}:${number}: ${error.message}. See docs/reference/history-format.md for the format.`
         if (line.endsWith('}')) throw new UsageError(broken)
       }
     }
   } catch (error) {
     if (error instanceof CliError) throw error
-    throw new UsageError(`The history cannot be read: ${(error as Error).message}`)
+    throw new UsageError(`Cannot read the history file: ${(error as Error).message}`)
   }
   return history
 }

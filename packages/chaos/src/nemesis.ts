@@ -2,13 +2,16 @@ import { statusPauseMs, until } from '@trimaran/local-cluster/processes/wait-unt
 import { remedyOf, type Action, type Fault, type Remedy } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
-/** A node can start only when the others can be reached and are awake, so those remedies come first. */
+/**
+ * A node can become ready only if the other nodes are reachable and not paused, so those faults are
+ * reverted first.
+ */
 const remedyOrder: readonly Remedy[] = ['reconnect', 'resume', 'start', 'repair-disk']
 
-/** Injects the faults of a scenario, reports each of them, and remembers which ones have not been taken back. */
+/** Injects a scenario's faults, reports each one, and tracks which are still active. */
 export class Nemesis {
   readonly nodes: readonly number[]
-  /** The cluster supports these faults. */
+  /** The faults that the target supports. */
   readonly can: ReadonlySet<Fault>
   readonly #target: Target
   readonly #report: (what: Action, node: number) => void
@@ -22,7 +25,7 @@ export class Nemesis {
     this.can = target.can
   }
 
-  /** The faults that each node still has. */
+  /** The active faults of each node. */
   get troubles(): ReadonlyMap<number, ReadonlySet<Fault>> {
     return this.#faults
   }
@@ -51,7 +54,7 @@ export class Nemesis {
     return this.help('reconnect', node)
   }
 
-  /** Copies the files of a node that is down, for `restore-data` and `restore-quorum`. */
+  /** Backs up the files of a stopped node, for `restore-data` and `restore-quorum`. */
   async backUp(node: number): Promise<void> {
     this.#report('back-up', node)
     await this.#target.act('back-up', node)
@@ -79,7 +82,7 @@ export class Nemesis {
     return until(what, look, this.#target.electionTimeoutMs, statusPauseMs)
   }
 
-  /** Resolves when every node serves and every replica is in sync. */
+  /** Resolves when every node is serving requests and every replica is in sync. */
   healed(): Promise<void> {
     return this.#target.healed()
   }
@@ -91,7 +94,7 @@ export class Nemesis {
   async strike(fault: Fault, node: number): Promise<void> {
     this.#report(fault, node)
     const faults = this.#faults.get(node) ?? new Set()
-    // A pause ends with its process.
+    // Terminating the process also clears its pause.
     if (remedyOf(fault) === 'start') faults.delete('pause')
     this.#faults.set(node, faults.add(fault))
     await this.#target.act(fault, node)
@@ -105,7 +108,10 @@ export class Nemesis {
     if (faults?.size === 0) this.#faults.delete(node)
   }
 
-  /** Takes back the faults that a scenario left in place. All nodes start at once: a majority may be needed. */
+  /**
+   * Reverts all active faults. Stopped nodes are started concurrently, because they may need a
+   * quorum to become ready.
+   */
   async bringBack(): Promise<void> {
     for (const remedy of remedyOrder) {
       const inNeed = [...this.#faults].filter(([, faults]) =>

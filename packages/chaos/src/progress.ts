@@ -4,21 +4,21 @@ import type { Leaders, Target } from './targets/target.ts'
 
 /** Where the progress of a run is shown. */
 export interface Screen {
-  /** Prints a line that stays. */
+  /** Prints a permanent line. */
   say(line: string): void
-  /** Shows the state of the moment, which the next call replaces. */
+  /** Shows a status line, which the next call replaces. */
   show(line: string): void
 }
 
 /** What the load has done so far. */
 export interface Figures {
   readonly acknowledged: number
-  /** Partitions of the first topic that have acknowledged nothing for a while. */
+  /** Partitions of the first topic without a recent acknowledgement. */
   readonly stalled: number
   readonly partitions: number
 }
 
-/** The part of a run that is under load. Its times are those of the history. */
+/** The clock and counters of the running workload. Times are history times. */
 interface Measured {
   readonly nowMs: () => number
   readonly figures: () => Figures
@@ -28,18 +28,21 @@ export const columnsMax = 80
 const showEveryMs = 1000
 const timeColumns = 8
 
-/** These words complete "waiting for node 1 to". */
+/** Each phrase completes "waiting for node 1 to". */
 const outcomes: Partial<Record<Action, string>> = {
-  kill: 'die',
+  kill: 'exit',
   stop: 'stop',
   start: 'start',
-  pause: 'hang',
-  resume: 'wake up',
+  pause: 'pause',
+  resume: 'resume',
   reconnect: 'be reachable',
-  'cut-power': 'die',
+  'cut-power': 'exit',
 }
 
-/** Says what a run does, and once a second what it waits for, in lines of 80 columns at most. */
+/**
+ * Prints a run's events and, once a second, what it is waiting for. Lines are at most 80 columns
+ * wide.
+ */
 export class Progress {
   readonly #screen: Screen
   /** Waits nest and overlap. The latest one is shown. */
@@ -56,12 +59,12 @@ export class Progress {
     clearInterval(this.#timer)
   }
 
-  /** From now on the lines have a time and figures; with null they have none any more. */
+  /** Adds the elapsed time and counters to subsequent lines. Pass null to remove them. */
   measure(measured: Measured | null): void {
     this.#measured = measured
   }
 
-  /** `awaited` completes "waiting for". The work may replace it as it gets on. */
+  /** Shows "waiting for `awaited`" while `work` runs. `work` can update the text. */
   async waitFor<T>(
     awaited: string,
     work: (update: (awaited: string) => void) => Promise<T>,
@@ -92,7 +95,7 @@ export class Progress {
     this.event(`all replicas are in sync again; ${count(acknowledged, 'record')} acknowledged`)
   }
 
-  /** Returns the same target, of which every wait is shown. */
+  /** Wraps the target so that its waits are shown. */
   watch(target: Target): Target {
     return {
       nodes: target.nodes,
@@ -127,7 +130,7 @@ export class Progress {
     this.#screen.show(lineOf())
   }
 
-  /** The most important fact comes first, since the last ones give way where the line is full. */
+  /** Ordered by importance, because the last items are dropped when the line is too long. */
   #facts(): string[] {
     if (this.#measured === null) return []
     const { acknowledged, stalled, partitions } = this.#measured.figures()

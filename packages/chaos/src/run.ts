@@ -9,39 +9,42 @@ import { isFault, remedyOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
 
-/** `isStruckDown` says that a fault has ended the node's process, or is about to. */
+/** `isStruckDown` is true if a fault has terminated the node's process, or is about to. */
 export type Rescue = (node: number, isStruckDown: boolean) => void
 
 export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly scenario: Scenario
   readonly target: Target
-  /** Brings a node back without a wait. It is called for each node that has a fault when this process ends. */
+  /** Restores a node without waiting. Called on process exit for each node with an active fault. */
   readonly rescue?: Rescue | undefined
-  /** Hears of each fault and remedy just before it is carried out. */
+  /** Called just before each fault is injected or reverted. */
   readonly onAction?: (action: Action, node: number) => void
-  /** Partitions of the first topic. Scenarios strike the leaders of these. */
+  /** The partition count of the first topic. Scenarios target the leaders of these partitions. */
   readonly partitions: number
   readonly durationMs: number
-  /** So many rounds are played even if they take longer than the duration. */
+  /** The minimum number of rounds, even if they exceed the duration. */
   readonly roundsMin: number
   readonly file: HistoryFile
-  /** Ends the faults early; what has happened by then is judged. */
+  /** Stops fault injection early. The history up to that point is still checked. */
   readonly signal: AbortSignal
   readonly progress: Progress
 }
 
-/** For this long the load runs alone, before the first fault and after the last. */
+/** How long the workload runs without faults, before the first fault and after the last. */
 const calmMs = 1000
-/** The faults begin after this time even if nothing is acknowledged, which the verdict then says. */
+/** Faults start after this time even if nothing was acknowledged. The verdict then reports that. */
 const firstAckWaitMaxMs = 10_000
-/** After each round the cluster rests for a random time between these two. */
+/** The range of the random pause after each round. */
 const restMsMin = 300
 const restMsMax = 1500
 const viewEveryMs = 1000
 /** A partition that has acknowledged nothing for this long is reported as stalled. */
 const silentMs = 1000
 
-/** Runs the load, the faults and the final read. Returns what went wrong in the run itself, not in the cluster. */
+/**
+ * Runs the workload, the faults and the final read. Returns the problems that make the run
+ * inconclusive. Anomalies are found later, from the history.
+ */
 export async function runChaos(options: RunOptions): Promise<readonly string[]> {
   const { file, progress } = options
   let struck = false
@@ -72,8 +75,8 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     load.start()
     await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
     doubts.push(...(await playRounds(options, nemesis)))
-    if (!struck) doubts.push('no node was struck')
-    progress.event('everything is read once more')
+    if (!struck) doubts.push('no fault was injected')
+    progress.event('starting the final read of all partitions')
     doubts.push(
       ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),
     )
@@ -87,13 +90,18 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
   return doubts
 }
 
-/** On a busy machine the producers need seconds to begin, and a fault before that has nothing to lose. */
+/**
+ * On a busy machine the producers take seconds to start, and a fault before the first write tests
+ * nothing.
+ */
 async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Promise<void> {
   const mayBegin = (): boolean => counters.acknowledgedCount > 0 || signal.aborted
   await until('a record is acknowledged', mayBegin, firstAckWaitMaxMs).catch(() => {})
 }
 
-/** Plays rounds until the time is over, then brings all nodes back. Returns the errors. */
+/**
+ * Runs rounds until the duration has elapsed, then reverts all faults. Returns the error messages.
+ */
 async function playRounds(
   { scenario, seed, durationMs, roundsMin, partitions, signal, progress }: RunOptions,
   nemesis: Nemesis,
@@ -101,7 +109,7 @@ async function playRounds(
   const doubts: string[] = []
   const doubt = (error: unknown): void => {
     const { name, message } = error as Error
-    // The user has interrupted the wait, which is no error.
+    // An interruption by the user is not an error.
     if (name !== 'AbortError') doubts.push(message)
   }
   const random = new Prng(seed)
@@ -115,9 +123,10 @@ async function playRounds(
     const isDue = (round: number, inMs = 0): boolean =>
       round <= roundsMin || performance.now() + inMs < deadlineMs
     for (let round = 1; isDue(round); round++) {
-      // Each round has its own random stream, so that what one round draws does not change the next.
-      // Apart from faults and pauses, which name their own waits, a round waits only for elections.
-      await progress.waitFor('a leader to strike', () =>
+      // Each round has its own random stream, so that its draws do not affect the next round.
+      // Faults and pauses show their own progress text; any other wait in a round is for an
+      // election.
+      await progress.waitFor('a leader election', () =>
         playRound(scenario, nemesis, random.fork(1), partitions, inRound),
       )
       await nemesis.healed()
@@ -138,14 +147,14 @@ async function playRounds(
   return doubts
 }
 
-/** Says what a scenario waits for while it lets its faults last. */
+/** Returns the progress text for a pause within a round. */
 function nextStepOf({ troubles }: Nemesis): string {
   const [node] = troubles.keys()
   if (node === undefined) return 'the next fault'
   return troubles.size > 1 ? `${troubles.size} nodes' faults to end` : `node ${node}'s fault to end`
 }
 
-/** Plays one round of the scenario, then takes back the faults that it has left in place. */
+/** Runs one round of the scenario, then reverts any faults that are still active. */
 export async function playRound(
   scenario: Scenario,
   nemesis: Nemesis,
@@ -163,7 +172,9 @@ export async function playRound(
   await nemesis.bringBack()
 }
 
-/** Asks for the leaders once a second, so that the progress shows them. The returned function ends that. */
+/**
+ * Polls the leaders once a second for the progress output. Returns a function that stops polling.
+ */
 function keepViewing(nemesis: Nemesis): () => void {
   let isAsking = false
   const timer = setInterval(() => {

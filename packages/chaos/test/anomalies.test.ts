@@ -17,7 +17,7 @@ import { story } from './story.ts'
 const found = (finder: Finder, history: History): string[] =>
   [...finder(history)].map(({ id, what }) => `${id} ${what}`)
 
-test('a history in which everything is as it should be has no anomaly', () => {
+test('a correct history has no anomalies', () => {
   const history = story()
     .send([1, 2], 0)
     .send([3], -1, { status: 'unknown' })
@@ -28,21 +28,21 @@ test('a history in which everything is as it should be has no anomaly', () => {
   expect(found(findAnomalies, history)).toEqual([])
 })
 
-test('a write that is acknowledged and not there when all is read is lost', () => {
+test('an acknowledged write that is missing from the final read is lost', () => {
   const history = story().send([1], 0).send([2], 1).poll('1@0')
   expect(found(lostWrites, history)).toEqual([])
   history.readToEnd()
   expect(found(lostWrites, history)[0]).toContain('unseen: 2')
 })
 
-test('a write that was read once and is gone when all is read is lost', () => {
+test('a write that was read once but is missing from the final read is lost', () => {
   const history = story()
     .send([1], 0)
     .send([2], 1)
     .poll('1@0 2@1')
     .poll('1@0', { stream: 'final' })
     .readToEnd()
-  // The history does not say yet which stream has read everything.
+  // The history does not yet identify the stream of the final read.
   expect(found(lostWrites, history)).toEqual([])
   history.finalStreams.set(partition, 'final')
   expect(found(lostWrites, history)).toHaveLength(1)
@@ -72,7 +72,7 @@ test('a value at two offsets is a duplicate where it was sent once', () => {
   expect(found(duplicates, history)[0]).toContain('duplicate: 1')
 })
 
-test('a value that is stored again behind its deleted copy is no duplicate, and one with two copies left is', () => {
+test('a value stored again after its first copy was deleted is not a duplicate, unless two copies remain', () => {
   const deletedBelow = (offset: number): History => {
     const history = story().send([1], -1, { status: 'unknown' }).poll('1@0 1@2')
     const operation = { process: 'admin', partition, invokedAt: 5, endedAt: 6 }
@@ -90,7 +90,7 @@ test('a record whose send failed must not be read, nor one that was never sent',
   expect(found(abortedReads, other)[0]).toContain('never sent')
 })
 
-test('a stream of polls neither goes back nor leaves anything out, until it seeks', () => {
+test('a stream of polls neither moves backward nor skips records, unless it seeks', () => {
   const back = story().poll('1@1').poll('1@1')
   expect(found(pollsOutOfOrder, back)[0]).toContain('nonmonotonic')
   const skip = story().poll('1@1').poll('3@3')
@@ -101,12 +101,12 @@ test('a stream of polls neither goes back nor leaves anything out, until it seek
   expect(found(pollsOutOfOrder, seek)).toEqual([])
 })
 
-test('a record sent after an acknowledgement is stored behind the acknowledged one', () => {
+test('a record sent after an acknowledgement is stored after the acknowledged one', () => {
   const history = story().send([1], 5).send([2], 4)
   expect(found(realtimeInversions, history)[0]).toContain('realtime inversion')
 })
 
-test('histories that just miss an anomaly have none', () => {
+test('near misses are not reported as anomalies', () => {
   const seenTwice = story()
     .send([1], 7)
     .poll('1@7', { process: 'one' })
@@ -127,7 +127,7 @@ test('histories that just miss an anomaly have none', () => {
   expect(found(lostWrites, unknown)).toEqual([])
 })
 
-test('writes under way at the same time may be stored in any order', () => {
+test('concurrent writes may be stored in any order', () => {
   const history = story()
     .send([1], 5, { invokedAt: 1, endedAt: 11 })
     .send([2], 4, { invokedAt: 2, endedAt: 12 })
@@ -146,7 +146,7 @@ test('only a leader of an older epoch may report an earlier end of a partition',
   expect(found(endsThatGoBack, history)[0]).toContain('P6')
 })
 
-test('a partition has one owner in a generation, and members never go back', () => {
+test('a partition has one owner per generation, and generations never decrease', () => {
   const history = story()
   const one = { process: 'a', group: 'g', generation: 2, partitions: [partition], at: 1 }
   history.assignments.push({ ...one, memberId: 'a' }, { ...one, generation: 3, memberId: 'b' })

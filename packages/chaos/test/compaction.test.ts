@@ -7,7 +7,7 @@ import { historyOf } from './history-lines.ts'
 
 const partition = 'prices/0'
 
-/** A compacted partition, and what is sent to it and read from it, one after the other. */
+/** Builds a sequential history of sends and reads on one compacted partition. */
 class Story {
   readonly history = new History()
   #time = 0
@@ -53,7 +53,7 @@ class Story {
     return this
   }
 
-  /** Ends the story: everything is read once more, and these records were there. */
+  /** Adds the final read, which returns these records. */
   end(...records: [number, number][]): this {
     if (records.length > 0) this.poll('final', records)
     this.history.finallyRead.add(partition)
@@ -79,7 +79,7 @@ test('a value may be gone once a later one of its key has replaced it', () => {
   expect(plain.anomalies).toEqual(['lost-write 1'])
 })
 
-test('a key whose last value is gone with all others is lost', () => {
+test('a key with no remaining value is lost', () => {
   expect(new Story().send('a', 1, 0).send('b', 2, 1).end([1, 2]).anomalies).toEqual(['lost-key 1'])
   expect(new Story().send('a', 1, 0).send('b', 2, 1).end().anomalies).toEqual([
     'lost-key 1',
@@ -89,7 +89,8 @@ test('a key whose last value is gone with all others is lost', () => {
 
 test('a key that shows an older value than the last acknowledged one is stale', () => {
   const story = new Story().send('a', 1, 0).send('a', 2, 1).send('b', 3, 2).end([0, 1], [2, 3])
-  // The reader goes on after the old value without the newer one, which is an anomaly, too.
+  // The consumer continues past the old value without seeing the newer one, which is also an
+  // anomaly.
   expect(story.anomalies).toEqual(['stale-key 1 2', 'int-poll-skip 3'])
 })
 
@@ -119,7 +120,7 @@ test('a tombstone of unknown outcome may have deleted its key, unless it was see
   ).toEqual(['lost-key 2'])
 })
 
-test('where old records are deleted as well, a key may be gone when its last value is that old', () => {
+test('with compact,delete, a key may be missing once its last value exceeds the retention time', () => {
   const sent = (waitMs: number): Story =>
     new Story(100).send('a', 1, 0).wait(waitMs).send('b', 2, 1).end([1, 2])
   expect(sent(100).anomalies).toEqual([])
@@ -191,7 +192,7 @@ test('the verdict counts lost keys as lost, and says how much was checked and cl
   expect(idle).toMatchObject({ kept: true, compaction: { topics: 1, keys: 1, cleaned: 0 } })
 })
 
-test('a line of the history says what is compacted, and sends have keys', () => {
+test('history lines mark compacted partitions, and sends carry keys', () => {
   const send = { f: 'send', type: 'invoke', op: 1, time: 1, process: 'p', partition, acks: -1 }
   const history = historyOf([
     { f: 'compacted', partition },

@@ -8,7 +8,7 @@ import { HistoryFile } from '../src/history-file.ts'
 import { Load } from '../src/load/load.ts'
 import { onlyTopic } from '../src/load/topics.ts'
 
-test('plain and transactional producers write in the codec of the load', async () => {
+test('plain and transactional producers use the configured compression codec', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-compression-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   await using cluster = await startCluster({ nodes: 1, inMemory: false, directory })

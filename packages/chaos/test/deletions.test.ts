@@ -32,14 +32,14 @@ test('a missing record is lost only at or above the offset of a deletion', () =>
   expect(anomalies([...three, ...less, poll(6, [2, 13]), readToEnd])).toEqual(['lost-write 1'])
 })
 
-test('a deletion of all records reaches to the offset in its response, or anywhere without one', () => {
+test('a deletion of all records extends to the offset in its response, or to any offset without a response', () => {
   const acked = deletion(4, -1, { type: 'ok', lowWatermark: 1 })
   expect(anomalies([...three, ...acked, poll(6, [2, 13]), readToEnd])).toEqual(['lost-write 1'])
   const unanswered = deletion(4, -1, null)
   expect(anomalies([...three, ...unanswered, poll(6, [2, 13]), readToEnd])).toEqual([])
 })
 
-test('a deletion that was refused deletes nothing, one without an answer may have', () => {
+test('a rejected deletion deletes nothing, but one without a response may have', () => {
   const refused = deletion(4, 2, { type: 'fail' })
   expect(anomalies([...three, ...refused, poll(6, [2, 13]), readToEnd])).toHaveLength(2)
   const unknown = deletion(4, 2, { type: 'info' })
@@ -57,21 +57,21 @@ test('a missing record of unknown offset is lost only if there was no deletion',
   expect(anomalies([...untold, began(4, 1, 1), poll(6, [1, 12]), readToEnd])).toEqual([])
 })
 
-test('a reader goes on behind what was deleted, and leaves nothing else out', () => {
+test('a consumer may skip deleted records, but no others', () => {
   const read = [poll(5, [0, 11]), poll(6, [2, 13])]
   expect(anomalies([...three, began(4, 1, 2), ...read])).toEqual([])
   expect(anomalies([...three, began(4, 1, 1), ...read])).toEqual(['poll-skip 0 2'])
 })
 
-test('the log start must not go back within a leader epoch, but may in the next', () => {
+test('the log start offset must not decrease within a leader epoch, but may in the next', () => {
   expect(anomalies([began(1, 4, 7), began(2, 4, 6)])).toEqual(['start-goes-back 7 6'])
   expect(anomalies([began(1, 4, 7), began(2, 5, 6)])).toEqual([])
 })
 
-test('an end of a deletion that never began is refused', () => {
+test('the completion of a deletion that was never invoked is rejected', () => {
   expect(() =>
     anomalies([...written(1, 1, 0), { f: 'delete-records', type: 'ok', op: 9, time: 3 }]),
-  ).toThrow('operation 9 ends and never began')
+  ).toThrow('operation 9 completes but was never invoked')
   expect(() =>
     anomalies([...deletion(1, 1, null), { f: 'delete-records', type: 'ok', op: 1, time: 3 }]),
   ).toThrow('"lowWatermark" must be a whole number')

@@ -41,7 +41,7 @@ test('an owner commits nothing once its partition has a new owner (G3)', () => {
   expect(found(handedOn, assign('a', 25, 2, []), commit('a', 30, 2))).toEqual([])
 })
 
-test('a group that is at the end has been given every record (G14)', () => {
+test('a group at the end of a partition has received every record (G14)', () => {
   const first = { ...poll(10, [0, 7]), process: 'a', group: 'g' }
   const second = { ...poll(11, [1, 8]), process: 'b', group: 'g' }
   expect(found(first)).toEqual([])
@@ -52,7 +52,7 @@ test('a group that is at the end has been given every record (G14)', () => {
 test('a record has one holder at a time (Q1)', () => {
   const first = deliver('a', 10, [0, 7, 1, 'accept'])
   expect(found(first, deliver('b', 11, [0, 7, 1, 'accept']))).toEqual(['Q1 two-holders'])
-  // The second one comes from a leader that is cut off.
+  // The second delivery comes from a deposed leader in a network partition.
   expect(found(first, deliver('b', 11, [0, 7, 1, 'accept'], 'info'))).toEqual([])
   const expired = deliver('a', 50, [0, 7, 1, 'accept'], 'ok', { invoked: 10 })
   expect(found(expired, deliver('b', 51, [0, 7, 1, 'accept']))).toEqual([])
@@ -66,7 +66,7 @@ test('a record that was accepted or rejected is never delivered again (Q2)', () 
   expect(found(deliver('a', 10, [0, 7, 1, 'accept'], 'info'), again)).toEqual([])
 })
 
-test('a queue ends each record with an acknowledgement or with its last delivery (Q3)', () => {
+test('a share group finishes each record by acknowledgement or at the delivery limit (Q3)', () => {
   const first = deliver('a', 10, [0, 7, 1, 'accept'])
   const ended = (record: unknown[], type = 'ok') =>
     found(first, deliver('a', 20, record, type), queueDrained)
@@ -77,11 +77,11 @@ test('a queue ends each record with an acknowledgement or with its last delivery
   expect(ended([1, 8, 1, 'accept'], 'info')).toEqual([])
 })
 
-test('a queue delivers only what the log has at that offset', () => {
+test('a share group delivers only the record that the log has at that offset', () => {
   expect(found(deliver('a', 10, [0, 8, 1, 'accept']))).toEqual(['G1a aborted-read'])
 })
 
-test('the verdict counts the work of a queue, and shows the deliveries of an anomaly', () => {
+test('the verdict counts share group deliveries, and shows those of an anomaly', () => {
   const twice = [deliver('a', 10, [0, 7, 1, 'accept']), deliver('b', 20, [0, 7, 2, 'accept'])]
   const { groups, evidence } = judge(historyOf([...log, ...twice.flat()]), {
     countLeaderAcks: false,

@@ -12,12 +12,12 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 const at = { process: 'producer', partition }
 const all = { countLeaderAcks: false }
 
-test('a history in which every acknowledged record is read keeps every promise', () => {
+test('a history in which every acknowledged record is read passes', () => {
   const history = historyOf([...lossy.slice(0, 3), poll(16, [0, 1], [1, 2]), readToEnd])
   expect(judge(history, all)).toMatchObject({ kept: true, lost: 0, doubts: [] })
 })
 
-test('a history that shows nothing is no proof', () => {
+test('an empty or incomplete history is inconclusive', () => {
   expect(judge(historyOf([]), all)).toMatchObject({
     kept: false,
     doubts: ['nothing was acknowledged'],
@@ -44,7 +44,7 @@ test('anomalies are counted by name, and three of each are shown', () => {
   expect(verdict.evidence).toHaveLength(3)
 })
 
-test('the cost of a fault is the longest silence of one partition until the next fault', () => {
+test('the cost of a fault is the longest acknowledgement gap on one partition until the next fault', () => {
   const steady = (first: number, times: readonly number[], of = partition): object[] =>
     times.flatMap((time, index) => [
       { ...send(first + index, [first + index], time - 1), partition: of },
@@ -54,7 +54,7 @@ test('the cost of a fault is the longest silence of one partition until the next
     kill(1, 100),
     kill(2, 1000),
     ...steady(1, [50, 90, 400, 450, 990, 1010, 1100]),
-    // A silence that begins just before a fault is a cost of this fault, not of the one before.
+    // A gap that starts just before a fault is attributed to this fault, not the previous one.
     ...steady(100, [50, 95, 105, 500, 999, 1650, 1660], 'orders/1'),
   ])
   expect(faultCosts(history).map(({ partition: of, silenceMs }) => [of, silenceMs])).toEqual([
@@ -63,7 +63,7 @@ test('the cost of a fault is the longest silence of one partition until the next
   ])
 })
 
-test('a median of an even number lies in the middle of the two', () => {
+test('the median of an even count is the mean of the two middle values', () => {
   expect([median([]), median([3]), median([9, 1]), median([4, 9, 1])]).toEqual([0, 3, 5, 4])
 })
 
@@ -83,7 +83,7 @@ test('simultaneous faults count as one, and each gets the whole cost', () => {
   expect(faultCosts(history).map(({ silenceMs }) => silenceMs)).toEqual([2000, 2000, 2000, 0])
 })
 
-test('a partition that takes nothing more is silent to the end', () => {
+test('a partition that never recovers is unavailable until the end of the history', () => {
   const history = historyOf([
     send(1, [1], 1),
     ok(1, 0, 2),
@@ -96,11 +96,11 @@ test('a partition that takes nothing more is silent to the end', () => {
 
 test.each([
   ['{"f":"send","type":"invoke","op":1}', '"process" must be a string'],
-  ['{"f":"send","type":"ok","op":9,"time":1}', 'operation 9 ends and never began'],
+  ['{"f":"send","type":"ok","op":9,"time":1}', 'operation 9 completes but was never invoked'],
   ['{"f":"poll","process":"a","partition":"b","time":1,"records":[[1]]}', '[offset, value]'],
   ['{"f":"jump"}', '"f" must name an operation'],
-  ['[]', 'no JSON object'],
-])('%s is refused', (line, why) => {
+  ['[]', 'expected a JSON object'],
+])('%s is rejected', (line, why) => {
   expect(() => new HistoryReader(new History()).take(line)).toThrow(why)
 })
 
@@ -121,7 +121,7 @@ test('every kind of line is read into its part of the history', () => {
   expect(judge(history, all).anomalies).toEqual({ 'lost-commit': 1 })
 })
 
-test('a history file is read back whole, except for a last line that was cut off', async () => {
+test('a history file is read back completely, except for a truncated last line', async () => {
   const path = join(scratch, 'cut.jsonl')
   const file = new HistoryFile(path)
   const op = file.beginSend({ ...at, values: [1, 2], acks: -1, atMostOnce: true })

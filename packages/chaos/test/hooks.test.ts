@@ -33,7 +33,7 @@ afterAll(async () => {
   rmSync(scratch, { recursive: true, force: true })
 })
 
-test('a cluster behind commands is seen through the protocol', async () => {
+test('a cluster controlled by hooks is observed over the Kafka protocol', async () => {
   expect(target.nodes).toEqual([1, 2, 3])
   const nemesis = new Nemesis(target, () => {})
   await target.healed()
@@ -55,7 +55,7 @@ test('commands get the node id, and their failure is reported', async () => {
     commands: { kill, start: 'true {}' },
   })
   const failing = await open(hooks('echo no such node {} >&2; exit 3'), ['struck'])
-  await expect(failing.act('kill', 7)).rejects.toThrow('ended with 3: no such node 7')
+  await expect(failing.act('kill', 7)).rejects.toThrow('exited with code 3: no such node 7')
   await failing.close()
   await expect(open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
 })
@@ -80,7 +80,7 @@ test('a hooks file lists its faults, and is called with action and node', async 
   write('dance')
   await expect(commandsOfFile(file)).rejects.toThrow('said "dance"')
   write("''")
-  await expect(commandsOfFile(file)).rejects.toThrow('prints some of: kill')
+  await expect(commandsOfFile(file)).rejects.toThrow('must print one or more of: kill')
 })
 
 test('background processes do not delay a command, and a hanging one is killed with its children', async () => {
@@ -89,10 +89,10 @@ test('background processes do not delay a command, and a hanging one is killed w
   expect(await runShell(`sleep 60 & echo $! >> ${pids}; echo up`)).toBe('up\n')
   expect(performance.now() - startedMs).toBeLessThan(10_000)
   await expect(runShell(`sleep 61 & echo $! >> ${pids}; wait`, 200)).rejects.toThrow(
-    'did not end within 0.2 s',
+    'timed out after 0.2 s',
   )
   const [left = 0, ended = 0] = readFileSync(pids, 'utf8').trim().split('\n').map(Number)
   process.kill(left)
-  // The state is Z while no parent has waited for the dead process.
+  // The state is Z (zombie) until a parent reaps the process.
   await expect.poll(() => processFields(ended)[0] ?? '-').toMatch(/^[ZX-]$/)
 })

@@ -65,7 +65,7 @@ async function ends(onAccept: (socket: Socket) => void = () => {}): Promise<Ends
   }
 }
 
-/** Both ends of a connection on which a byte has arrived. */
+/** Returns both ends of an established connection. */
 async function joined(): Promise<Ends & { readonly told: Heard; readonly there: Heard }> {
   const both = await ends()
   const told = await both.dial()
@@ -78,7 +78,7 @@ async function joined(): Promise<Ends & { readonly told: Heard; readonly there: 
 
 const echo = (socket: Socket): void => void socket.pipe(socket)
 
-test('bytes pass both ways, and so do an end and a reset', async () => {
+test('data, FIN and RST pass in both directions', async () => {
   const { dial, accepted } = await ends(echo)
   const one = await dial()
   one.socket.end(Buffer.alloc(3_000_000))
@@ -91,7 +91,7 @@ test('bytes pass both ways, and so do an end and a reset', async () => {
   await expect.poll(() => two.events).toContain('error')
 })
 
-test('a cut passes no byte, end or reset, and all of them arrive when it is mended', async () => {
+test('a partition blocks data, FIN and RST, and delivers them when it heals', async () => {
   const { dial, accepted, proxy, told, there } = await joined()
   proxy.there.isOpen = false
   proxy.back.isOpen = false
@@ -103,7 +103,7 @@ test('a cut passes no byte, end or reset, and all of them arrive when it is mend
   expect(told.bytes()).toBe(0)
   expect(there.bytes()).toBe(1)
   expect(told.events).toEqual([])
-  // The other end does not even know of a connection that was made behind the cut.
+  // The target does not see a connection that was opened during the partition.
   expect(accepted).toHaveLength(1)
   expect(late.events).toEqual([])
   proxy.there.isOpen = true
@@ -114,7 +114,7 @@ test('a cut passes no byte, end or reset, and all of them arrive when it is mend
   await expect.poll(() => accepted.length).toBe(2)
 })
 
-test('a dial that waits behind a cut is ended with the proxy, and may be reset before', async () => {
+test('a connection opened during a partition is closed with the proxy, and may be reset earlier', async () => {
   const { dial, proxy } = await ends()
   proxy.there.isOpen = false
   const reset = await dial()
@@ -127,7 +127,7 @@ test('a dial that waits behind a cut is ended with the proxy, and may be reset b
   await expect.poll(() => waiting.events).toContain('end')
 })
 
-test('a process that dies behind a cut is missed only when the link is mended', async () => {
+test('a process exit during a partition is detected only when the link heals', async () => {
   const { dial, accepted, proxy } = await ends(echo)
   const told = await dial()
   told.socket.write('a')
@@ -140,7 +140,7 @@ test('a process that dies behind a cut is missed only when the link is mended', 
   await expect.poll(() => told.events).toContain('close')
 })
 
-test('one direction can be cut alone', async () => {
+test('a single direction can be blocked', async () => {
   const { accepted, proxy, told, there } = await joined()
   proxy.back.isOpen = false
   told.socket.write('b')
@@ -150,7 +150,7 @@ test('one direction can be cut alone', async () => {
   expect(told.bytes()).toBe(0)
 })
 
-test('a sender into a cut is stopped by back-pressure, and fills no memory', async () => {
+test('a partition applies backpressure to the sender instead of buffering in memory', async () => {
   const { dial, proxy } = await ends(echo)
   const told = await dial()
   told.socket.write('a')
@@ -168,7 +168,7 @@ test('a sender into a cut is stopped by back-pressure, and fills no memory', asy
 })
 
 // Retried because the throughput bound is in wall-clock time.
-test('a delay holds for each byte, and costs no throughput', { retry: 1 }, async () => {
+test('a delay applies to every byte without reducing throughput', { retry: 1 }, async () => {
   const { dial, proxy } = await ends(echo)
   proxy.delayMs = 100
   const told = await dial()
@@ -181,14 +181,14 @@ test('a delay holds for each byte, and costs no throughput', { retry: 1 }, async
   expect(performance.now() - startMs).toBeLessThan(3000)
 })
 
-test('a target that is not there is refused', async () => {
+test('a connection to a target that is not listening fails', async () => {
   const { dial, server } = await ends()
   server.close()
   const told = await dial()
   await expect.poll(() => told.events).toContain('close')
 })
 
-test('faults of nodes shut the right directions of the right links', async () => {
+test('node faults block the correct directions of the correct links', async () => {
   const network = await LinkNetwork.open(newCluster(3, await allocatePorts()))
   closing.push(() => network.close())
   const heard = (): string =>

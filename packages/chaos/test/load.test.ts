@@ -18,7 +18,7 @@ const readAs = ({ key, value, headers = [] }: OutgoingRecord, more: object = {})
     ...more,
   })
 
-test('a record gives back the number that it was made from, tombstones included', () => {
+test("a record's number can be recovered from it, including for tombstones", () => {
   expect(readAs(plainRecord(7))).toBe(7)
   for (const number of numbers) expect(readAs(keyedRecord(keyedNumber(number)))).toBe(number)
 })
@@ -39,7 +39,7 @@ test('a record that the load cannot have written has no number', () => {
   expect(readAs(plainRecord(7), { value: null })).toBe(-1)
 })
 
-test('a few keys are written again and again, others seldom, and some of both are deleted', () => {
+test('hot keys are written often and cold keys rarely, and both get tombstones', () => {
   const keys = Map.groupBy(numbers.map(keyedNumber), ({ key }) => key)
   const often = [...keys].filter(([key]) => key.startsWith('hot')).map(([, each]) => each.length)
   const seldom = [...keys].filter(([key]) => key.startsWith('cold')).map(([, each]) => each.length)

@@ -32,16 +32,16 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
   network.close()
 })
 
-test('a fault for a node that has died by itself fails with an error', async () => {
+test('a fault on a node that exited unexpectedly fails with an error', async () => {
   const state = newCluster(1, port + 10)
   const target = new LocalTarget(new ProcessCluster(scratch, state), ['t'], null)
-  await expect(target.act('kill', 1)).rejects.toThrow('Node 1 has died by itself')
+  await expect(target.act('kill', 1)).rejects.toThrow('Node 1 exited unexpectedly')
   await expect(target.act('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
 })
 
-test("a target that was not given the cluster's files harms none", async () => {
+test("a target without access to the cluster's files rejects file faults", async () => {
   const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, port + 10)), ['t'], null)
-  await expect(target.act('new-disk', 1)).rejects.toThrow('only for a temporary cluster')
+  await expect(target.act('new-disk', 1)).rejects.toThrow('requires a temporary cluster')
 })
 
 test('the manual lists every fault with its remedy, and every route', () => {

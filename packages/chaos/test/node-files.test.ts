@@ -32,7 +32,10 @@ const contentOf = (folder: string): Record<string, string> =>
       .map(path => [relative(folder, path), fs.readFileSync(path, 'latin1')]),
   )
 
-/** Returns a cluster whose node 1 was backed up with files full of "o", and has files full of "n" now. */
+/**
+ * Returns a cluster whose node 1 was backed up with files full of "o", and has files full of "n"
+ * now.
+ */
 async function cluster(seed = 1) {
   const directory = fs.mkdtempSync(join(scratch, 'cluster-'))
   const data = join(directory, 'node-1/data')
@@ -68,14 +71,14 @@ test.each([
   expect(fs.readFileSync(join(directory, 'node-1/faults.log'), 'utf8')).toContain(`${harm} data/`)
 })
 
-test('a restore takes away what was made after the backup', async () => {
+test('a restore removes files created after the backup', async () => {
   const { data, files } = await cluster()
   write(data, 'n', ['b-0/partition.metadata', 'a-0/00000000000000000007.log'])
   await files.harm('restore-data', 1)
   expect(Object.keys(contentOf(data)).toSorted()).toEqual(names)
 })
 
-test.each(harms)('%s touches neither another node nor what a link leads to', async harm => {
+test.each(harms)('%s affects neither other nodes nor symlink targets', async harm => {
   for (let seed = 0; seed < 5; seed++) {
     const { directory, data, files } = await cluster(seed)
     const other = join(directory, 'node-2/data')
@@ -88,7 +91,7 @@ test.each(harms)('%s touches neither another node nor what a link leads to', asy
   }
 })
 
-test('a hole is filled again, unless the node has dealt with it', async () => {
+test('a zeroed page is restored, unless the node has already repaired it', async () => {
   const { data, files } = await cluster()
   const whole = contentOf(data)
   await files.harm('zero-pages', 1)
@@ -108,7 +111,7 @@ test('a hole is filled again, unless the node has dealt with it', async () => {
   }
 })
 
-test('a node that runs, a missing backup and missing files are errors that change nothing', async () => {
+test('a running node, a missing backup and missing files are errors that change nothing', async () => {
   const { directory, data, files } = await cluster()
   const before = contentOf(data)
   fs.rmSync(join(directory, 'node-1/backup'), { recursive: true })

@@ -48,7 +48,7 @@ test('poll-skip: the records of an aborted transaction may be skipped', () => {
   expect(names(pollsOutOfOrder, history('acked'))).toEqual(['int-poll-skip'])
 })
 
-test('poll-skip: the polls of one transaction follow each other, whatever becomes of it', () => {
+test('poll-skip: the polls of one transaction are consecutive, whatever its outcome', () => {
   const history = (status: Transaction['status'], then: string): History =>
     story()
       .transaction(1, { status })
@@ -61,7 +61,7 @@ test('poll-skip: the polls of one transaction follow each other, whatever become
   expect(names(pollsOutOfOrder, history('failed', '4@3'))).toEqual(['poll-skip'])
   expect(names(pollsOutOfOrder, history('acked', '4@3'))).toEqual([])
   expect(names(pollsOutOfOrder, history('acked', '2@1'))).toEqual(['nonmonotonic-poll'])
-  // Nobody knows whether the transaction was committed and has moved the stream on.
+  // It is unknown whether the transaction committed and advanced the stream.
   expect(names(pollsOutOfOrder, history('unknown', '2@1'))).toEqual([])
   expect(names(pollsOutOfOrder, history('unknown', '4@3'))).toEqual([])
   const within = history('failed', '2@1')
@@ -96,7 +96,7 @@ test('nonmonotonic-send: only acknowledged sends of one process to one partition
   expect(names(sendsOutOfOrder, leaders)).toEqual([])
 })
 
-test('nonmonotonic-send: a retry may be stored again behind a later batch that is deleted', () => {
+test('nonmonotonic-send: a retry may be stored again after a later batch that was deleted', () => {
   const retried = (endedAt: number, logStart: number) => {
     const told = story().send([1], 9, { endedAt }).send([2], 4)
     const seen = { process: 'consumer', leaderEpoch: 0, invokedAt: 5, endedAt: 6 }
@@ -108,7 +108,7 @@ test('nonmonotonic-send: a retry may be stored again behind a later batch that i
   expect(retried(0, 5)).toEqual(['nonmonotonic-send'])
 })
 
-test('int-nonmonotonic-send and int-send-skip: a batch is stored in its order and in one piece', () => {
+test('int-nonmonotonic-send and int-send-skip: a batch is stored in order and contiguously', () => {
   const turned = story().send([1, 2], -1).poll('2@0 1@1')
   expect(names(sendsOutOfOrder, turned)).toEqual(['int-nonmonotonic-send'])
   const split = story().send([1, 2], -1).poll('1@0 9@1 2@2')
@@ -121,7 +121,7 @@ test('int-nonmonotonic-send and int-send-skip: a batch is stored in its order an
   expect(names(sendsOutOfOrder, unread)).toEqual([])
 })
 
-test('G1a: an aborted transaction takes back what was acknowledged in it', () => {
+test('G1a: an abort invalidates the acknowledged sends of its transaction', () => {
   const aborted = story().transaction(1, { status: 'failed' })
   aborted.send([1], 0, { transaction: 1 }).poll('1@0')
   expect(names(abortedReads, aborted)).toEqual(['aborted-read'])
@@ -184,7 +184,7 @@ test('G1c-realtime without transactions: a read that ended before its record was
   expect(names(readCycles, meanwhile)).toEqual([])
 })
 
-test('G0: interleaved writes of transactions are reported on request, and are no anomaly', () => {
+test('G0: interleaved writes of transactions are reported on request, but are not an anomaly', () => {
   const mixed = story().transaction(1).transaction(2)
   mixed.send([1], 0, { transaction: 1 }).send([2], 1, { transaction: 2 })
   expect(names(writeCycles, mixed)).toEqual([])
@@ -208,7 +208,7 @@ test('worst-realtime-lag counts from the time when the first unread record was k
   expect(worstRealtimeLag(history)).toBeNull()
 })
 
-test('a history in lines may have transactions', () => {
+test('a JSON Lines history may contain transactions', () => {
   const history = historyOf([
     { f: 'txn', type: 'invoke', op: 1, time: 1, process: 'p' },
     {
@@ -231,7 +231,7 @@ test('a history in lines may have transactions', () => {
   expect(names(abortedReads, history)).toEqual(['aborted-read'])
 })
 
-test('a last read that has failed and begun again is not counted as stale', () => {
+test('a failed attempt at the final read is not counted as stale', () => {
   const history = story()
     .send([1], 0)
     .send([2], 1)

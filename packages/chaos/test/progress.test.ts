@@ -26,7 +26,7 @@ async function nextLine(): Promise<string | undefined> {
   return shown[0]
 }
 
-/** Returns a watched target that has told its leaders, and of which nothing else ever ends. */
+/** Returns a watched target that has reported its leaders, and whose other calls never resolve. */
 async function hangingTarget(partitions: number): Promise<Target> {
   const target: Target = Object.assign(new SimulatedTarget(3, partitions), {
     act: () => forever,
@@ -52,7 +52,7 @@ test('the innermost wait is shown every second, and the outer one again after it
   expect(await nextLine()).toBe('          waiting for a leader')
 })
 
-test('faults, remedies and healing each say what they wait for', async () => {
+test('faults, remedies and recovery each show what they are waiting for', async () => {
   progress.measure({
     nowMs: () => 12_340,
     figures: () => ({ acknowledged: 1200, stalled: 0, partitions: 6 }),
@@ -66,7 +66,7 @@ test('faults, remedies and healing each say what they wait for', async () => {
   expect(await nextLine()).toMatch(/waiting for node 2 to rejoin ISRs$/)
 })
 
-test('figures give way so that a line fits 80 columns, and the wait never does', async () => {
+test('counters are dropped to fit a line in 80 columns, but the wait is always shown', async () => {
   progress.measure({
     nowMs: () => 7_200_000,
     figures: () => ({ acknowledged: 1_999_999, stalled: 100, partitions: 100 }),
@@ -75,7 +75,7 @@ test('figures give way so that a line fits 80 columns, and the wait never does',
   expect(await nextLine()).toBe('7200.0 s  1,999,999 acked · waiting for node 2 to rejoin ISRs')
 })
 
-test('a fault says what its node leads', async () => {
+test('a fault line shows how many partitions its node leads', async () => {
   await hangingTarget(6)
   progress.action('kill', 2)
   progress.action('start', 2)

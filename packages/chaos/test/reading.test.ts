@@ -17,7 +17,7 @@ interface Line {
   readonly records?: readonly (readonly [offset: number, value: number])[]
 }
 
-test('the last read reaches the end although deletions overtake it again and again', async () => {
+test('the final read reaches the end although deletions repeatedly overtake it', async () => {
   await using cluster = await startCluster({ nodes: 1 })
   await cluster.createTopic({ name: 't', partitions: 1 })
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-reading-'))

@@ -7,7 +7,7 @@ import { SimulatedTarget } from './simulated-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
 import { faults, harms, isHarm, type Fault } from '../src/faults.ts'
 
-/** Returns the faults of a scenario in a simulated cluster of three nodes, with the times that it waits. */
+/** Returns the faults and waits of a scenario run against a simulated three-node cluster. */
 async function played(
   scenario: Scenario,
   seed: number,
@@ -42,7 +42,7 @@ test.each(scenarios.map(scenario => [scenario.name, scenario] as const))(
     const used = faults.filter(fault => first.some(event => event.startsWith(`${fault} `)))
     expect(used.length).toBeGreaterThan(0)
     expect([...scenario.needs, ...(scenario.wants ?? [])]).toEqual(expect.arrayContaining(used))
-    // A scenario does without the faults that it merely wants.
+    // A scenario must also run without its optional faults.
     await played(scenario, 7, 8, scenario.needs)
   },
 )
@@ -53,7 +53,7 @@ test('a leader is killed and started, and nothing else', async () => {
   expect(events[0]?.split(' ')[1]).toBe(events[2]?.split(' ')[1])
 })
 
-test('a stranded leader is alone when it is killed', async () => {
+test('a stranded leader is the only running node when it is killed', async () => {
   const events = await played(named('stranded-leader'), 1, 1)
   expect(events.map(event => event.replace(/\d+/, '#'))).toEqual([
     'pause #',
@@ -67,7 +67,7 @@ test('a stranded leader is alone when it is killed', async () => {
   ])
 })
 
-test('a blackout takes all nodes at once', async () => {
+test('a blackout affects all nodes simultaneously', async () => {
   const events = await played(named('blackout'), 1, 1)
   expect(events.map(event => event.replace(/\d+/, '#'))).toEqual([
     ...Array.from({ length: 3 }, () => 'cut-power #'),
@@ -76,7 +76,7 @@ test('a blackout takes all nodes at once', async () => {
   ])
 })
 
-test('partitions are of every kind, and end', async () => {
+test('every kind of network partition is injected and healed', async () => {
   for (const [name, kinds] of [
     ['partition', ['cut', 'unplug']],
     ['one-way-partition', ['deafen', 'mute']],
@@ -94,7 +94,7 @@ test('a rolling restart touches every node once', async () => {
   expect(stopped.toSorted()).toEqual(['stop 1', 'stop 2', 'stop 3'])
 })
 
-test('an operator harms one node in a round, in every way, alone or as the last of all', async () => {
+test('the operator scenario applies every file fault to one node per round, alone or after all have stopped', async () => {
   const seen = new Set<string>()
   for (let seed = 0; seed < 200; seed++) {
     const events = (await played(named('operator'), seed, 1)).filter(
@@ -113,7 +113,7 @@ test('an operator harms one node in a round, in every way, alone or as the last 
   )
 })
 
-test('the faults that a scenario leaves in place are ended after its round', async () => {
+test('faults that a scenario leaves active are reverted after its round', async () => {
   const careless: Scenario = {
     name: 'careless',
     words: 'forgets its targets',
@@ -135,7 +135,7 @@ test('the faults that a scenario leaves in place are ended after its round', asy
   ])
 })
 
-test('a node that is killed while it hangs only has to be started', async () => {
+test('a node that is killed while paused needs no resume, only a start', async () => {
   const twice: Scenario = {
     name: 'twice',
     words: 'hangs, then dies',

@@ -9,7 +9,9 @@ import {
 } from '../src/faults.ts'
 import type { Leaders, Target } from '../src/targets/target.ts'
 
-/** A stand-in for a cluster. When a node is away, the next node that is there takes over its leaderships. */
+/**
+ * A fake cluster. When a node is unavailable, the next available node takes over its partitions.
+ */
 export class SimulatedTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>

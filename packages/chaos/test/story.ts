@@ -27,7 +27,7 @@ export class Story extends History {
     return this
   }
 
-  /** Each record is written `value@offset`, with blanks between them. */
+  /** Records are written as `value@offset`, separated by spaces. */
   poll(records: string, more: Partial<Poll> = {}): this {
     const invokedAt = ++this.#time
     const base: Poll = {

@@ -1,4 +1,7 @@
-/** The real load runs against a cluster that is made to break transactions, and the verdict has to notice each way. */
+/**
+ * Runs the real workload against a cluster that is made to violate transactions. The verdict must
+ * detect each violation.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -41,7 +44,10 @@ async function setUp() {
     file.flush()
     return judge(await readHistory(file.path), how)
   }
-  /** Keeps the writers from ending their transactions, and ends these in partition 0 alone meanwhile. */
+  /**
+   * Blocks the writers from ending their transactions, and meanwhile writes markers to partition 0
+   * only.
+   */
   const forgeMarkers = async (transactionResult: boolean): Promise<void> => {
     const held = cluster.failNext({
       api: 'endTxn',
@@ -71,7 +77,7 @@ async function setUp() {
 }
 
 describe('a load with transactions', { timeout }, () => {
-  test('commits, aborts and leaves outcomes unknown by both protocols, and a sound cluster passes', async () => {
+  test('produces commits, aborts and unknown outcomes with both protocols, and a correct cluster passes', async () => {
     const { load, file, judgeNow, commits } = await setUp()
     await commits(20)
     await expect
@@ -110,7 +116,7 @@ describe('a load with transactions', { timeout }, () => {
     })
   })
 
-  test('finds a hanging transaction, and does not call the records behind it lost', async () => {
+  test('finds a hanging transaction, and does not report the records after it as lost', async () => {
     const { client, load, judgeNow, commits } = await setUp()
     await hang(client, 'orders')
     await commits(5)
@@ -119,7 +125,7 @@ describe('a load with transactions', { timeout }, () => {
     expect({ kept, anomalies }).toEqual({ kept: false, anomalies: { 'hanging-transaction': 1 } })
   })
 
-  test('has doubts about a cluster that refuses every transaction', async () => {
+  test('is inconclusive for a cluster that rejects every transaction', async () => {
     const { cluster, load } = await setUp()
     cluster.failNext({
       api: 'findCoordinator',

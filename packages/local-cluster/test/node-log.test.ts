@@ -9,11 +9,11 @@ test.each([
   ['error: log.format is wrong\n', 'log.format is wrong'],
   ['10:00:00.000 FATAL earlier\n10:00:01.000 INFO  node stopped\n', null],
   ['', null],
-])('the last words of the log %j are %j', (log, words) => {
+])('the fatal error in the log %j is %j', (log, words) => {
   expect(fatalMessage(log)).toBe(words)
 })
 
-test('a log of text shows the control characters of an error escaped', () => {
+test('a text log escapes the control characters of an error', () => {
   const event = { level: 40, time: '2026-01-01T10:00:00.000Z', msg: 'refused' }
   const json = JSON.stringify({ ...event, err: { message: 'group \u001b[2J' } })
   expect(logText(json, [])).toBe('10:00:00.000 WARN  refused: group \\x1b[2J\n')

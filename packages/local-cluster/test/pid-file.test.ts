@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { nodeDirectory, readPid, writePid } from '../src/processes/state.ts'
 
-// Every command line reads as the kernel shows it while a program is being loaded.
+// Make every command line empty, as the kernel reports it while a program is being loaded.
 vi.mock(import('node:fs'), async original => {
   const fs = await original()
   const readFileSync = (path: string, encoding: 'utf8') =>
@@ -28,7 +28,7 @@ test.runIf(existsSync('/proc'))(
     writePid(directory, 1, child.pid ?? -1)
     expect(readPid(directory, 1)).toBe(child.pid)
     child.kill('SIGKILL')
-    // The event loop gets no turn, so the child stays a zombie.
+    // Block the event loop so that the child is not reaped and stays a zombie.
     const deadlineMs = performance.now() + 4_000
     while (readPid(directory, 1) !== null && performance.now() < deadlineMs);
     expect(readPid(directory, 1)).toBe(null)

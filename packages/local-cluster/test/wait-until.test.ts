@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest'
 import { until, untilHealed } from '../src/processes/wait-until.ts'
 
-test('a wait returns the first result, even 0, or says what it has waited for', async () => {
+test('a wait returns the first result, even 0, or reports what it was waiting for', async () => {
   const results = [false, null, undefined, 0]
   expect(await until('there is a leader', () => results.shift())).toBe(0)
   await expect(until('there is a leader', () => null, 10)).rejects.toThrow('there is a leader')
 })
 
-test('a cluster that goes on healing is waited for, one that stands still is not', async () => {
+test('the wait for recovery continues while there is progress, and times out on a stall', async () => {
   const healing = (offsets: number): (() => Promise<string | null>) => {
     let offset = 0
     return async () => (offset === offsets ? null : `node 1 is at offset ${++offset}`)
   }
   await untilHealed(healing(10), 200, 60_000)
   const still = async (): Promise<string> => 'node 1 is at offset 7'
-  const expectation = /did not heal within \d+ s: node 1 is at offset/
+  const expectation = /did not recover within \d+ s: node 1 is at offset/
   await expect(untilHealed(still, 200, 60_000)).rejects.toThrow(expectation)
   await expect(untilHealed(healing(Infinity), 60_000, 200)).rejects.toThrow(expectation)
   await expect(untilHealed(healing(10), 200)).rejects.toThrow(expectation)

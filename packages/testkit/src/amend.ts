@@ -1,4 +1,7 @@
-/** Adds a paragraph to an error's message, behind the first one. Runners print the stack, so it gets it as well. */
+/**
+ * Inserts a paragraph after the first paragraph of an error's message. The stack is updated too,
+ * because test runners print it.
+ */
 export function amend(error: Error, paragraph: string): Error {
   const { message, stack } = error
   const [first, ...rest] = message.split('\n\n')

@@ -10,24 +10,24 @@ import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { silentLog } from './kafkajs-log.ts'
 
-/** These are saved when the module loads, since tests may replace the global ones by fake timers. */
+/** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout } = globalThis
 
-/** Every client gets these options, under the names that its class uses. */
+/** The options that `connect` supplies to every client, under the names that its library uses. */
 interface Given {
   readonly clientId: string
   readonly bootstrapBrokers: string[]
 }
 
-/** On a secured cluster, a client logs in as this user, by default as `admin`. */
+/** Selects the user that a client authenticates as on a secured cluster. Defaults to `admin`. */
 interface As {
-  /** The name of one of the cluster's users, or a name with a password of your own. */
+  /** The name of one of the cluster's users, or an explicit username and password. */
   readonly as?: string | { readonly username: string; readonly password: string }
 }
 
-/** Makes a client of any of the usual packages from its class and, if need be, more of its options. */
+/** Creates a client of a supported library from its class and optional extra options. */
 export interface Connect {
-  /** This form takes `ShareConsumer` of `trimaran/client`. */
+  /** Overload for `ShareConsumer` from `trimaran/client`. */
   <
     Client extends { readonly acknowledge: unknown },
     Options extends { readonly bootstrapServers: string },
@@ -35,12 +35,12 @@ export interface Connect {
     Class: new (options: Options) => Client,
     more: Omit<Options, 'bootstrapServers'> & As,
   ): Client
-  /** This form takes `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
+  /** Overload for `Producer`, `Consumer` and `Admin` from `@platformatic/kafka`. */
   <Client, Options extends object>(
     Class: new (options: Options & Given) => Client,
     more?: Options & As,
   ): Client
-  /** This form takes `Kafka` of kafkajs, or of Confluent's client. */
+  /** Overload for `Kafka` from kafkajs or Confluent's client. */
   <Client, Options extends object>(
     Class: new (options: Options) => Client,
     more?: Partial<Options> & As,
@@ -50,7 +50,7 @@ export interface Connect {
 type Fields = Record<string, unknown>
 type Closing = () => Promise<unknown>
 
-/** The levels are those of kafkajs. */
+/** kafkajs log levels. */
 const logNothing = 0
 const logEverything = 5
 
@@ -60,14 +60,15 @@ const silent = (): object => ({ logLevel: logEverything, logCreator: silentLog }
 const closeMsMax = 2000
 
 /**
- * Many quick retries: a new leader is there after some 100 ms, so a producer finds it, and what will never succeed
- * fails within a few seconds.
+ * Many quick retries: a failover takes about 100 ms, so a producer finds the new leader, while a
+ * permanent error still surfaces within a few seconds.
  */
 const retry = { initialRetryTime: 20, maxRetryTime: 200, retries: 20 }
 
 /**
- * A consumer of kafkajs looks for a new coordinator only when its retries are over, so it has few of them. It then
- * joins as a new member, and the group waits for the old one until its session ends.
+ * A kafkajs consumer rediscovers its coordinator only after exhausting its retries, so it gets few
+ * of them. It then joins as a new member, and the rebalance waits for the old member's session to
+ * expire.
  */
 const consumerOfKafkajs = {
   sessionTimeout: 2000,
@@ -90,7 +91,7 @@ interface Reachable {
   credentials(user?: As['as']): Credentials
 }
 
-/** Clients of a cluster, each made with settings for tests, and closed together. */
+/** Creates clients with test-friendly settings, and closes them together. */
 export class Clients {
   readonly errors = new ConsumerErrors()
   readonly #cluster: Reachable
@@ -107,14 +108,15 @@ export class Clients {
     given: object = {},
   ): Client => {
     if (typeof Class !== 'function')
-      throw new ClusterError('BAD_CONFIG', `connect: ${String(Class)} is no class; ${examples}`)
+      throw new ClusterError('BAD_CONFIG', `connect: ${String(Class)} is not a class; ${examples}`)
     const methods = Class.prototype as Fields
     const { as: user, ...more }: As = given ?? {}
     const { brokers } = this.#cluster
     const login = this.#cluster.credentials(user)
     const clientId = 'test'
     if (hasAll(methods, ['producer', 'consumer', 'admin'])) {
-      // Only the class of kafkajs has a `logger`. Confluent's takes the same options one level lower.
+      // Only the kafkajs class has `logger`. Confluent's takes the same options nested under
+      // `kafkaJS`.
       const isKafkajs = typeof methods['logger'] === 'function'
       const common = { clientId, brokers, retry }
       const options = isKafkajs
@@ -129,7 +131,8 @@ export class Clients {
       const secured = merged(forPlatformatic(login), more)
       const options = { clientId, bootstrapBrokers: brokers, ...platformatic, ...secured }
       const client = new Class(options as never)
-      // Clients with streams close them only by force. The others take no such argument.
+      // A client with open streams closes only with `force`. The other clients have no such
+      // parameter.
       const isForced = (methods['close'] as Closing).length > 1
       this.#closings.push(() => call(client, 'close', ...(isForced ? [true] : [])))
       return client
@@ -142,11 +145,11 @@ export class Clients {
     }
     throw new ClusterError(
       'BAD_CONFIG',
-      `connect: ${Class.name} is of no client that is known here; ${examples}. Any other one connects to cluster.brokers`,
+      `connect: ${Class.name} is not a supported client class; ${examples}. Connect other clients to cluster.brokers directly`,
     )
   }
 
-  /** Resolves when all are closed, or after two seconds. */
+  /** Resolves when all clients are closed, or after two seconds. */
   close(): Promise<void> {
     this.#closed = Promise.all([this.#closed, this.#closeOpenClients()]).then(() => {})
     return this.#closed
@@ -163,7 +166,10 @@ export class Clients {
     this.errors.clear()
   }
 
-  /** `Kafka` has no connections of its own. The clients that it makes do, and have to be closed. */
+  /**
+   * `Kafka` has no connections of its own, so track the clients that it creates in order to close
+   * them.
+   */
   #watch<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
     const consumerDefaults = (options: object): object =>
       isKafkajs ? consumerOfKafkajs : confluentConsumerDefaults(merged(common, options))
@@ -182,7 +188,7 @@ export class Clients {
   }
 }
 
-const examples = 'give it Kafka of kafkajs, or Producer, Consumer or Admin of @platformatic/kafka'
+const examples = 'pass Kafka from kafkajs, or Producer, Consumer or Admin from @platformatic/kafka'
 
 function groupOf(options: object = {}): string {
   const { groupId, kafkaJS, 'group.id': ofLibrdkafka } = options as Fields
@@ -202,7 +208,10 @@ function isPlain(value: unknown): value is Fields {
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
-/** The caller's options win, key by key: `{ retry: { retries: 0 } }` leaves the pauses as they are. */
+/**
+ * Deep merge in which the caller's options win: `{ retry: { retries: 0 } }` keeps the default
+ * backoff.
+ */
 function merged(defaults: object, more: object): Fields {
   const all: Fields = { ...defaults }
   for (const [key, value] of Object.entries(more)) {

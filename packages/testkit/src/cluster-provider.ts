@@ -5,30 +5,37 @@ import type { ClusterPool } from './pool.ts'
 import { RemoteCluster } from './remote-cluster.ts'
 import type { TestCluster } from './test-cluster.ts'
 
-/** A cluster that is set aside for one test. It is as good as new. */
+/** A clean cluster, reserved for one test. */
 export interface Lease {
-  /** Hands the cluster out. Whatever the test then waits for comes within `waitMs`, or is given up. */
+  /** Returns the cluster for the test to use. The test's waits time out after `waitMs`. */
   begin(waitMs: number): TestCluster
   /**
-   * Takes the cluster away from the test, and closes its clients. A test that has failed may still run, so its cluster
-   * is replaced. Resolves with what such a test has not been told: errors of its handlers, and calls that did not end.
+   * Revokes the test's access to the cluster and closes its clients. A failed test may still be
+   * running, so its cluster is replaced. For a failed test, resolves with diagnostics that were not
+   * yet reported: handler errors and pending calls.
    */
   end(hasFailed: boolean): Promise<string[]>
 }
 
-/** Where the tests of a worker get their clusters. */
+/** Supplies clusters to the tests of one worker. */
 export interface ClusterProvider {
-  /** Announces tests that need such clusters. */
+  /** Declares that upcoming tests need clusters with these options. */
   announce(options: StartClusterOptions): void
-  /** Makes the first clusters ready. This is slow, so it comes before the first test, whose time is short. */
+  /**
+   * Starts the first clusters. This is slow, so it runs in a hook rather than within the first
+   * test's timeout.
+   */
   load(): Promise<void>
-  /** Waits for a start, a reset or another test, so it belongs into a hook with `acquireMsMax`. */
+  /**
+   * May wait for a start, a reset or another test, so call it from a hook with the timeout
+   * `acquireMsMax`.
+   */
   acquire(options: StartClusterOptions): Promise<Lease>
-  /** Ends what it has started; the next lease starts it again. */
+  /** Stops everything that the provider started. The next `acquire` starts it again. */
   close(): Promise<void>
 }
 
-/** Lends from the host of the run, or else from a pool in this process. */
+/** Uses the test run's shared host process if there is one, and otherwise an in-process pool. */
 export const openProvider = (
   loadPool: () => Promise<typeof import('./pool.ts')>,
 ): ClusterProvider =>
@@ -69,13 +76,13 @@ class PoolProvider implements ClusterProvider {
   }
 }
 
-/** Lends from the host of the run, or else from a host of its own. */
+/** Uses the test run's shared host process if there is one, and otherwise starts its own. */
 export class HostProvider implements ClusterProvider {
   #link: HostLink | null = null
   #endHost: (() => Promise<void>) | null = null
 
   announce(): void {
-    // The host has clusters already.
+    // The host has already started its clusters.
   }
 
   async load(): Promise<void> {
@@ -108,12 +115,17 @@ export class HostProvider implements ClusterProvider {
   }
 }
 
-/** With a maximum of clusters, a test may wait for many others. A start and a reset have limits of their own. */
+/**
+ * When the number of clusters is limited, a test may queue behind many others. Start and reset have
+ * their own timeouts.
+ */
 export const acquireMsMax = 3_600_000
 
-/** A wait must end before the test times out, since that would not say what was missing. */
+/**
+ * Waits must time out before the test does, because the runner's timeout error has no diagnostics.
+ */
 export const waitWithin = (testMs: number): number => {
-  // Runners take 0 and Infinity for no limit.
+  // Runners treat 0 and Infinity as no timeout.
   const limitMs = testMs > 0 ? Math.min(testMs, acquireMsMax) : acquireMsMax
   return Math.max(limitMs * 0.8, limitMs - 2000)
 }

@@ -3,19 +3,19 @@ import { warn } from './warnings.ts'
 import { type ClusterProvider, type Lease, waitWithin } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
 
-/** The clock is saved when the module loads, since tests may replace the global one by a fake. */
+/** Captured at load time, because tests may install a fake clock. */
 const { performance } = globalThis
 
-/** The function of a test gets these. */
+/** The fixtures passed to a test function. */
 export interface Fixtures {
-  /** A cluster as good as new, for this test alone. */
+  /** A clean cluster, used by this test only. */
   readonly cluster: TestCluster
 }
 
 type Run = (name: string, body: () => Promise<void>, timeoutMs?: number) => unknown
 type Hook = (hook: () => Promise<void>, timeoutMs?: number) => unknown
 
-/** The functions that a test runner must have. */
+/** The functions that a test runner must provide. */
 export interface Runner {
   readonly test: Run & { readonly only: Run; readonly skip: Run }
   readonly beforeAll: Hook
@@ -28,26 +28,26 @@ type RunWithCluster = (
   timeoutMs?: number,
 ) => void
 
-/** A test that has a cluster: `test('…', async ({ cluster }) => …)`. */
+/** A `test` function with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
 export interface ClusterTest extends RunWithCluster {
   readonly only: RunWithCluster
   readonly skip: RunWithCluster
 }
 
-/** The functions of a runner, with clusters. */
+/** A runner's test functions, with a cluster fixture. */
 export interface ClusterTests {
   readonly test: ClusterTest
-  /** Returns `test` with clusters of another kind: `testWith({ nodes: 5 })`. */
+  /** Returns a `test` function whose clusters use the given options: `testWith({ nodes: 5 })`. */
   readonly testWith: (options: StartClusterOptions) => ClusterTest
 }
 
-/** Waits reckon with this time limit if the test has none of its own, and the runner's is unknown. */
+/** The test timeout to assume if the test sets none and the runner's default is unknown. */
 export const defaultTestMs = 5000
 
-/** Brokers may take this long to load on a busy machine. */
+/** Allows for loading the broker modules on a busy machine. */
 export const loadMsMax = 60_000
 
-/** Returns the functions of a runner, each of whose tests takes a cluster from the provider. */
+/** Wraps a runner's functions so that each test acquires a cluster from the provider. */
 export function clusterTests(
   { test, beforeAll, afterAll }: Runner,
   provider: ClusterProvider,
@@ -73,11 +73,11 @@ export function clusterTests(
 interface LeaseRequest {
   readonly provider: ClusterProvider
   readonly options: StartClusterOptions
-  /** How long the test may take. */
+  /** The test's timeout. */
   readonly testMs: number
 }
 
-/** Runs the function of a test with a cluster, which is given back however it ends. */
+/** Runs a test function with a cluster, and releases the cluster whether or not the test passes. */
 async function runWith(
   { provider, options, testMs }: LeaseRequest,
   body: (fixtures: Fixtures) => unknown,
@@ -97,12 +97,15 @@ async function runWith(
   }
 }
 
-/** Throws what a failed test has not been told, so that the runner shows it beside the test's own error. */
+/**
+ * Ends the lease, and throws any unreported diagnostics so that the runner shows them with the
+ * test's own error.
+ */
 export async function endLease(lease: Lease, hasFailed: boolean): Promise<void> {
   const untold = await lease.end(hasFailed)
   if (untold.length === 0) return
   const error = new Error(untold.join('\n\n'))
-  // The stack would lead into this package.
+  // Omit the stack frames, which point into this package.
   error.stack = `Error: ${error.message}`
   throw error
 }

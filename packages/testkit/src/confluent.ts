@@ -7,7 +7,8 @@ type Fields = Record<string, unknown>
  */
 export function confluentConsumerDefaults(given: Fields): Fields {
   const kafkaJS = (given['kafkaJS'] ?? {}) as Fields
-  // With the consumer protocol (KIP-848) the broker owns these settings, and the client rejects them.
+  // With the consumer protocol (KIP-848) the broker owns these settings, and the client rejects
+  // them.
   const isClassic = ((given['group.protocol'] ?? 'classic') as string).toLowerCase() === 'classic'
   const heartbeatInterval = given['heartbeat.interval.ms'] ?? kafkaJS['heartbeatInterval'] ?? 200
   const sessionTimeout = Math.max(2000, 3 * Number(heartbeatInterval))

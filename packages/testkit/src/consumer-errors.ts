@@ -4,7 +4,7 @@ import { amend } from './amend.ts'
 
 type Handler = (...args: unknown[]) => unknown
 
-/** The parts of a consumer of kafkajs, or of Confluent's client, that are watched. */
+/** The instrumented members of a kafkajs or Confluent consumer. */
 interface Consumer {
   run?: (config?: Record<string, unknown>) => unknown
   readonly events?: { readonly CRASH?: string }
@@ -20,8 +20,8 @@ interface Thrown {
 }
 
 /**
- * The last error of each group's consumers. A consumer of kafkajs tells only its log what a handler has thrown, and
- * tests have no log.
+ * Records the last consumer error of each group. kafkajs reports handler exceptions only to its
+ * logger, which is disabled in tests.
  */
 export class ConsumerErrors {
   readonly #ofHandlers = new Map<string, Thrown>()
@@ -50,7 +50,7 @@ export class ConsumerErrors {
     })
   }
 
-  /** Gives the error of a wait that took too long those of the consumers, in its message and as its cause. */
+  /** Adds the consumers' errors to a timeout error, in its message and as its cause. */
   quoteIn<T>(error: T): T {
     const last = this.#all.at(-1)
     if (last === undefined || !(error instanceof ClusterError) || error.code !== 'RPC_TIMEOUT')
@@ -61,7 +61,7 @@ export class ConsumerErrors {
     return error
   }
 
-  /** The errors that no failed wait has told yet. */
+  /** The errors that no failed wait has reported yet. */
   get untold(): string[] {
     return this.#isQuoted ? [] : this.#all.map(({ text }) => text)
   }
@@ -72,7 +72,7 @@ export class ConsumerErrors {
     this.#isQuoted = false
   }
 
-  /** The crash that follows a handler's error says nothing new. */
+  /** A handler error takes precedence over the crash that it causes. */
   get #all(): Thrown[] {
     return [...new Map([...this.#crashes, ...this.#ofHandlers]).values()]
   }
@@ -96,7 +96,10 @@ export class ConsumerErrors {
   }
 }
 
-/** Returns the error and the place where it was thrown. Runners would take a line that begins with "at" for a stack. */
+/**
+ * Formats an error with its source location. A line starting with "at" is avoided, because runners
+ * would parse it as a stack frame.
+ */
 function quoted(error: unknown): string {
   if (!types.isNativeError(error)) return inspect(error)
   const [, place] = /^\s+at (.*)$/m.exec(error.stack ?? '') ?? []

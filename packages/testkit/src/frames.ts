@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer'
 const headBytes = 4
 const messageBytesMax = 1024 * 1024 * 1024
 
-/** Returns a frame: the length of a message in four bytes, and the message. */
+/** Returns a frame: a four-byte length prefix and the message. */
 export function framed(message: Uint8Array): readonly [head: Buffer, message: Uint8Array] {
   const head = Buffer.alloc(headBytes)
   head.writeUInt32BE(message.length)
@@ -11,8 +11,8 @@ export function framed(message: Uint8Array): readonly [head: Buffer, message: Ui
 }
 
 /**
- * Cuts a stream into messages. Unlike the reader of Kafka's frames it takes a limit per message, since the host accepts
- * no long one before the secret.
+ * Splits a byte stream into length-prefixed messages. Unlike the Kafka frame reader, it takes a
+ * size limit per message, because the host must reject large messages before authentication.
  */
 export class FrameReader {
   #chunks: Buffer[] = []
@@ -23,7 +23,9 @@ export class FrameReader {
     this.#bytes += chunk.length
   }
 
-  /** Returns null if the next message is not complete yet. Throws if it is longer than `maxBytes`. */
+  /**
+   * Returns null if the next message is not complete yet. Throws if it is longer than `maxBytes`.
+   */
   next(maxBytes: number = messageBytesMax): Buffer | null {
     if (this.#bytes < headBytes) return null
     const messageBytes = this.#first(headBytes).readUInt32BE()
@@ -37,7 +39,7 @@ export class FrameReader {
     return first.subarray(headBytes, frameBytes)
   }
 
-  /** Returns the first chunk, joined with all others if it is shorter than that. */
+  /** Returns the first chunk, after concatenating all chunks if it is shorter than `bytes`. */
   #first(bytes: number): Buffer {
     const [first] = this.#chunks
     if (first !== undefined && first.length >= bytes) return first

@@ -3,10 +3,13 @@ import { ClusterError, beside } from '@trimaran/common'
 import { type HostResponse, pack, unpack, unpackError } from './messages.ts'
 import type { ThreadData } from './host-thread.ts'
 
-/** The clock is saved when the module loads, since tests may replace the global one by a fake. */
+/** Captured at load time, because tests may install a fake clock. */
 const { performance } = globalThis
 
-/** A blocking question only looks at the memory of the host. If it takes longer than this, the host hangs. */
+/**
+ * Synchronous requests only read the host's memory, so exceeding this timeout means that the host
+ * is hung.
+ */
 const blockingMsMax = 30_000
 
 /** The function that a test has called. */
@@ -17,7 +20,7 @@ interface Asked {
   readonly fail: (error: Error) => void
 }
 
-/** The connection to the process that has the clusters of this test run. */
+/** The connection to the host process, which runs the clusters of this test run. */
 export class HostLink {
   readonly #port: MessagePort
   readonly #signal = new Int32Array(new SharedArrayBuffer(4))
@@ -25,7 +28,7 @@ export class HostLink {
   #lastId = 0
   #isOpen = true
 
-  /** The address is what the host told the runner: `secret@path`. */
+  /** `address` is the host's address, in the form `secret@path`. */
   constructor(address: string) {
     const at = address.indexOf('@')
     const { port1, port2 } = new MessageChannel()
@@ -46,7 +49,10 @@ export class HostLink {
     this.#port.unref()
   }
 
-  /** Keeps this process alive until the answer is there. Stacks of errors begin where `caller` was called. */
+  /**
+   * Keeps this process alive until the response arrives. Error stacks start at the call to
+   * `caller`.
+   */
   async ask(
     cluster: number,
     verb: string,
@@ -60,7 +66,7 @@ export class HostLink {
     return valueOf(await promise, calledAt)
   }
 
-  /** Blocks this thread until the answer is there. */
+  /** Blocks this thread until the response arrives. */
   askNow(
     cluster: number,
     verb: string,
@@ -77,14 +83,17 @@ export class HostLink {
       const received = receiveMessageOnPort(this.#port)
       if (received !== undefined) this.#hear(received.message as Uint8Array | null)
       else if (Atomics.wait(this.#signal, 0, heard, untilMs - performance.now()) === 'timed-out')
-        throw new ClusterError('RPC_TIMEOUT', `${verb}: no answer within ${blockingMsMax} ms`)
+        throw new ClusterError(
+          'RPC_TIMEOUT',
+          `${verb}: the cluster host process did not respond within ${blockingMsMax} ms`,
+        )
     }
     const [outcome] = outcomes
     if (outcome instanceof Error) throw outcome
     return valueOf(outcome as HostResponse, calledAt)
   }
 
-  /** Ends the connection, which also gives back every cluster that was taken. */
+  /** Closes the connection, which releases every cluster acquired through it. */
   close(): void {
     if (this.#isOpen) this.#port.postMessage(null)
   }
@@ -125,7 +134,7 @@ function stackOf(caller: Caller): Error {
 }
 
 const ended = (): ClusterError =>
-  new ClusterError('RPC_UNAVAILABLE', 'the process that has the clusters of this run has ended')
+  new ClusterError('RPC_UNAVAILABLE', 'the process that hosts the test clusters has exited')
 
 function valueOf(response: HostResponse, calledAt: Error): unknown {
   if ('error' in response) throw unpackError(response.error, calledAt)

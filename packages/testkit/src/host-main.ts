@@ -1,6 +1,6 @@
 /**
- * The process that has the clusters of a test run. A channel connects it with its parent, the test runner. When the
- * runner ends, in whatever way, the channel closes, and this process ends, too.
+ * The entry point of the host process, which runs the clusters of a test run. It exits when the IPC
+ * channel to its parent, the test runner, closes, so it never outlives the runner.
  */
 import { type Host, openHost } from './host.ts'
 import { packError } from './messages.ts'
@@ -16,9 +16,9 @@ function end(): never {
 
 async function main(): Promise<void> {
   process.on('disconnect', end)
-  // The runner may have ended before this process began to listen.
+  // The runner may have exited before this listener was registered.
   if (!process.connected) end()
-  // Ctrl-C reaches the whole process group, but the runner may still have tests to end.
+  // Ctrl-C reaches the whole process group, but the runner may still need to tear down tests.
   process.on('SIGINT', () => {})
   process.on('SIGTERM', end)
   const { clusters, ...options } = JSON.parse(process.env[optionsVariable] ?? '{}') as HostOptions

@@ -5,19 +5,28 @@ import { ClusterError, beside } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
 import { type PackedError, unpackError } from './messages.ts'
 
-/** Tells the workers of a test runner where the clusters are, and the secret that lets them in. */
+/**
+ * The environment variable that gives test workers the host's address and authentication secret.
+ */
 export const hostVariable = 'TRIMARAN_TEST_HOST'
 export const optionsVariable = 'TRIMARAN_TEST_HOST_OPTIONS'
 
-/** The clusters of a test run: those that are ready when it begins, and how many there may be. */
+/**
+ * Options for the host process: the cluster to start in advance, and the maximum number of
+ * clusters.
+ */
 export interface HostOptions extends StartClusterOptions {
-  /** The most clusters at a time; by default as many as needed. With 1, all tests share one and wait for each other. */
+  /**
+   * The maximum number of concurrent clusters. Unlimited by default. With 1, tests take turns on
+   * one cluster.
+   */
   readonly clusters?: number
 }
 
 /**
- * Starts the one process that has the clusters of a whole test run. Later child processes find it by an environment
- * variable. Resolves with a function that ends it; it also ends with this process.
+ * Starts the host process for a test run. Child processes started later find it through an
+ * environment variable. Resolves with a function that stops it. The host also exits with this
+ * process.
  */
 export async function startHost(options: HostOptions = {}): Promise<() => Promise<void>> {
   const host = fork(fileURLToPath(beside(import.meta, 'host-main')), {
@@ -32,7 +41,10 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
     exited.then(() => null),
   ])
   if (address === null)
-    throw new ClusterError('RPC_UNAVAILABLE', 'the process with the clusters did not start')
+    throw new ClusterError(
+      'RPC_UNAVAILABLE',
+      'the process that hosts the test clusters failed to start',
+    )
   if (typeof address !== 'string') throw unpackError(address, calledAt)
   host.unref()
   host.channel?.unref()

@@ -1,6 +1,6 @@
 /**
- * The thread that speaks to the host of the clusters. It goes on while the test's own thread is blocked: that is how
- * `leaderOf` and the like can return their answer without a promise.
+ * A worker thread that communicates with the host process. It keeps running while the test's thread
+ * is blocked, which lets methods such as `leaderOf` be synchronous.
  */
 import { createConnection } from 'node:net'
 import { type MessagePort, workerData } from 'node:worker_threads'
@@ -10,7 +10,7 @@ export interface ThreadData {
   readonly path: string
   readonly secret: string
   readonly port: MessagePort
-  /** Counts the messages that were put into the port, and wakes the thread that waits for one. */
+  /** Counts the messages posted to the port. The test's thread waits on it with `Atomics.wait`. */
   readonly signal: Int32Array
 }
 
@@ -35,7 +35,7 @@ socket.on('data', chunk => {
   for (let message = reader.next(); message !== null; message = reader.next()) tell(message)
 })
 socket.on('error', () => {
-  // The event `close` follows, and reports the end.
+  // The `close` event follows and reports the disconnect.
 })
 socket.on('close', () => tell(null))
 port.on('message', (message: Uint8Array | null) => {

@@ -27,10 +27,12 @@ export interface Host {
   close(): void
 }
 
-/** Lends the clusters of a pool to other processes of this user that know the secret. */
+/**
+ * Leases a pool's clusters to other processes of the same user that authenticate with the secret.
+ */
 export async function openHost(pool: ClusterPool): Promise<Host> {
   const secret = randomBytes(secretBytes).toString('hex')
-  // Other users cannot enter a directory of mkdtemp.
+  // mkdtemp creates a directory that only its owner can access.
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const isWindows = process.platform === 'win32'
   const path = isWindows ? `\\\\.\\pipe\\${secret.slice(0, 16)}` : join(directory, 'host')
@@ -55,7 +57,10 @@ interface Taken {
   isUnused: boolean
 }
 
-/** A worker of the test runner, and the clusters that it has taken. They go back to the pool when it dies. */
+/**
+ * The connection of one test worker, and its leased clusters. They return to the pool when the
+ * worker disconnects.
+ */
 class Caller {
   readonly #socket: Socket
   readonly #pool: ClusterPool
@@ -75,12 +80,12 @@ class Caller {
       try {
         while (this.#hear());
       } catch {
-        // These bytes are no message of a `HostLink`.
+        // Malformed message or failed authentication.
         socket.destroy()
       }
     })
     socket.on('error', () => {
-      // The event `close` follows.
+      // The `close` event follows.
     })
     socket.on('close', () => {
       this.#isGone = true
@@ -88,7 +93,10 @@ class Caller {
     })
   }
 
-  /** Returns true if there was a message. Until the caller has sent the secret, no longer message is accepted. */
+  /**
+   * Handles one buffered message, and returns false if there is none. Before authentication,
+   * messages longer than the secret are rejected.
+   */
   #hear(): boolean {
     const message = this.#reader.next(this.#isKnown ? undefined : this.#secret.length)
     if (message === null) return false
@@ -96,7 +104,7 @@ class Caller {
     else {
       this.#isKnown =
         message.length === this.#secret.length && timingSafeEqual(message, this.#secret)
-      if (!this.#isKnown) throw new Error('the secret is wrong')
+      if (!this.#isKnown) throw new Error('invalid host secret')
     }
     return true
   }

@@ -1,4 +1,4 @@
-/** A whole cluster of real nodes in this process, with the faults that a test may want. */
+/** An in-process cluster of real nodes, with fault injection for tests. */
 export { Cluster, startCluster } from './in-process/cluster.ts'
 export type {
   ClusterReport,

@@ -1,6 +1,6 @@
 /**
- * The part of `@jest/globals` that is passed on. It comes with Jest, which is not installed in this repository. Where
- * Jest is installed, the types of this package lead to Jest's own.
+ * Declares the re-exported part of `@jest/globals`, because Jest is not installed in this
+ * repository. In a project with Jest, this package's types resolve to Jest's own.
  */
 declare module '@jest/globals' {
   export const expect: (value: unknown) => unknown

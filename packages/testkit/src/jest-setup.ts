@@ -1,14 +1,17 @@
-/** This `globalSetup` for Jest starts one process with the clusters of the whole run. It ends with Jest. */
+/**
+ * A `globalSetup` for Jest that starts one host process for all clusters of the run. It exits with
+ * Jest.
+ */
 import { type HostOptions, hostVariable, startHost } from './host-process.ts'
 
 /**
- * Returns a setup with options, for a file of your own: `export default setupWith({ clusters: 1 })` lets all tests
- * share one cluster and wait for each other.
+ * Returns a setup function with options, for your own setup file. For example,
+ * `export default setupWith({ clusters: 1 })` makes all tests take turns on one cluster.
  */
 export const setupWith =
   (options: HostOptions): (() => Promise<void>) =>
   async () => {
-    // In watch mode Jest sets up each run anew, in the same process.
+    // In watch mode, Jest repeats the setup for each run in the same process.
     if (process.env[hostVariable] === undefined) await startHost(options)
   }
 

@@ -1,6 +1,7 @@
 /**
- * Jest has no fixtures, and tells neither a hook which test comes next nor a test its time limit. Both are in the state
- * of its runner, jest-circus, which lies in the global object of each test file.
+ * Jest has no fixtures. Its public API also exposes neither the next test to a hook nor a test's
+ * timeout to the test. This module reads both from the state of jest-circus, which is stored on
+ * each test file's global object.
  */
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { StartClusterOptions } from './index.ts'
@@ -26,7 +27,7 @@ type Define<Args extends readonly unknown[]> = (
   timeoutMs?: number,
 ) => void
 
-/** `test.each`: the function gets the values of a row, and then the cluster. */
+/** `test.each`: the function receives the values of a row, followed by the fixtures. */
 interface Each {
   <Row extends readonly [unknown, ...unknown[]]>(table: readonly Row[]): Define<Row>
   <Row>(table: readonly Row[]): Define<[Row]>
@@ -35,7 +36,7 @@ interface Each {
 
 type Variant = Define<[]> & { readonly each: Each }
 
-/** A test of Jest that has a cluster, alone or for each row of a table. */
+/** Jest's `test` with a cluster fixture, including `test.each`. */
 export interface JestTest extends ClusterTest {
   readonly each: Each
   readonly only: Variant
@@ -43,7 +44,7 @@ export interface JestTest extends ClusterTest {
   readonly todo: (name: string) => void
 }
 
-/** A hook of Jest whose function gets the cluster of the test: `beforeEach(async ({ cluster }) => …)`. */
+/** A Jest hook that receives the test's cluster: `beforeEach(async ({ cluster }) => …)`. */
 export type JestHook = (hook: (fixtures: Fixtures) => unknown, timeoutMs?: number) => void
 
 interface JestTests {
@@ -86,10 +87,13 @@ interface State {
   readonly testTimeout: number
 }
 
-/** Matches a function whose first parameter is `{ cluster }`. Jest would give it `done`, and wait for that to be called. */
+/**
+ * Matches a function whose first parameter is `{ cluster }`. Jest would pass it `done` and wait for
+ * that to be called.
+ */
 const wantsCluster = /^[^(]*\(\s*\{[^}]*\bcluster\b/
 
-/** Lends a cluster to the test that runs, and to its hooks. */
+/** Leases a cluster to the running test and its hooks. */
 class Lender {
   readonly #provider: ClusterProvider
   readonly #state: State
@@ -101,7 +105,7 @@ class Lender {
     this.#state = state
   }
 
-  /** Notes the kind of cluster for the tests that `define` adds. */
+  /** Records the cluster options for the tests that `define` registers. */
   defining(options: StartClusterOptions, define: () => void): void {
     const { children } = this.#state.currentDescribeBlock
     const known = children.length
@@ -109,12 +113,18 @@ class Lender {
     for (const entry of children.slice(known)) this.#optionsOf.set(entry, options)
   }
 
-  /** Runs before each test, so that its own time begins when its cluster is ready. */
+  /**
+   * Runs before each test, so that waiting for the cluster does not count against the test's
+   * timeout.
+   */
   async prepare(): Promise<void> {
     if (this.#optionsOf.has(this.#state.currentlyRunningTest ?? {})) await this.#hold().lease
   }
 
-  /** Returns a function without parameters, so that Jest gives it no `done`. Without `hookMs` it is that of a test. */
+  /**
+   * Wraps `body` in a function with no declared parameters, so that Jest does not pass `done`. Omit
+   * `hookMs` for a test.
+   */
   lendingTo(body: Body, hookMs?: number): (...row: unknown[]) => Promise<void> {
     return async (...row) => {
       const { entry, lease } = this.#hold()
@@ -126,12 +136,12 @@ class Lender {
   async end(): Promise<void> {
     const held = this.#held
     this.#held = null
-    // The test has got the error of a cluster that did not start.
+    // If the cluster failed to start, the test has already received that error.
     const lease = await held?.lease.catch(() => undefined)
     if (held !== null && lease !== undefined) await endLease(lease, held.entry.errors.length > 0)
   }
 
-  /** Gives the cluster also to hooks that were defined with Jest's own functions. */
+  /** Also passes the cluster to hooks that were registered with Jest's own functions. */
   adoptHooks({ hooks, children }: Block): void {
     for (const hook of hooks.filter(({ fn }) => wantsCluster.test(String(fn)))) {
       hook.fn = hook.type.endsWith('Each')
@@ -153,7 +163,9 @@ class Lender {
   }
 }
 
-/** Jest does not expose its version to a test file, so this checks for the tested layout instead. */
+/**
+ * Jest does not expose its version to a test file, so this checks for the tested layout instead.
+ */
 function circusState(global: object): State | null {
   const key = Object.getOwnPropertySymbols(global).find(
     ({ description }) => description === 'JEST_STATE_SYMBOL',
@@ -188,7 +200,7 @@ function plainTests(jest: JestGlobals, provider: ClusterProvider): JestTests {
   return { test: testWith({}), testWith, ...hooks }
 }
 
-/** Returns Jest's functions with clusters. `global` is the global object of the test file. */
+/** Returns Jest's functions with a cluster fixture. `global` is the test file's global object. */
 export function jestTests(
   jest: JestGlobals,
   global: object,
@@ -201,7 +213,8 @@ export function jestTests(
   const end = (): Promise<void> => lender.end()
   jest.beforeAll(() => {
     lender.adoptHooks(block)
-    // Jest runs hooks in the order of their definition, and those of the test file still need the cluster.
+    // Jest runs hooks in definition order. Move the release hook last, because the file's own hooks
+    // still need the cluster.
     block.hooks.push(
       ...block.hooks.splice(
         block.hooks.findIndex(({ fn }) => fn === end),

@@ -1,6 +1,7 @@
 /**
- * Gives Jest's tests a cluster: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/jest/setup'` the
- * clusters are in one process for the whole run, without it each test file starts one.
+ * Provides a cluster fixture for Jest: `test('…', async ({ cluster }) => …)`. With
+ * `globalSetup: 'trimaran/jest/setup'`, one process hosts the clusters of the whole run. Without
+ * it, each test file starts its own host process.
  */
 import type { StartClusterOptions } from './index.ts'
 import * as jest from '@jest/globals'
@@ -12,18 +13,21 @@ export type { JestHook, JestTest } from './jest-tests.ts'
 export type { ClusterTest, Fixtures } from './cluster-tests.ts'
 export type { TestCluster } from './test-cluster.ts'
 
-// Jest would load the brokers anew for each file, and slowly, through its own module system. So they run in a process
-// of their own.
+// Jest's module system would slowly reload the broker for each file, so clusters always run in a
+// separate process.
 const tests = jestTests(jest as unknown as JestGlobals, globalThis, new HostProvider())
 
-/** A test of Jest that has a cluster: `test('…', async ({ cluster }) => …)`. */
+/** Jest's `test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
 export const test: JestTest = tests.test
 
-/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/**
+ * Returns a `test` function whose clusters use the given options:
+ * `const test = testWith({ nodes: 5 })`.
+ */
 export const testWith: (options: StartClusterOptions) => JestTest = tests.testWith
 
-/** Jest's `beforeEach`, with the cluster of the test that follows. */
+/** Jest's `beforeEach`, with the cluster of the upcoming test. */
 export const beforeEach: JestHook = tests.beforeEach
 
-/** Jest's `afterEach`, with the cluster of the test that has ended. */
+/** Jest's `afterEach`, with the cluster of the finished test. */
 export const afterEach: JestHook = tests.afterEach

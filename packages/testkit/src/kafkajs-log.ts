@@ -1,7 +1,7 @@
-/** The timer is saved when the module loads, since tests may replace the global one by a fake. */
+/** Captured at load time, because tests may install fake timers. */
 const { setImmediate } = globalThis
 
-/** A consumer that works never logs this often in one turn of the event loop. */
+/** A healthy consumer never logs this many times in one event loop iteration. */
 const callsMax = 1000
 
 interface LogEntry {
@@ -9,9 +9,9 @@ interface LogEntry {
 }
 
 /**
- * A log for kafkajs that writes nothing and ends an endless loop. A consumer of kafkajs 2.2 that is stopped while
- * leaders move may fetch again and again without a wait, so that nothing else ever runs in its process. The loop can
- * only be reached through what it logs: an error that is thrown there ends it, and the consumer, which is stopping,
+ * A kafkajs logger that discards all output and breaks an infinite loop. A kafkajs 2.2 consumer
+ * that is stopped during a leader change can fetch in a tight loop that starves the event loop. The
+ * logger is the only hook into that loop: throwing from it ends the loop, and the stopping consumer
  * ignores the error.
  */
 export function silentLog(): (entry: LogEntry) => void {
@@ -26,6 +26,6 @@ export function silentLog(): (entry: LogEntry) => void {
         calls = 0
       })
     }
-    if (++calls > callsMax) throw new Error('a consumer that is stopped still fetches')
+    if (++calls > callsMax) throw new Error('a stopped consumer is still fetching')
   }
 }

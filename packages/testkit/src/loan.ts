@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import type { LocalCluster } from './local-cluster.ts'
 import { testHasEnded } from './messages.ts'
 
-/** These verbs return their result without a promise, so they throw where the others reject. */
+/** These methods are synchronous, so they throw instead of rejecting. */
 const immediateVerbs: ReadonlySet<string> = new Set([
   'clock.nowMs',
   'connect',
@@ -27,12 +27,12 @@ const immediateVerbs: ReadonlySet<string> = new Set([
 ])
 
 /**
- * A test's hold on a cluster. A runner cannot end the function of a test that has timed out, so the test gets a stand-in
- * for the cluster, which refuses everything when the loan is over.
+ * One test's access to a cluster. A runner cannot abort a test function that has timed out, so the
+ * test gets a proxy that rejects every call after the lease ends.
  */
 export class Loan {
   readonly cluster: LocalCluster
-  /** The calls that are under way, with their verbs. */
+  /** The pending calls, with their method names. */
   readonly #calls = new Map<Promise<unknown>, string>()
   readonly #lent: LocalCluster
   #isOver = false
@@ -42,21 +42,23 @@ export class Loan {
     this.cluster = this.#guarded(lent, '')
   }
 
-  /** Returns the calls that are still under way. */
+  /** Revokes access and returns the pending calls. */
   end(): Promise<unknown>[] {
     this.#isOver = true
     return [...this.#calls.keys()]
   }
 
-  /** Says what the test still waits for, which a runner's "timed out" does not. */
+  /**
+   * Describes the calls that the test is still waiting for, which the runner's timeout error omits.
+   */
   get unfinished(): string[] {
     if (this.#calls.size === 0) return []
     const verbs = [...new Set(this.#calls.values())].join(', ')
-    return [`The test ended while it waited for ${verbs}.\n\n${String(this.#lent.explain())}`]
+    return [`The test ended while waiting for ${verbs}.\n\n${String(this.#lent.explain())}`]
   }
 
   #guarded<Owner extends object>(owner: Owner, prefix: string): Owner {
-    // Private fields are found only on the owner itself, so it is the receiver of everything.
+    // Private fields are not accessible through a proxy, so the target is always the receiver.
     return new Proxy(owner, {
       get: (_, key) => {
         const member: unknown = Reflect.get(owner, key)
@@ -84,7 +86,8 @@ export class Loan {
     const result = call()
     if (!types.isPromise(result)) return result
     this.#calls.set(result, verb)
-    // The promise that is returned stays unhandled if the test forgets it.
+    // Return a derived promise, so that a rejection that the test ignores is still reported as
+    // unhandled.
     return result.finally(() => this.#calls.delete(result))
   }
 }

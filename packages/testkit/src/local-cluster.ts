@@ -11,13 +11,15 @@ import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from '.
 import { TopicAccess } from './topic-access.ts'
 import { areOptions, ClusterWaits, duration } from './until.ts'
 
-/** Test runners give a test five seconds: a wait should say what is missing before they say "timed out". */
+/**
+ * Shorter than the usual five-second test timeout, so that a wait fails first, with diagnostics.
+ */
 const defaultWaitMs = 4000
 
-/** A late wait still has time to find what is there already. */
+/** Even a wait at the end of the test's time can still observe a condition that already holds. */
 const waitMsMin = 100
 
-/** Allows short sessions and locks: a group waits for a dead member until they end. */
+/** Allows short sessions and locks, because a group waits for those of a dead member to expire. */
 const testConfig = {
   'group.min.session.timeout.ms': 1000,
   'group.consumer.min.session.timeout.ms': 1000,
@@ -26,7 +28,7 @@ const testConfig = {
 }
 
 function withTestConfig(options: StartClusterOptions): StartClusterOptions {
-  // Spreading what is no object would hide the mistake.
+  // Spreading a non-object would hide the mistake from validation.
   const { config = {} } = isObject(options) ? options : {}
   if (!isObject(options) || !isObject(config)) return options
   return { ...options, config: { ...testConfig, ...config } }
@@ -34,12 +36,10 @@ function withTestConfig(options: StartClusterOptions): StartClusterOptions {
 
 const isolations: readonly unknown[] = ['read_committed', 'read_uncommitted']
 
-/** Earlier releases ignored the options of `records`, so none is refused. */
+/** Earlier releases ignored the options of `records`, so invalid ones only cause a warning. */
 function recordsOptions(options: RecordsOptions): RecordsOptions {
   if (!areOptions('records', options)) return {}
-  const isolation = is(`isolation level; there are ${isolations.join(' and ')}`, value =>
-    isolations.includes(value),
-  )
+  const isolation = is(`one of ${isolations.join(', ')}`, value => isolations.includes(value))
   const rules = {
     isolation: may(tolerating(() => true, isolation)),
     timeoutMs: may(tolerating(() => true, duration)),
@@ -49,12 +49,14 @@ function recordsOptions(options: RecordsOptions): RecordsOptions {
   return duration(timeoutMs, '').length === 0 ? options : rest
 }
 
-/** Fixtures ask for the errors of a cluster's consumers, which are no part of its interface. */
+/**
+ * Gives the fixtures access to a cluster's consumer errors without adding them to the public API.
+ */
 export const consumerErrors = new WeakMap<LocalCluster, ConsumerErrors>()
 
 /**
- * Starts a real cluster in this process: three nodes unless told otherwise, each with its own sockets, quorum and logs.
- * Resolves when it takes records.
+ * Starts a real cluster in this process, with three nodes by default. Each node has its own
+ * sockets, quorum state and logs. Resolves when the cluster accepts writes.
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<LocalCluster> {
   const cluster = new LocalCluster(options)
@@ -67,7 +69,9 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<L
   }
 }
 
-/** A cluster in this process, with everything that tests want of it. */
+/**
+ * An in-process cluster with test helpers for connecting clients, producing, reading and waiting.
+ */
 export class LocalCluster extends Cluster implements TestCluster {
   readonly #clients: Clients = new Clients(this)
   #topics: TopicAccess | null = null
@@ -109,7 +113,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     this.#lastWaitEndsMs = Infinity
   }
 
-  /** From now on, all waits together take no longer than `testMs`, which is left of the test's time. */
+  /** Sets a shared deadline for all subsequent waits. `testMs` is the test's remaining time. */
   endWaitsIn(testMs: number): void {
     this.#waitMs = testMs
     this.#lastWaitEndsMs = performance.now() + testMs
@@ -120,7 +124,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   override async createTopic(options: TopicOptions): Promise<void> {
-    // Destructuring a plain name would hide the mistake. The cluster answers it with an error that helps.
+    // Destructuring a string would hide the mistake, so pass it on to validation.
     if (typeof options !== 'object' || options === null) return super.createTopic(options)
     const { records = [], ...topic } = options
     const seeds = records.map(encodeSeed)
@@ -132,7 +136,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     if (typeof topic !== 'string')
       throw new ClusterError(
         'BAD_CONFIG',
-        "produce: first the name of a topic, then its records, as in ('orders', { key: 'a' })",
+        "produce: expected a topic name followed by records, such as produce('orders', { key: 'a' })",
       )
     const seeds = records.map(encodeSeed)
     this.#mustExist(topic)
@@ -155,8 +159,8 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   /**
-   * Returns false if `reset` is not enough: nodes or voters have changed, all nodes are dead, or a client of a test is
-   * still connected, which would go on to join groups and create topics.
+   * False if `reset` cannot restore the cluster: the nodes or voters have changed, all nodes are
+   * down, or a test's client is still connected and could keep joining groups and creating topics.
    */
   get isAsStarted(): boolean {
     const { nodes } = this.explain()
@@ -167,18 +171,21 @@ export class LocalCluster extends Cluster implements TestCluster {
     )
   }
 
-  /** Clients of `connect` would go on to join groups and create topics. */
+  /** Clients from `connect` could otherwise keep joining groups and creating topics. */
   protected override closeClients(): Promise<void> {
     return this.disconnect()
   }
 
-  /** Clients of `connect` are closed first. */
+  /**
+   * Stops one node or, without an ID, closes the clients from `connect` and stops the whole
+   * cluster.
+   */
   override async stop(nodeId?: number): Promise<void> {
     if (nodeId === undefined) this.#clusterWaits.stopped()
     await super.stop(nodeId)
   }
 
-  /** Closes what `connect` has made; the cluster goes on. */
+  /** Closes the clients created by `connect`. The cluster keeps running. */
   async disconnect(): Promise<void> {
     const topics = this.#topics
     this.#topics = null
@@ -215,7 +222,7 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   #mustExist(topic: string): void {
     const names = this.topicNames()
-    // Internal topics are not listed, and may be read all the same.
+    // Internal topics are not listed, but can be read.
     if (names.includes(topic) || String(topic).startsWith('__')) return
     const known = names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
     throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${known}`)

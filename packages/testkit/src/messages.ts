@@ -2,12 +2,15 @@ import { deserialize, serialize } from 'node:v8'
 import { ClusterError, type ClusterErrorCode } from '@trimaran/common'
 import { CliError, type ExitCode } from '@trimaran/common/tool'
 
-/** A test sends this to the process that has the clusters. */
+/** A request from a test to the host process. */
 export interface HostRequest {
   readonly id: number
-  /** Names one of the clusters that the caller has taken; it is 0 before the caller has one. */
+  /** The ID of a cluster leased by the caller, or 0 when acquiring one. */
   readonly cluster: number
-  /** A method of `TestCluster`, such as `kill` or `clock.advance`; or `take`, `begin`, `unfinished` or `release`. */
+  /**
+   * A method of `TestCluster`, such as `kill` or `clock.advance`; or `take`, `begin`, `unfinished`
+   * or `release`.
+   */
   readonly verb: string
   readonly args: readonly unknown[]
 }
@@ -16,7 +19,7 @@ export type HostResponse =
   | { readonly id: number; readonly value: unknown }
   | { readonly id: number; readonly error: PackedError }
 
-/** Failures keep their class, code and message on the way. */
+/** A serialized error, which preserves the class, code and message. */
 export interface PackedError {
   readonly name: string
   readonly message: string
@@ -38,7 +41,10 @@ export function packError(error: unknown): PackedError {
 
 const builtIn = { TypeError, RangeError, SyntaxError }
 
-/** The error gets the stack of `calledAt`, which leads to the call in the test and not into the host. */
+/**
+ * Rebuilds an error with the stack of `calledAt`, which points to the call in the test rather than
+ * into the host.
+ */
 export function unpackError(packed: PackedError, calledAt: Error): Error {
   const error = errorOf(packed)
   const [, ...calls] = (calledAt.stack ?? '').split('\n    at ')
@@ -59,4 +65,4 @@ function errorOf({ name, message, code, exitCode, kafkaError }: PackedError): Er
 }
 
 export const testHasEnded = (verb: string): TypeError =>
-  new TypeError(`${verb}: the test has ended, and its cluster was given back`)
+  new TypeError(`${verb}: the test has ended, and its cluster was released`)

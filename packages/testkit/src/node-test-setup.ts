@@ -1,4 +1,7 @@
-/** This setup for `node --test --test-global-setup` starts one process with the clusters of the whole run. */
+/**
+ * A setup module for `node --test --test-global-setup` that starts one host process for all
+ * clusters of the run.
+ */
 import { startHost } from './host-process.ts'
 
 let end = async (): Promise<void> => {}

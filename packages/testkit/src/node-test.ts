@@ -1,6 +1,7 @@
 /**
- * Gives the tests of Node's own runner a cluster: `test('…', async ({ cluster }) => …)`. With `--test-global-setup` the
- * clusters are in one process for the whole run, without it each test file starts its own.
+ * Provides a cluster fixture for `node:test`: `test('…', async ({ cluster }) => …)`. With
+ * `--test-global-setup`, one process hosts the clusters of the whole run. Without it, each test
+ * file starts its own clusters.
  */
 import {
   after,
@@ -17,35 +18,38 @@ import type { Fixtures } from './cluster-tests.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 
-/** The function of a test gets these. */
+/** The fixtures passed to a test function. */
 export interface NodeFixtures extends Fixtures {
-  /** This is the context that `node:test` gives to a test. */
+  /** The test's `node:test` context. */
   readonly context: TestContext
 }
 
 type Body = (fixtures: NodeFixtures) => unknown
 
-/** As with `test` of `node:test`, options may stand between the name and the function. */
+/** As with `test` from `node:test`, options can be passed between the name and the function. */
 export type NodeTest = (name: string, ...rest: [Body] | [TestOptions, Body]) => Promise<void>
 
-/** Node's runner has no limit unless it is given one. */
+/** `node:test` has no default timeout. */
 const defaultTestMs = 30_000
 const [, flagMs] = /--test-timeout[= ]([1-9]\d*)/.exec(process.execArgv.join(' ')) ?? []
 
 interface Held {
   readonly options: StartClusterOptions
   readonly lease: Promise<Lease>
-  /** True from the beginning of the test's function until it has ended without an error. */
+  /** True from the start of the test function until it returns without an error. */
   hasFailed: boolean
 }
 
 const provider = openProvider(() => import('./pool.ts'))
-/** A hook knows the next test only by its name. */
+/** A hook can identify the next test only by its name. */
 const optionsByName = new Map<string, StartClusterOptions>()
 const heldBy = new WeakMap<object, Held>()
 const endings = new Set<Promise<void>>()
 
-/** The signal comes when the test times out, or else after its last hook. */
+/**
+ * Acquires a cluster and releases it on the context's signal, which fires on timeout or after the
+ * test's last hook.
+ */
 function hold(context: Pick<TestContext, 'signal' | 'name'>, options: StartClusterOptions): Held {
   const held = { options, lease: provider.acquire(options), hasFailed: false }
   const end = async (): Promise<void> => {
@@ -53,7 +57,7 @@ function hold(context: Pick<TestContext, 'signal' | 'name'>, options: StartClust
     if (untold.length > 0) warn(`${context.name}: ${untold.join('\n\n')}`)
   }
   const onEnd = (): void => {
-    // The test itself has got the error of a cluster that did not start.
+    // If the cluster failed to start, the test has already received that error.
     const ending: Promise<void> = end()
       .catch(() => {})
       .then(() => void endings.delete(ending))
@@ -65,7 +69,7 @@ function hold(context: Pick<TestContext, 'signal' | 'name'>, options: StartClust
 }
 
 before(() => provider.load())
-// A test's own time begins when its cluster is ready.
+// Acquire in a hook, so that waiting for the cluster does not count against the test's timeout.
 beforeEach(async context => {
   const options = optionsByName.get(context.name)
   if (options === undefined) return
@@ -82,7 +86,8 @@ after(async () => {
 async function heldFor(context: TestContext, options: StartClusterOptions): Promise<Held> {
   const held = heldBy.get(context)
   if (held?.options === options) return held
-  // Another test of the same name has other options. With a maximum of clusters, this one would be in the way.
+  // The hook used the options of another test with the same name. Release that cluster first, or a
+  // limited pool could deadlock.
   await held?.lease.then(
     lease => lease.end(false),
     () => {},
@@ -90,7 +95,10 @@ async function heldFor(context: TestContext, options: StartClusterOptions): Prom
   return hold(context, options)
 }
 
-/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/**
+ * Returns a `test` function whose clusters use the given options:
+ * `const test = testWith({ nodes: 5 })`.
+ */
 export const testWith = (options: StartClusterOptions): NodeTest => {
   provider.announce(options)
   return (name, ...rest) => {
@@ -107,5 +115,5 @@ export const testWith = (options: StartClusterOptions): NodeTest => {
   }
 }
 
-/** A test that has a cluster: `test('…', async ({ cluster }) => …)`. */
+/** `test` from `node:test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
 export const test: NodeTest = testWith({})

@@ -5,36 +5,42 @@ import type { Lease } from './cluster-provider.ts'
 import { Loan } from './loan.ts'
 import { consumerErrors, type LocalCluster, startCluster } from './local-cluster.ts'
 
-/** Brokers notice a closed connection only a moment later. */
+/** How long to wait for the brokers to detect closed client connections. */
 const disconnectMsMax = 50
 
 interface Slot {
   readonly options: StartClusterOptions
-  /** Resolves when the cluster is started, or reset after the test that had it last. */
+  /** Resolves when the cluster has started, or has been reset after the previous test. */
   ready: Promise<LocalCluster>
-  /** The cluster while it is lent; `soon` until it is ready; null while it is free. */
+  /**
+   * The cluster while it is leased, `soon` while it is reserved but not ready, and null while it is
+   * free.
+   */
   lent: LocalCluster | 'soon' | null
 }
 
-/** How a test leaves its cluster. */
+/** The state in which a test releases its cluster. */
 interface Return {
   readonly isUnused?: boolean
   readonly hasFailed?: boolean
-  /** Calls of the test that are still under way. */
+  /** The test's pending calls. */
   readonly calls?: readonly Promise<unknown>[]
 }
 
-/** Clusters that tests take for a while: each finds one as new, and has it for itself. */
+/** A pool of reusable clusters. Each test gets exclusive use of a clean one. */
 export class ClusterPool {
   readonly #clustersMax: number
   #slots: Slot[] = []
-  /** Tests that wait because all clusters are lent, in the order in which they came. */
+  /** Tests waiting for a free cluster, in FIFO order. */
   #waiting: (() => void)[] = []
 
-  /** With a maximum, tests wait for each other; 1 is one cluster for all. */
+  /**
+   * Tests queue once `clustersMax` clusters are in use. With 1, all tests take turns on one
+   * cluster.
+   */
   constructor(clustersMax = Infinity) {
     if (!(clustersMax >= 1))
-      throw new ClusterError('BAD_CONFIG', `clusters: ${clustersMax} is no number of clusters`)
+      throw new ClusterError('BAD_CONFIG', `clusters must be at least 1, got ${clustersMax}`)
     this.#clustersMax = clustersMax
   }
 
@@ -54,7 +60,7 @@ export class ClusterPool {
     }
   }
 
-  /** Lends a cluster to a test in this process. */
+  /** Leases a cluster to a test in this process. */
   async lease(options: StartClusterOptions): Promise<Lease> {
     const cluster = await this.acquire(options)
     const loan = new Loan(cluster)
@@ -68,7 +74,7 @@ export class ClusterPool {
         return loan.cluster
       },
       end: async hasFailed => {
-        // By now the cluster may be that of another test.
+        // The cluster may already belong to another test.
         if (isOver) return []
         isOver = true
         const untold = hasFailed
@@ -83,8 +89,9 @@ export class ClusterPool {
   }
 
   /**
-   * The test that gives a cluster back does not wait for its reset; the next one that takes it does. A cluster that the
-   * test may still act on is replaced, since its addresses are known and its calls go on.
+   * Releases a cluster and resets it in the background; the next `acquire` waits for the reset. A
+   * cluster that the test may still be using is replaced, because the test has its addresses and
+   * may have pending calls.
    */
   release(
     cluster: LocalCluster,
@@ -112,7 +119,7 @@ export class ClusterPool {
     await Promise.allSettled(slots.map(async ({ ready }) => (await ready).stop()))
   }
 
-  /** Returns null if all clusters are lent, and there may be no more of them. */
+  /** Returns null if all clusters are leased and the pool is full. */
   #claim(options: StartClusterOptions): Slot | null {
     const free = this.#slots.filter(({ lent }) => lent === null)
     const alike = free.find(slot => kindOf(slot.options) === kindOf(options))
@@ -152,7 +159,7 @@ async function renew(cluster: LocalCluster, options: StartClusterOptions): Promi
       await cluster.reset()
       return cluster
     } catch {
-      // The last test has left the cluster in a state that cannot be reset, so the next one gets a new cluster.
+      // The previous test left the cluster in a state that cannot be reset, so replace it.
     }
   }
   return replace(cluster, options)
@@ -162,7 +169,7 @@ async function replace(cluster: LocalCluster, options: StartClusterOptions): Pro
   await cluster.stop()
   const next = await startCluster(options)
   if (options.inMemory !== false) return next
-  // The directory still has the topics of the last test.
+  // The directory still contains the previous test's topics.
   try {
     await next.reset()
     return next

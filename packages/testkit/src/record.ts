@@ -2,35 +2,40 @@ import { Buffer, isUtf8 } from 'node:buffer'
 import { ClusterError } from '@trimaran/common'
 import type { OutgoingRecord } from '@trimaran/client'
 
-/** Text, bytes, or an object that is stored as JSON; null is a tombstone. */
+/** A string, bytes, or an object that is stored as JSON. A null value is a tombstone. */
 export type Content = string | Uint8Array | object | null
 
 /** A record for `produce`. */
 export interface Seed {
   readonly key?: Content
-  /** A record without a value is a tombstone, too. */
+  /** An omitted value also produces a tombstone. */
   readonly value?: Content
   readonly headers?: Readonly<Record<string, Content>>
-  /** By default the key chooses the partition, as in every Kafka client. */
+  /** By default the partition is chosen by the key, as in other Kafka clients. */
   readonly partition?: number
   /** The default is the cluster's time (`clock.nowMs()`). */
   readonly timestamp?: number | Date
 }
 
-/** A record that is in a topic. Assertions and `console.log` see all of it but `bytes`. */
+/**
+ * A record read from a topic. `bytes` is non-enumerable, so assertions and `console.log` ignore it.
+ */
 export interface StoredRecord<Value = unknown> {
   readonly partition: number
   readonly offset: number
   readonly key: string | null
-  /** Objects and arrays in JSON come parsed, other text as it is, and what is no text as a Buffer. */
+  /**
+   * JSON objects and arrays are parsed, other UTF-8 values are strings, and binary values are
+   * Buffers.
+   */
   readonly value: Value
   readonly headers: Readonly<Record<string, string | null>>
-  /** The record's time in milliseconds since 1970. */
+  /** The record's timestamp, in milliseconds since the Unix epoch. */
   readonly timestamp: number
   readonly bytes: RecordBytes
 }
 
-/** Holds the bytes of a record exactly as they are stored. */
+/** The raw bytes of a record, exactly as stored. */
 export interface RecordBytes {
   readonly key: Buffer | null
   readonly value: Buffer | null
@@ -38,7 +43,7 @@ export interface RecordBytes {
   readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
 }
 
-/** A stored record travels between processes in this form, without the fields that are decoded from its bytes. */
+/** The form in which a stored record is sent between processes, without the decoded fields. */
 export interface RawRecord {
   readonly partition: number
   readonly offset: number
@@ -56,20 +61,23 @@ const bad = (text: string): never => {
   throw new ClusterError('BAD_CONFIG', text)
 }
 
-/** Checks a record and encodes it. Throws where it is called, so that the mistake is found there. */
+/** Validates and encodes a record in the caller's process, so that errors point to the test. */
 export function encodeSeed(seed: Seed): EncodedSeed {
-  if (Array.isArray(seed)) return bad('produce: give records one by one, as in ...records')
+  if (Array.isArray(seed))
+    return bad('produce: pass records as separate arguments, such as produce(topic, ...records)')
   if (typeof seed !== 'object' || seed === null) {
     return bad(
-      `produce: a record is an object, as in { key: 'a', value: 'b' }, not ${String(seed)}`,
+      `produce: a record must be an object such as { key: 'a', value: 'b' }, got ${String(seed)}`,
     )
   }
   const unknown = Object.keys(seed).find(key => !seedKeys.includes(key))
   if (unknown !== undefined)
-    return bad(`produce: a record has no "${unknown}"; it may have ${seedKeys.join(', ')}`)
+    return bad(
+      `produce: unknown record field "${unknown}"; valid fields are ${seedKeys.join(', ')}`,
+    )
   const { key = null, value = null, headers = {}, partition = null, timestamp } = seed
   if (partition !== null && (!Number.isInteger(partition) || partition < 0))
-    return bad(`produce: partition ${partition} is no number of a partition`)
+    return bad(`produce: partition must be a non-negative integer, got ${partition}`)
   const timestampMs = timestamp === undefined ? undefined : Number(timestamp)
   if (timestampMs !== undefined && !Number.isSafeInteger(timestampMs))
     return bad(`produce: timestamp ${String(timestamp)} is neither milliseconds nor a Date`)
@@ -91,9 +99,7 @@ function encode(what: string, content: Content): Buffer | null {
   if (ArrayBuffer.isView(content))
     return Buffer.from(content.buffer, content.byteOffset, content.byteLength)
   if (typeof content === 'object') return Buffer.from(JSON.stringify(content))
-  return bad(
-    `produce: ${what} ${String(content)} is neither text, nor bytes, nor an object; write it as text`,
-  )
+  return bad(`produce: ${what} must be a string, bytes or an object, got ${String(content)}`)
 }
 
 export function toStored<Value = unknown>(raw: RawRecord): StoredRecord<Value> {
@@ -108,7 +114,7 @@ export function toStored<Value = unknown>(raw: RawRecord): StoredRecord<Value> {
     ),
     timestamp,
   }
-  // Bytes in an assertion's diff would hide everything else.
+  // Non-enumerable, because raw bytes would swamp an assertion's diff.
   return Object.defineProperty(record, 'bytes', { value: bytes }) as StoredRecord<Value>
 }
 
@@ -132,8 +138,8 @@ function decode(value: Buffer | null): unknown {
 }
 
 /**
- * Returns records of several partitions in one order: always the oldest of those that are next in their partitions.
- * Within a partition the order of offsets holds, whatever the timestamps say.
+ * Merges the records of several partitions by timestamp. Offset order is preserved within each
+ * partition, regardless of the timestamps.
  */
 export function inOrder(records: readonly RawRecord[]): RawRecord[] {
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]

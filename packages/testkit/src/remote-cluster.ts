@@ -23,7 +23,10 @@ interface Taken {
   readonly clusterId: string
 }
 
-/** A cluster that another process lends to this one. Its clients run here and connect to the brokers directly. */
+/**
+ * A proxy for a cluster leased from the host process. Its clients run in this process and connect
+ * to the brokers directly.
+ */
 export class RemoteCluster implements TestCluster {
   readonly clusterId: string
   readonly #link: HostLink
@@ -46,12 +49,15 @@ export class RemoteCluster implements TestCluster {
     return new RemoteCluster(link, (await link.ask(0, 'take', [options])) as Taken)
   }
 
-  /** From now on, all waits together take no longer than `waitMs`. */
+  /** Sets a shared deadline for all subsequent waits. */
   begin(waitMs: number): void {
     this.#askNow('begin', waitMs)
   }
 
-  /** Ends the lease. Later calls fail. Resolves with what a failed test has not been told. */
+  /**
+   * Ends the lease, after which calls fail. For a failed test, resolves with diagnostics that were
+   * not yet reported.
+   */
   async release(hasFailed = false): Promise<string[]> {
     if (this.#isOver) return []
     const { untold } = this.#clients.errors
@@ -74,7 +80,7 @@ export class RemoteCluster implements TestCluster {
     this.#askNow('setWaitMs', waitMs)
   }
 
-  // These members return their result without a promise, as those of a local cluster do.
+  // Synchronous members, as on a local cluster
 
   get brokers(): string[] {
     return this.#askNow('brokers') as string[]
@@ -118,7 +124,7 @@ export class RemoteCluster implements TestCluster {
     const at = this.#askNow('failNext', options)
     const left = (): number => this.#askNow('failure.left', at) as number
     const happened = this.#ask(this.failNext, 'failure.happened', at) as Promise<void>
-    // A test need not wait for `happened`, so its failure must not count as unhandled.
+    // A test need not await `happened`, so avoid an unhandled rejection.
     happened.catch(() => {})
     return {
       get left() {
@@ -129,7 +135,7 @@ export class RemoteCluster implements TestCluster {
     }
   }
 
-  // These members return a promise.
+  // Asynchronous members
 
   readonly kill = this.#later('kill')
   readonly restart = this.#later('restart')
@@ -161,7 +167,7 @@ export class RemoteCluster implements TestCluster {
   }
 
   async createTopic(options: TopicOptions): Promise<void> {
-    // Destructuring a plain name would hide the mistake. The cluster answers it with an error that helps.
+    // Destructuring a string would hide the mistake, so pass it on to validation.
     if (typeof options !== 'object' || options === null) {
       await this.#ask(this.createTopic, 'createTopic', options)
       return
@@ -223,7 +229,10 @@ export class RemoteCluster implements TestCluster {
   }
 }
 
-/** Returns the record with its contents as bytes. Mistakes are found here, not in the other process. */
+/**
+ * Encodes the record's contents as bytes, so that validation happens here rather than in the host
+ * process.
+ */
 function encodedSeed(seed: Seed): Seed {
   const { key, value, headers = [] } = encodeSeed(seed)
   return {

@@ -4,7 +4,7 @@ import type { EventFilter } from './in-process/event-log.ts'
 import type { Connect } from './clients.ts'
 import type { Seed, StoredRecord } from './record.ts'
 
-/** Every cluster has these members, in this process or in another one. */
+/** The members that in-process and remote clusters have in common. */
 type Shared = Pick<
   Cluster,
   | 'brokers'
@@ -42,43 +42,52 @@ type Shared = Pick<
   | 'reset'
 >
 
-/** A running cluster as tests see it: start, fail, fill, look and wait. */
+/**
+ * The cluster API available to tests: lifecycle, fault injection, records, inspection and waits.
+ */
 export interface TestCluster extends Shared, AsyncDisposable {
-  /** Resolves when every node in reach knows the topic, all partitions have leaders, and `records` are stored. */
+  /**
+   * Creates a topic. Resolves when it has propagated to all reachable nodes, every partition has a
+   * leader, and `records` are stored.
+   */
   createTopic(options: TopicOptions): Promise<void>
   /**
-   * Stores records, in their order: `produce('orders', { key: 'a', value: { total: 10 } })`. Resolves with each of them
-   * as `records` would return it, partition and offset included.
+   * Produces records in order: `produce('orders', { key: 'a', value: { total: 10 } })`. Resolves
+   * with the stored records, including their partitions and offsets.
    */
   produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>
   /**
-   * Returns all records that a read_committed consumer could read now. The order within a partition is that of the
-   * log; between partitions it goes by the timestamps.
+   * Returns all records currently visible to a read_committed consumer. Records are in offset order
+   * within a partition, and merged by timestamp across partitions.
    */
   records<Value = unknown>(topic: string, options?: RecordsOptions): Promise<StoredRecord<Value>[]>
   /**
-   * Returns a client of this cluster with settings for tests, closed with the cluster or at the end of the test:
-   * `connect(Kafka)` with the class of kafkajs or of Confluent's client, `connect(Consumer, { groupId: 'billing' })`
-   * with those of `@platformatic/kafka`. On a secured cluster, `connect(Kafka, { as: 'alice' })` logs in as that user.
+   * Creates a client with test-friendly settings, which is closed with the cluster or at the end of
+   * the test. Use `connect(Kafka)` for kafkajs or Confluent's client, and
+   * `connect(Consumer, { groupId: 'billing' })` for `@platformatic/kafka`. On a secured cluster,
+   * `connect(Kafka, { as: 'alice' })` authenticates as that user.
    */
   readonly connect: Connect
-  /** Waits that end with what was waited for, or with an error that says what was there instead. */
+  /** Waits for cluster conditions. On timeout, the error describes the actual state. */
   readonly until: Until
-  /** What the nodes have entered into their journals since the start or the last `reset`. */
+  /** The events that the nodes have journaled since the start or the last `reset`. */
   readonly events: Events
-  /** How long waits, `produce` and `records` may take by default. In a fixture they end before the test does. */
+  /**
+   * The default timeout of waits, `produce` and `records`. In a fixture, it is set to expire before
+   * the test's timeout.
+   */
   waitMs: number
 }
 
 /** A topic for `createTopic`. */
 export interface TopicOptions extends NewTopicOptions {
-  /** The topic has these records from the beginning. */
+  /** Records to produce as soon as the topic exists. */
   readonly records?: readonly Seed[]
 }
 
-/** These options apply to a single wait. */
+/** Options for a single wait. */
 export interface WaitOptions {
-  /** Replaces `waitMs` of the cluster. */
+  /** Overrides the cluster's `waitMs`. */
   readonly timeoutMs?: number
 }
 
@@ -88,29 +97,38 @@ export interface RecordsOptions extends WaitOptions {
   readonly isolation?: 'read_committed' | 'read_uncommitted'
 }
 
-/** Waits for states of a cluster. One that takes too long fails with what was there instead, and `explain()`. */
+/**
+ * Waits for cluster conditions. On timeout, the error describes the actual state and includes the
+ * `explain()` report.
+ */
 export interface Until {
-  /** Waits until the topic has at least so many records; resolves with all of them. */
+  /** Waits until the topic has at least `count` records, and resolves with all of them. */
   stored<Value = unknown>(
     topic: string,
     count: number,
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]>
-  /** Waits until the group has committed or acknowledged everything in the topic, or in all topics that it reads. */
+  /**
+   * Waits until the group has committed or acknowledged everything in the topic, or in all topics
+   * that it reads.
+   */
   consumed(group: string, topic?: string, options?: WaitOptions): Promise<void>
-  /** Waits until the group has exactly so many members. */
+  /** Waits until the group has exactly `count` members. */
   members(group: string, count: number, options?: WaitOptions): Promise<void>
-  /** Waits until the partition has a leader that runs; resolves with its id. */
+  /** Waits until the partition has a running leader, and resolves with its ID. */
   leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId>
 }
 
-/** The journal of a cluster. A kind alone stands for the filter `{ kind }`. */
+/** The cluster's event journal. A bare kind is shorthand for the filter `{ kind }`. */
 export interface Events {
-  /** Returns the events that fit, the oldest first. */
+  /** Returns the matching events, oldest first. */
   all<Kind extends EventKind = EventKind>(
     filter?: Kind | EventFilter<Kind>,
   ): Extract<ClusterEvent, { kind: Kind }>[]
-  /** Resolves with the first event that fits, which may have happened already: `until({ kind: 'isr.shrunk', topic: 'orders' })`. */
+  /**
+   * Resolves with the first matching event, which may already have occurred:
+   * `until({ kind: 'isr.shrunk', topic: 'orders' })`.
+   */
   until<Kind extends EventKind = EventKind>(
     filter: Kind | EventFilter<Kind>,
     options?: WaitOptions,

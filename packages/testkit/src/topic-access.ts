@@ -15,7 +15,7 @@ import { CliError } from '@trimaran/common/tool'
 import { forOwnClient, type Login } from '@trimaran/local-cluster/secure/credentials'
 import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
 
-/** Pause between two looks for new records. */
+/** The interval for polling for new records. */
 const lookAgainMs = 5
 
 interface Reading {
@@ -25,7 +25,10 @@ interface Reading {
   readonly readCommitted: boolean
 }
 
-/** Writes and reads topics as any client does, over one set of connections that lives as long as the cluster. */
+/**
+ * Produces and reads records over the Kafka protocol, reusing one client for the lifetime of the
+ * cluster.
+ */
 export class TopicAccess {
   readonly #client: ClusterClient
 
@@ -43,7 +46,10 @@ export class TopicAccess {
     })
   }
 
-  /** Resolves with where each record is stored; throws what the cluster said if one is not. */
+  /**
+   * Resolves with the partition and offset of each record. Throws the broker's error if any record
+   * fails.
+   */
   async produce(
     topic: string,
     seeds: readonly EncodedSeed[],
@@ -53,7 +59,7 @@ export class TopicAccess {
     const { partitions } = await this.#again(untilMs, () => this.#client.topic(topic))
     const stray = seeds.find(({ partition }) => (partition ?? 0) >= partitions.length)
     if (stray !== undefined) {
-      const text = `topic ${topic} has no partition ${stray.partition}; it has ${partitions.length}, counted from 0`
+      const text = `topic ${topic} has no partition ${stray.partition}; it has ${partitions.length}, numbered from 0`
       throw new ClusterError('BAD_CONFIG', text)
     }
     const places = new Map<unknown, { readonly partition: number; readonly offset: number }>()
@@ -62,7 +68,7 @@ export class TopicAccess {
       topic,
       acks: -1,
       deliveryTimeoutMs: options.timeoutMs,
-      // The producer gives a broker a third more than this.
+      // The producer waits 4/3 of this time for a response.
       requestTimeoutMs: Math.ceil((options.timeoutMs * 3) / 4),
       onDelivery: ({ partition, records, baseOffset, error }) => {
         if (error !== null) return void failures.push(error)
@@ -90,7 +96,7 @@ export class TopicAccess {
     return this.#again(untilMs, () => this.#read(topic, untilMs, readCommitted))
   }
 
-  /** Reads from the beginning until it has `count` records or the time is over. */
+  /** Reads from the beginning until it has `count` records or the deadline passes. */
   wait(topic: string, count: number, untilMs: number): Promise<RawRecord[]> {
     return this.#again(untilMs, async () => {
       const positions = await this.#positions(topic)
@@ -155,13 +161,13 @@ export class TopicAccess {
   ): Promise<RawRecord[]> {
     const reader = new PartitionReader(this.#client, { readCommitted, maxWaitMs: 0 })
     const found: RawRecord[] = []
-    // Look at least once, however short the time is.
+    // Poll at least once, even if the deadline has passed.
     for (
       let isOver = false;
       wantsMore(found) && !isOver;
       isOver = this.#client.isClosed || performance.now() > untilMs
     ) {
-      // Do not ask for partitions that have been read to their ends.
+      // Skip partitions that have been read to the end.
       reader.assign(positions.filter(isOpen))
       const records = await reader.poll()
       found.push(...records.map(toRaw))
@@ -171,8 +177,9 @@ export class TopicAccess {
   }
 
   /**
-   * The client gives up on a topic that its broker does not know, and on records that are gone. The topic is there,
-   * though: this broker hears of it a moment later than others, or its log begins elsewhere by now.
+   * Retries errors that the client treats as final: an unknown topic, or an offset out of range.
+   * The topic is known to exist, so either this broker's metadata is lagging or the log start
+   * offset has moved.
    */
   async #again<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
     for (;;) {
@@ -194,7 +201,9 @@ const toRaw = (record: ConsumedRecord): RawRecord => ({
   bytes: bytesOf(record),
 })
 
-/** Copies the bytes: what was fetched is a view on the whole answer, and would keep it in memory. */
+/**
+ * Copies the bytes, because fetched records are views that would keep the whole response in memory.
+ */
 const bytesOf = ({
   key,
   value,

@@ -11,14 +11,16 @@ import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicAccess } from './topic-access.ts'
 
-/** These are saved when the module loads, since tests may replace the global ones by fake timers. */
+/** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout, performance } = globalThis
 
 const lookAgainMs = 5
 
-/** A client that gives up by itself knows more of the reason, so it gets a little longer than its limit. */
+/** The client's own timeout error is more specific, so give it time to fail first. */
 const graceMs = 300
-/** Even the shortest wait asks the brokers once, which takes a while on a busy machine. */
+/**
+ * Even the shortest wait makes one round trip to the brokers, which can be slow on a busy machine.
+ */
 const askingMsMin = 1500
 
 interface Sources {
@@ -31,9 +33,9 @@ interface Sources {
 }
 
 interface Wait<T> {
-  /** Returns null while the cluster is not in the wanted state. */
+  /** Returns null until the condition holds. */
   readonly look: () => T | null
-  /** These texts complete the error's sentences about the wanted state and the actual one. */
+  /** `wanted` and `seen` describe the expected and the actual state in the timeout error. */
   readonly wanted: string
   readonly seen: () => string
 }
@@ -45,7 +47,10 @@ interface Asking {
   readonly progress?: () => number
 }
 
-/** Waits for states of a cluster by looking at it, without a request of a client. */
+/**
+ * Implements `until` by polling the cluster's in-memory state where possible, without client
+ * requests.
+ */
 export class ClusterWaits implements Until {
   readonly #sources: Sources
   #stops = 0
@@ -131,11 +136,15 @@ export class ClusterWaits implements Until {
     return this.#until(this.#limit('events.until', options), {
       look: () => events(filter)[0] ?? null,
       wanted: `an event with ${shown(asked)}${after === undefined ? '' : ` after ${after.id}`}`,
-      seen: () => `none fits; ${listed('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
+      seen: () =>
+        `none matches; ${listed('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
     })
   }
 
-  /** Waits until the topic has the markers of the transactions that are decided now. A commit is answered before that. */
+  /**
+   * Waits until the markers of all currently decided transactions are written to the topic. EndTxn
+   * responds before that.
+   */
   async markers(topic: string, timeoutMs: number): Promise<void> {
     const { cluster } = this.#sources
     const due = (): TransactionReport[] =>
@@ -157,15 +166,16 @@ export class ClusterWaits implements Until {
   }
 
   /**
-   * Waits for requests of the cluster's own client, whose retries add up to more than any one of their limits. While
-   * `progress` grows, it goes on. A failure gets the state of the cluster.
+   * Applies an overall deadline to requests of the internal client, whose retries can exceed any
+   * single timeout. The deadline is extended while `progress` increases. Errors include the
+   * cluster's state.
    */
   async answer<T>(asked: Promise<T>, { wanted, timeoutMs, untilMs, progress }: Asking): Promise<T> {
     const { promise: late, reject } = Promise.withResolvers<never>()
     let seen = progress?.()
     const look = (): void => {
       if (progress?.() === seen)
-        reject(this.#error(timeoutMs, wanted, 'the brokers did not get it done'))
+        reject(this.#error(timeoutMs, wanted, 'the request did not complete'))
       else timer = setTimeout(look, Math.max(timeoutMs + graceMs, askingMsMin))
       seen = progress?.()
     }
@@ -182,7 +192,7 @@ export class ClusterWaits implements Until {
     }
   }
 
-  /** Ends the waits that are under way. */
+  /** Cancels all pending waits. */
   stopped(): void {
     this.#stops++
   }
@@ -212,18 +222,24 @@ export class ClusterWaits implements Until {
   }
 }
 
-export const duration = is('duration', value => Number.isFinite(value) && Number(value) >= 0)
+export const duration = is(
+  'a number of milliseconds',
+  value => Number.isFinite(value) && Number(value) >= 0,
+)
 
-/** Returns false, with a warning, for options that are no object. */
+/** Warns and returns false if `options` is not an object. */
 export function areOptions(verb: string, options: unknown): boolean {
   if (isObject(options)) return true
-  warn(`${verb}: ${shown(options)} is no object of options, as in { timeoutMs: … }`)
+  warn(`${verb}: expected an options object such as { timeoutMs: … }, got ${shown(options)}`)
   return false
 }
 
 function checkCount(verb: keyof Until, count: number): void {
   if (Number.isInteger(count) && count >= 0) return
-  throw new ClusterError('BAD_CONFIG', `until.${verb}: ${shown(count)} is not a count`)
+  throw new ClusterError(
+    'BAD_CONFIG',
+    `until.${verb}: count must be a non-negative integer, got ${shown(count)}`,
+  )
 }
 
 const text = (count: number, noun: string): string =>

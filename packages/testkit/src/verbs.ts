@@ -2,7 +2,7 @@ import type { Failure } from './index.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
 
-/** Members of a cluster that another process may use as they are. The others need a conversion. */
+/** Cluster members whose arguments and results cross the process boundary unchanged. */
 export const plainVerbs = [
   'addNode',
   'addVoter',
@@ -43,12 +43,15 @@ export const plainVerbs = [
   'waitMs',
 ] as const
 
-/** Verbs whose records travel as bytes. */
+/** Methods whose records are transferred as raw bytes. */
 const recordVerbs = ['produce', 'records', 'until.stored'] as const
 
 type Method = (...args: readonly unknown[]) => unknown
 
-/** Uses a cluster on behalf of another process. Each result is one that `v8.serialize` takes. */
+/**
+ * Executes cluster methods on behalf of another process. Every result must be serializable with
+ * `v8.serialize`.
+ */
 export class Verbs {
   readonly #cluster: LocalCluster
   /** The results of `failNext`. The caller refers to them by their index. */
@@ -68,7 +71,7 @@ export class Verbs {
         return { report, text: String(this.#cluster.explain()) }
       }
       case 'credentials': {
-        // The settings of kafkajs may hold a function, so the caller derives them again.
+        // The kafkajs config may contain a function, so the caller rebuilds it.
         const { kafkajs: _, ...login } = this.#cluster.credentials(args[0] as never)
         return login
       }
@@ -84,7 +87,7 @@ export class Verbs {
       case 'failure.happened':
         return this.#failures[args[0] as number]?.happened
       default:
-        throw new TypeError(`a cluster in another process has no ${verb}`)
+        throw new TypeError(`${verb} is not available on a cluster in another process`)
     }
   }
 

@@ -1,14 +1,14 @@
-/** This `globalSetup` for vitest starts one process with the clusters of the whole run. */
+/** A `globalSetup` for vitest that starts one host process for all clusters of the run. */
 import { type HostOptions, startHost } from './host-process.ts'
 
 /**
- * Returns a setup with options, for a file of your own: `export default setupWith({ clusters: 1 })` lets all tests
- * share one cluster and wait for each other.
+ * Returns a setup function with options, for your own setup file. For example,
+ * `export default setupWith({ clusters: 1 })` makes all tests take turns on one cluster.
  */
 export const setupWith =
   (options: HostOptions): (() => Promise<() => Promise<void>>) =>
   () =>
     startHost(options)
 
-/** vitest calls this before a run. The function that it returns ends the process. */
+/** vitest calls this before a run. The returned function stops the host process. */
 export default setupWith({})

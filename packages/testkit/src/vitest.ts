@@ -1,6 +1,7 @@
 /**
- * Gives vitest's tests a cluster: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/vitest/setup'`
- * the clusters are in one process for the whole run, without it each worker has its own.
+ * Provides a cluster fixture for vitest: `test('…', async ({ cluster }) => …)`. With
+ * `globalSetup: 'trimaran/vitest/setup'`, one process hosts the clusters of the whole run. Without
+ * it, each worker starts its own clusters.
  */
 import type { StartClusterOptions } from './index.ts'
 import { beforeAll, beforeEach, expect, test as vitest, type TestAPI } from 'vitest'
@@ -18,9 +19,10 @@ export type { Fixtures } from './cluster-tests.ts'
 export type { TestCluster } from './test-cluster.ts'
 
 const provider = openProvider(() => import('./pool.ts'))
-// The time of the first test is too short to load brokers and start a cluster in it.
+// Loading the broker and starting a cluster would exceed the first test's timeout.
 beforeAll(() => provider.load(), loadMsMax)
-// Automatic fixtures are set up in the first hook. So a test's own time begins when its cluster is ready.
+// Automatic fixtures are set up in the first hook, so waiting for the cluster does not count
+// against the test's timeout.
 beforeEach(() => {}, acquireMsMax)
 
 const lending = vitest.extend<{ provider: ClusterProvider }>({
@@ -34,14 +36,17 @@ const lending = vitest.extend<{ provider: ClusterProvider }>({
   ],
 })
 
-/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/**
+ * Returns a `test` function whose clusters use the given options:
+ * `const test = testWith({ nodes: 5 })`.
+ */
 export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
   provider.announce(options)
   return lending.extend<Fixtures & { clusterLease: () => Promise<Lease> }>({
     clusterLease: [
       async ({ provider, task }, use) => {
         const acquiring = provider.acquire(options)
-        // Only a test that uses its cluster fails for the lack of one.
+        // A failed start fails only the tests that use the cluster.
         const lease = await acquiring.catch(() => null)
         await use(() => acquiring)
         if (lease !== null) await endLease(lease, task.result?.state === 'fail')
@@ -54,5 +59,5 @@ export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
   })
 }
 
-/** A test of vitest that has a cluster: `test('…', async ({ cluster }) => …)`. */
+/** vitest's `test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
 export const test: TestAPI<Fixtures> = testWith({})

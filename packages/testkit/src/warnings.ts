@@ -1,10 +1,13 @@
-/** Mistakes that a release has let pass are not refused: programs that make them must go on working. */
+/**
+ * Mistakes that an earlier release accepted cause warnings instead of errors, so that existing
+ * programs keep working.
+ */
 import { inspect } from 'node:util'
 
 const warned = new Set<string>()
 const warnedMax = 1000
 
-/** Says each text once, since a test may make its mistake in a loop. */
+/** Emits each warning once, because a test may repeat a mistake in a loop. */
 export function warn(text: string): void {
   if (warned.has(text)) return
   if (warned.size >= warnedMax) warned.clear()
@@ -17,7 +20,7 @@ export const shown = (value: unknown): string =>
 
 type Method = (this: unknown, ...args: unknown[]) => unknown
 
-/** Makes methods warn of arguments beyond the number that they take, which JavaScript would drop without a word. */
+/** Wraps methods to warn about extra arguments, which JavaScript would silently ignore. */
 export function warnOfExtraArguments<Owner extends object>(
   owner: Owner,
   counts: { readonly [Name in keyof Owner]?: number },

@@ -3,7 +3,7 @@ import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../src/index.ts'
 
-test('advertised.listeners that is set while a broker runs is told to clients, until it is deleted', async () => {
+test('a dynamic advertised.listeners is returned to clients until it is deleted', async () => {
   const cluster = await startCluster({ nodes: 1 })
   onTestFinished(() => cluster.stop())
   await withClient({ bootstrapServer: cluster.bootstrapServers }, async client => {

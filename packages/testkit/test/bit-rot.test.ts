@@ -10,7 +10,7 @@ import { leaderClient, start, until } from './support/clusters.ts'
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-rot-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-/** These are more than a log keeps in memory, so its first segments are read from the disk. */
+/** More data than a log caches in memory, so that its first segments are read from disk. */
 const values = Array.from({ length: 60 }, (_, at) => `${at} ${'x'.repeat(60_000)}`)
 const config = { 'log.segment.bytes': '1048576' }
 
@@ -42,7 +42,7 @@ async function readAll(cluster: Cluster): Promise<string[]> {
   return all
 }
 
-test('a leader with a rotten segment hands over, and fetches what it had from the new one', async () => {
+test('a leader with a corrupt segment gives up leadership, and refetches its records from the new leader', async () => {
   const directory = join(scratch, 'three')
   const cluster = await filled(directory, 3)
   const rotten = cluster.leaderOf('orders', 0) as NodeId
@@ -55,11 +55,11 @@ test('a leader with a rotten segment hands over, and fetches what it had from th
     cluster.node(rotten).image.topicsByName.get('orders')?.partitions[0]?.isr ?? []
   await until(() => inSync().length === 3)
   expect(readFileSync(firstSegment(directory, rotten)).equals(whole)).toBe(true)
-  // The damaged files are kept, in case somebody wants to know what happened to the disk.
+  // The corrupt files are kept for investigation.
   expect(readdirSync(join(directory, `node-${rotten}`)).join()).toMatch(/orders-0\.[^,]*-stray/)
 })
 
-test('a damaged replica that no other can replace goes on with its intact records', async () => {
+test('a corrupt replica that no other can replace continues with its intact records', async () => {
   const directory = join(scratch, 'one')
   const cluster = await filled(directory, 1)
   flipAByte(firstSegment(directory, 1))

@@ -23,7 +23,7 @@ test.for([
   ['in memory', {}],
   ['on disk', { inMemory: false, directory: scratch }],
 ] as const)(
-  '%s: a minute passes in seconds, and nobody is taken for dead who lives',
+  '%s: advancing the clock by a minute takes seconds, and fences no live node',
   async ([, options]) => {
     const cluster = await start(options)
     await cluster.createTopic({ name: 'orders', partitions: 3 })
@@ -47,7 +47,7 @@ test.for([
   },
 )
 
-test('the session of a paused broker expires when the clock says so, without the wait', async () => {
+test('the session of a paused broker expires when the clock is advanced', async () => {
   const cluster = await start({ config: { 'broker.session.timeout.ms': '60000' } })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const controller = cluster.controller() as NodeId
@@ -106,5 +106,7 @@ test('records are deleted when the clock is advanced beyond their retention', as
 
 test('the clock cannot be advanced backwards', async () => {
   const cluster = await start({ nodes: 1 })
-  expect(() => cluster.clock.advance(-1)).toThrow('clock.advance: -1 is no time to go forward')
+  expect(() => cluster.clock.advance(-1)).toThrow(
+    'clock.advance: expected a non-negative number of milliseconds, got -1',
+  )
 })

@@ -11,7 +11,7 @@ import {
   within,
 } from './support/clusters.ts'
 
-/** The timeouts are short, so that a test of silent nodes takes a second. */
+/** Short timeouts, so that a test with unresponsive nodes takes about a second. */
 const hasty = {
   'min.insync.replicas': '2',
   'broker.session.timeout.ms': '1000',
@@ -22,14 +22,14 @@ const hasty = {
 
 const others = (nodeId: NodeId): NodeId[] => [1, 2, 3].filter(other => other !== nodeId)
 
-test('a stopped node hands over what it leads first, so that a client meets no gap', async () => {
+test('a stopped node transfers leadership first, so that clients see no outage', async () => {
   const cluster = await start({ config: { 'min.insync.replicas': '2' } })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const leader = cluster.leaderOf('orders', 0) as NodeId
   const [other = 0] = others(leader)
   await cluster.stop(leader)
   expect(() => cluster.node(leader)).toThrow(`node ${leader} is not running`)
-  // A node that stops in order hands its leaderships over first, so another one leads already.
+  // A controlled shutdown transfers leadership first, so there is already a new leader.
   expect(cluster.leaderOf('orders', 0)).not.toBe(leader)
   await until(() => cluster.node(other).image.brokers.get(leader)?.fenced === true)
   await produceSomewhere(cluster, 'orders', 0, 'without it')
@@ -39,7 +39,7 @@ test('a stopped node hands over what it leads first, so that a client meets no g
   )
 })
 
-test('a paused node says nothing on connections that stay open, and answers everything when it goes on', async () => {
+test('a paused node keeps its connections open, and responds to everything when it resumes', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const leader = cluster.leaderOf('orders', 0) as NodeId
@@ -62,7 +62,7 @@ test('a paused node says nothing on connections that stay open, and answers ever
   ])
 })
 
-test('a paused follower holds up acks=all and leaves the ISR in its time', async () => {
+test('a paused follower delays acks=all until it is removed from the ISR', async () => {
   const cluster = await start({ config: { ...hasty, 'replica.lag.time.max.ms': '500' } })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const leader = cluster.leaderOf('orders', 0) as NodeId
@@ -78,7 +78,7 @@ test('a paused follower holds up acks=all and leaves the ISR in its time', async
   await until(() => isr()?.length === 3)
 })
 
-test('a paused leader and controller is replaced after its time-outs, and finds itself deposed when it goes on', async () => {
+test('a paused leader and controller is replaced after its timeouts, and steps down when it resumes', async () => {
   const cluster = await start({ config: hasty })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const target = cluster.controller() as NodeId
@@ -95,7 +95,7 @@ test('a paused leader and controller is replaced after its time-outs, and finds 
   expect(values).toEqual(['before', 'after'])
 })
 
-test('a topic is created while the controller is paused: by the next one', async () => {
+test('the next controller creates a topic that is requested while the controller is paused', async () => {
   const cluster = await start({ config: hasty })
   const paused = cluster.controller() as NodeId
   cluster.pause(paused)
@@ -106,10 +106,10 @@ test('a topic is created while the controller is paused: by the next one', async
   await until(() => cluster.node(paused).image.topicsByName.has('orders'))
 })
 
-test('an action that is impossible for a node is refused with its reason', async () => {
+test("an action that is invalid in a node's state is rejected with the reason", async () => {
   const cluster = await start()
   cluster.pause(2)
-  await expect(cluster.stop(2)).rejects.toThrow('node 2 is paused and cannot stop in order')
+  await expect(cluster.stop(2)).rejects.toThrow('node 2 is paused and cannot shut down gracefully')
   await expect(cluster.restart(2)).rejects.toThrow('resume it first, or kill it')
   await cluster.kill(2)
   expect(() => cluster.pause(2)).toThrow('node 2 is down')
@@ -118,7 +118,7 @@ test('an action that is impossible for a node is refused with its reason', async
   await cluster.restart(2)
 })
 
-test('a leader that is cut off acknowledges nothing, is replaced, and follows after heal', async () => {
+test('an isolated leader acknowledges nothing, is replaced, and becomes a follower after heal', async () => {
   const cluster = await start({ config: hasty })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const target = cluster.controller() as NodeId
@@ -149,7 +149,7 @@ test('a leader that is cut off acknowledges nothing, is replaced, and follows af
   expect(values).toEqual(['before', 'after'])
 })
 
-test('a single group is cut off from all other nodes, and one direction can be cut alone', async () => {
+test('a single group is isolated from all other nodes, and a partition can be one-way', async () => {
   const cluster = await start({ config: hasty })
   const controller = cluster.controller() as NodeId
   const [one = 0, two = 0] = others(controller)
@@ -160,7 +160,7 @@ test('a single group is cut off from all other nodes, and one direction can be c
   expect(fenced(two)).toBe(false)
   cluster.heal()
   await until(() => fenced(one) === false)
-  // No other node hears this one, so it gets no answers and no new metadata.
+  // No other node receives this node's requests, so it gets no responses and no new metadata.
   cluster.partitionOneWay({ from: [two], to: [one, controller] })
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 1 })
   await until(() => fenced(two) === true)
@@ -170,20 +170,21 @@ test('a single group is cut off from all other nodes, and one direction can be c
   await until(() => cluster.node(two).image.topicsByName.has('orders'))
 })
 
-test('behind a partition a death goes unnoticed', async () => {
+test('a crash on the other side of a network partition is not detected', async () => {
   const cluster = await start()
   const controller = cluster.controller() as NodeId
   const [target = 0] = others(controller)
   cluster.partition([target])
   await cluster.kill(target)
-  // Without the cut the killed node would be fenced within 200 ms (docs/internals/decisions.md, 15).
+  // Without the partition, the killed node would be fenced within 200 ms
+  // (docs/internals/decisions.md, 15).
   await sleep(600)
   expect(cluster.node(controller).image.brokers.get(target)?.fenced).toBe(false)
   cluster.heal()
   await until(() => cluster.node(controller).image.brokers.get(target)?.fenced === true)
 })
 
-test('a node that was killed and starts again behind a partition is taken back after heal', async () => {
+test('a node that is killed and restarted during a network partition rejoins after heal', async () => {
   const cluster = await start({ config: hasty })
   const controller = cluster.controller() as NodeId
   const [target = 0] = others(controller)

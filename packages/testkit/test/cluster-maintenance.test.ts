@@ -58,7 +58,7 @@ test('after compact, consumers read only the last value of each key, whichever n
   expect(await valuesIn(cluster, 'prices')).toEqual(['3', '4'])
 })
 
-test('compact removes a tombstone at the end of a topic when its time is over', async () => {
+test('compact removes an expired tombstone at the end of a topic', async () => {
   const cluster = await start({ nodes: 1 })
   const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': dayMs }
   await cluster.createTopic({ name: 'prices', partitions: 1, configs })
@@ -77,7 +77,7 @@ test('compact removes a tombstone at the end of a topic when its time is over', 
   expect(await countAfterCompact()).toBe(1)
 })
 
-test('compact and expire refuse a topic with another cleanup.policy', async () => {
+test('compact and expire reject a topic with a different cleanup.policy', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders' })
   await cluster.createTopic({ name: 'prices', configs: { 'cleanup.policy': 'compact' } })
@@ -133,7 +133,9 @@ test(
     await send(cluster, 'orders', [{ value: 'and on' }])
     await cluster.reset()
     expect(Math.abs(cluster.clock.nowMs() - Date.now())).toBeLessThan(100)
-    await expect(cluster.clock.jump(new Date('soon'))).rejects.toThrow('Invalid Date is no date')
+    await expect(cluster.clock.jump(new Date('soon'))).rejects.toThrow(
+      'expected a Date or a timestamp in milliseconds, got Invalid Date',
+    )
     await expect(cluster.clock.jump(7 * dayMs)).rejects.toThrow('add it to clock.nowMs()')
   },
 )

@@ -7,68 +7,92 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-/** The cluster as a test in JavaScript sees it. */
+/** The cluster as seen by an untyped JavaScript test. */
 type Untyped = Record<string, (...args: unknown[]) => unknown>
 const untyped = (cluster: Cluster): Untyped => cluster as unknown as Untyped
 
-/** Returns the error with which a call is refused. */
+/** Returns the error that a call fails with. */
 const refusal = async (call: () => unknown): Promise<ClusterError> => {
   try {
     await call()
   } catch (error) {
     return error as ClusterError
   }
-  throw new Error(`${String(call)} was not refused`)
+  throw new Error(`${String(call)} was not rejected`)
 }
 
 test.for([
-  [{ nodes: '3' }, "nodes: '3' is no number of nodes"],
-  [{ nodes: 0 }, 'nodes: 0 is no number of nodes'],
+  [{ nodes: '3' }, "nodes must be a positive integer, got '3'"],
+  [{ nodes: 0 }, 'nodes must be a positive integer, got 0'],
   [{ config: { 'num.partitions': 'three' } }, 'Not a number of type INT'],
-  [{ inMemory: false }, 'directory: where shall a cluster that is not in memory keep its data?'],
-  [{ logLevel: 'verbose' }, "logLevel: 'verbose' is no log level"],
-] as const)('startCluster(%o) is refused', async ([options, text]) => {
+  [{ inMemory: false }, 'directory is required with inMemory: false'],
+  [{ logLevel: 'verbose' }, "logLevel must be a log level, got 'verbose'"],
+] as const)('startCluster(%o) is rejected', async ([options, text]) => {
   const { code, message } = await refusal(() => startCluster(options as never))
   expect([code, message]).toEqual(['BAD_CONFIG', expect.stringContaining(text)])
 })
 
-test('a wrong argument of any verb is answered at once, with the right name', async () => {
+test('an invalid argument of any method fails immediately, and the error suggests the correct name', async () => {
   const cluster = await start()
   const createTopic = (options: unknown) => () => untyped(cluster)['createTopic']?.(options)
   const name = 'orders'
   const mistakes: [() => unknown, string][] = [
     [
       createTopic({ topic: name, numPartitions: 3 }),
-      "createTopic: there is no 'topic' here, use 'name'; there is no 'numPartitions' here, use 'partitions'",
+      "createTopic: unknown option 'topic', use 'name'; unknown option 'numPartitions', use 'partitions'",
     ],
     [createTopic({}), 'createTopic: name is missing'],
-    [createTopic('orders'), "createTopic: 'orders' is no object of options"],
+    [
+      createTopic('orders'),
+      "createTopic: expected an options object such as { name: … }, got 'orders'",
+    ],
     [createTopic({ name: undefined }), 'createTopic: name is missing'],
-    [createTopic({ name: 7 }), 'name: 7 is no name of a topic'],
+    [createTopic({ name: 7 }), 'name must be a topic name, got 7'],
     [createTopic({ name: 'all orders' }), 'contains one or more characters other than'],
-    [createTopic({ name, partitions: 'three' }), "partitions: 'three' is no number of partitions"],
-    [createTopic({ name, replicationFactor: 0 }), 'replicationFactor: 0 is no number of replicas'],
+    [
+      createTopic({ name, partitions: 'three' }),
+      "partitions must be a positive integer, got 'three'",
+    ],
+    [
+      createTopic({ name, replicationFactor: 0 }),
+      'replicationFactor must be a positive integer, got 0',
+    ],
     [createTopic({ name, replicationFactor: 4 }), 'Unable to replicate the partition 4 time(s)'],
     [
       createTopic({ name, configs: { 'retention.msec': 1 } }),
-      "there is no 'retention.msec' here, use 'retention.ms'",
+      "unknown option 'retention.msec', use 'retention.ms'",
     ],
     [createTopic({ name, configs: { 'retention.ms': 'week' } }), 'Not a number of type LONG'],
-    [createTopic({ name, configs: { 'retention.ms': null } }), 'retention.ms: null is no value'],
-    [() => untyped(cluster)['kill']?.(undefined), 'undefined is no node'],
+    [
+      createTopic({ name, configs: { 'retention.ms': null } }),
+      'retention.ms must be a string, number or boolean, got null',
+    ],
+    [() => untyped(cluster)['kill']?.(undefined), 'expected a numeric node ID, got undefined'],
     [
       () => cluster.kill(cluster.leaderOf('typo', 0)),
-      'null is no node: leaderOf, coordinatorOf and controller return it for a wrong name',
+      'expected a node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name',
     ],
-    [() => untyped(cluster)['pause']?.('1'), "'1' is no node: its id is a number; the nodes are 1"],
-    [() => untyped(cluster)['partition']?.(1, 2), 'a group of nodes: 1 is no list of node ids'],
-    [() => untyped(cluster)['addNode']?.(4), 'addNode: contacts: 4 is no list of node ids'],
-    [() => untyped(cluster)['partitionOneWay']?.({ from: 1, to: [2] }), 'from: 1 is no list'],
-    [() => untyped(cluster)['lagOf']?.({ group: 'billing' }), 'is no name of a group'],
+    [
+      () => untyped(cluster)['pause']?.('1'),
+      "expected a numeric node ID, got '1'; the nodes are 1",
+    ],
+    [
+      () => untyped(cluster)['partition']?.(1, 2),
+      'each argument must be an array of node IDs, got 1',
+    ],
+    [
+      () => untyped(cluster)['addNode']?.(4),
+      'addNode: contacts must be an array of node IDs, got 4',
+    ],
+    [
+      () => untyped(cluster)['partitionOneWay']?.({ from: 1, to: [2] }),
+      'from must be an array of node IDs, got 1',
+    ],
+    [() => untyped(cluster)['lagOf']?.({ group: 'billing' }), 'must be a group name'],
     [() => untyped(cluster)['membersOf']?.(), 'membersOf: group is missing'],
-    [() => untyped(cluster)['coordinatorOf']?.(''), "group: '' is no name of a group"],
+    [() => untyped(cluster)['coordinatorOf']?.(''), "group must be a group name, got ''"],
     [() => untyped(cluster)['deleteTopic']?.(undefined), 'deleteTopic: topic is missing'],
-    [() => untyped(cluster)['deleteGroup']?.(null), 'group: null is no name of a group'],
+    [() => untyped(cluster)['deleteGroup']?.(null), 'group must be a group name, got null'],
     [() => untyped(cluster)['failNext']?.({ api: 'produce', errors: 6 }), "use 'error'"],
     [() => untyped(cluster)['failNext']?.({ error: 6 }), 'failNext: api is missing'],
   ]
@@ -85,7 +109,7 @@ test('a wrong argument of any verb is answered at once, with the right name', as
   await produceSomewhere(cluster, name, 0, 'x')
 })
 
-test('a topic that exists already says so by a code of its own', async () => {
+test('creating an existing topic fails with a distinct error code', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders' })
   await expect(cluster.createTopic({ name: 'orders' })).rejects.toMatchObject({
@@ -95,7 +119,7 @@ test('a topic that exists already says so by a code of its own', async () => {
   })
 })
 
-test('a controller answers a program that asks for nonsense, and lives on', async () => {
+test('a controller rejects an invalid request and keeps running', async () => {
   const cluster = await start({ nodes: 1 })
   const topic = { name: 'orders', partitionCount: 1, replicationFactor: 1, assignments: [] }
   const response = await cluster.node(1).controllerChannel.request(
@@ -122,7 +146,7 @@ test('a crash ends a wait at once, and the error has the node, the cause and the
   const { controllerChannel } = cluster.node(1)
   vi.spyOn(controllerChannel, 'request').mockReturnValue(new Promise(() => {}))
   const waiting = refusal(() => cluster.createTopic({ name: 'orders' }))
-  // A node halts if anything that enters it throws.
+  // A node halts if any of its input handlers throws.
   const { raft } = cluster.node(3)
   vi.spyOn(raft, 'receive').mockImplementation(() => {
     throw new Error('out of luck')
@@ -145,7 +169,7 @@ test('frozen timers cause an error that says what to do', async () => {
 })
 
 test.for([[{ toFake: ['Date'] }], [{ shouldAdvanceTime: true }]] as const)(
-  'a cluster lives with fake timers that do not stand still: %o',
+  'a cluster works with fake timers that are not frozen: %o',
   async ([options]) => {
     vi.useFakeTimers(options as Parameters<typeof vi.useFakeTimers>[0])
     const cluster = await start({ nodes: 1 })

@@ -11,7 +11,7 @@ test('brokers are the bootstrap servers as a list', async () => {
   expect(cluster.brokers.join(',')).toBe(cluster.bootstrapServers)
 })
 
-test('topics are named without the internal ones, and gone when their deletion has resolved', async () => {
+test('topicNames omits internal topics, and deleted topics once the deletion has resolved', async () => {
   const cluster = await start()
   for (const name of ['payments', 'orders']) await cluster.createTopic({ name })
   await joinGroup(cluster, 'billing', 'orders')
@@ -27,7 +27,7 @@ test('topics are named without the internal ones, and gone when their deletion h
   )
 })
 
-test('configs may be numbers and booleans, of topics and of brokers', async () => {
+test('topic and broker configs may be numbers and booleans', async () => {
   const cluster = await start({ nodes: 1, config: { 'num.partitions': 4 } })
   const configs = { 'retention.ms': 60_000, preallocate: false }
   await cluster.createTopic({ name: 'orders', configs })
@@ -39,7 +39,7 @@ test('configs may be numbers and booleans, of topics and of brokers', async () =
   })
 })
 
-test('a dead node leads and coordinates nothing, from the moment of its death', async () => {
+test('a killed node immediately stops being reported as leader or coordinator', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   await joinGroup(cluster, 'billing', 'orders')
@@ -79,7 +79,7 @@ test('the lag of a group is what it has not committed, from the start of the log
   await until(() => cluster.lagOf('billing', 'payments') === 1)
 })
 
-test('a group is deleted with its members in it, and they are told', async () => {
+test('a group with active members can be deleted, and the members get an error', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders' })
   const member = await joinGroup(cluster, 'billing', 'orders')
@@ -93,7 +93,7 @@ test('a group is deleted with its members in it, and they are told', async () =>
   await expect(cluster.deleteGroup('billing')).rejects.toThrow('the groups are shipping')
 })
 
-test('a reset cluster is as new, whatever was broken', async () => {
+test('reset restores a clean cluster after any fault', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   await produceSomewhere(cluster, 'orders', 0, 'old')
@@ -128,7 +128,7 @@ test('a reset cluster is as new, whatever was broken', async () => {
 })
 
 // Retried because the reset must take less than 100 ms of wall-clock time.
-test('a reset of a cluster that is whole takes a moment', { retry: 1 }, async () => {
+test('resetting a healthy cluster is fast', { retry: 1 }, async () => {
   const cluster = await start()
   const timesMs: number[] = []
   for (let round = 0; round < 5; round++) {
@@ -142,7 +142,7 @@ test('a reset of a cluster that is whole takes a moment', { retry: 1 }, async ()
   expect(Math.min(...timesMs)).toBeLessThan(100)
 })
 
-test('groups that their coordinators have yet to read are removed by a reset, too', async () => {
+test('reset also removes groups that their coordinators have not loaded yet', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders' })
   for (const group of ['billing', 'shipping', 'returns']) {

@@ -11,7 +11,7 @@ import { clientOf, leaderClient, produceSomewhere, start } from './support/clust
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-cluster-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-test('three nodes come up, and each tells clients of all three', async () => {
+test('three nodes start, and each lists all three in its metadata', async () => {
   const cluster = await start()
   for (const nodeId of cluster.nodeIds) {
     const { brokers, clusterId } = await clientOf(cluster, nodeId).metadata()
@@ -37,7 +37,7 @@ test('what is produced to the leader with acks=all is consumed from it', async (
   })
 })
 
-test('killing the node that leads and controls loses no acknowledged record, and writing goes on at once', async () => {
+test('killing the leader and controller loses no acknowledged record, and writes resume immediately', async () => {
   const cluster = await start({ config: { 'min.insync.replicas': '2' } })
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
   const target = cluster.controller() as NodeId
@@ -50,7 +50,8 @@ test('killing the node that leads and controls loses no acknowledged record, and
   const killedAtMs = performance.now()
   await cluster.kill(target)
   await produceSomewhere(cluster, 'orders', partition, 'first after')
-  // Kafka takes nine seconds. Here a broken connection is evidence (docs/internals/decisions.md, 15).
+  // Kafka takes nine seconds. Here a broken connection triggers the failover
+  // (docs/internals/decisions.md, 15).
   expect(performance.now() - killedAtMs).toBeLessThan(3_000)
   acknowledged.push('first after')
   for (let index = 0; index < 20; index++) {
@@ -78,7 +79,7 @@ test('a killed node comes back, catches up and is in the ISR again', async () =>
   expect(values).toEqual(['one', 'two', 'three'])
 })
 
-test('a node that is restarted in order hands its leaderships over and takes its place again', async () => {
+test('a gracefully restarted node transfers leadership and rejoins', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
   const leader = cluster.leaderOf('orders', 2) as NodeId
@@ -87,7 +88,7 @@ test('a node that is restarted in order hands its leaderships over and takes its
   expect(cluster.leaderOf('orders', 2)).not.toBe(leader)
 })
 
-test('a cluster on disk keeps its records and its metadata over a stop of all nodes', async () => {
+test('an on-disk cluster keeps its records and metadata across a stop of all nodes', async () => {
   const directory = join(scratch, 'kept')
   const first = await start({ inMemory: false, directory })
   await first.createTopic({ name: 'orders', partitions: 1, replicationFactor: 3 })
@@ -103,7 +104,7 @@ test('a cluster on disk keeps its records and its metadata over a stop of all no
   expect(values).toEqual(['one', 'two', 'three'])
 })
 
-test('a killed node on disk is recovered with what it had', async () => {
+test('a killed on-disk node recovers its data', async () => {
   const cluster = await start({ inMemory: false, directory: join(scratch, 'killed'), nodes: 1 })
   await cluster.createTopic({ name: 'orders' })
   for (const value of ['one', 'two']) await produceSomewhere(cluster, 'orders', 0, value)
@@ -112,7 +113,7 @@ test('a killed node on disk is recovered with what it had', async () => {
   expect(await produceSomewhere(cluster, 'orders', 0, 'three')).toBe(2)
 })
 
-test('a cluster of which one node cannot start leaves nothing open', async () => {
+test('a cluster leaves nothing open if one of its nodes cannot start', async () => {
   const servers = (): number =>
     process.getActiveResourcesInfo().filter(name => name === 'TCPServerWrap').length
   const before = servers()
@@ -129,17 +130,17 @@ test('a cluster of which one node cannot start leaves nothing open', async () =>
   await (await startCluster({ inMemory: false, directory })).stop()
 })
 
-test('two clusters live side by side in one process', async () => {
+test('two clusters can run in one process', async () => {
   const [one, other] = await Promise.all([start({ nodes: 1 }), start({ nodes: 1 })])
   await one.createTopic({ name: 'only-here' })
   const { topics } = await clientOf(other, 1).metadata()
   expect(topics).toEqual([])
 })
 
-test('a node that comes back with an empty disk is a voter and a replica again, once it has everything', async () => {
+test('a node that restarts with an empty disk becomes a voter and replica again once it has caught up', async () => {
   const directory = join(scratch, 'replaced')
-  // A broker with another directory may be a second process with the same id, so it waits for the end of the old
-  // session.
+  // A broker with another directory may be a second process with the same id, so it waits for the
+  // end of the old session.
   const config = { 'broker.session.timeout.ms': '1500' }
   const cluster = await start({ inMemory: false, directory, config })
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 3 })

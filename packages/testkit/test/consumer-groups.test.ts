@@ -8,7 +8,7 @@ const userOf = (topic: string) => ({
   acls: [{ allow: 'read', topic, group: 'billing' }],
 })
 
-test('a member and an observer learn only of topics that they may describe, and every broker knows what is assigned', async () => {
+test('a member and an observer see only topics that they may describe, and every broker knows the assigned topics', async () => {
   const users = { shop: userOf('orders*'), guest: userOf('orders') }
   const cluster = await start({
     nodes: 3,

@@ -14,7 +14,7 @@ async function nodePorts(cluster: Cluster): Promise<ReadonlyMap<number, number>>
   return new Map(nodes.map(({ nodeId, listeners }) => [nodeId, listeners[0]?.port ?? 0]))
 }
 
-test('every node tells tools where the controllers are, and which is active, on the port where nodes connect', async () => {
+test('every node reports the controllers, and the active one, on its controller listener', async () => {
   const cluster = await start({ nodes: 3 })
   const ports = await nodePorts(cluster)
   expect([...ports.keys()].toSorted()).toEqual([1, 2, 3])

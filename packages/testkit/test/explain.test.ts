@@ -54,7 +54,7 @@ test('explain shows the faults of nodes, links, requests and the clock', async (
   expect(text).toContain('The clock is 100 ms ahead.')
 })
 
-test('a warning that several nodes give is shown once', async () => {
+test('a warning reported by several nodes is shown once', async () => {
   const cluster = await start()
   for (const node of [cluster.node(1), cluster.node(3)]) {
     const status = { ...node.status(), warnings: ['Do something.'] }
@@ -63,7 +63,7 @@ test('a warning that several nodes give is shown once', async () => {
   expect(String(cluster.explain())).toContain('\nWARNING from nodes 1 and 3: Do something.\n')
 })
 
-test('a deposed leader that does not know it is named', async () => {
+test('a stale leader is identified', async () => {
   const hasty = { 'broker.session.timeout.ms': '1000', 'broker.heartbeat.interval.ms': '200' }
   const cluster = await start({ config: { ...hasty, 'min.insync.replicas': '2' } })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
@@ -74,10 +74,10 @@ test('a deposed leader that does not know it is named', async () => {
   await until(() => cluster.leaderOf('orders', partition) !== deposed)
   await produceSomewhere(cluster, 'orders', partition, 'one')
   expect(cluster.explain().partitions[partition]?.leading).toContain(deposed)
-  expect(String(cluster.explain())).toContain(`node ${deposed} still believes to lead it`)
+  expect(String(cluster.explain())).toContain(`node ${deposed} is a stale leader`)
 })
 
-test('a partition without a leader says which node it waits for, and what an unclean election would lose', async () => {
+test('a leaderless partition shows which node it waits for, and what an unclean election would lose', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 2 })
   const partition = (): PartitionReport | undefined => cluster.explain().partitions[0]
@@ -89,7 +89,8 @@ test('a partition without a leader says which node it waits for, and what an unc
   expect(partition()).toMatchObject({ isr: [leader], leaderless: null })
   await cluster.kill(leader)
   await cluster.restart(follower)
-  // The follower's records are known when its logs are open. It can be chosen when the controller has taken it back.
+  // The follower's records are known once its logs are open. It becomes electable when the
+  // controller unfences it.
   await until(() => /records up to offset 0\.\n +To go on/.test(String(cluster.explain())))
   const command = `trimaran elect --type unclean --topic orders --partition 0 -b ${cluster.bootstrapServers}`
   expect(partition()?.leaderless).toMatchObject({ state: 'waitsForWhole', choice: { command } })
@@ -102,7 +103,7 @@ test('a partition without a leader says which node it waits for, and what an unc
   )
 })
 
-test('records that an unclean election has lost are named, with the node that has kept them', async () => {
+test('records lost by an unclean election are listed, with the node that has quarantined them', async () => {
   const cluster = await start({ config: { 'unclean.leader.election.enable': 'true' } })
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 2 })
   const leader = cluster.leaderOf('orders', 0) as NodeId

@@ -25,7 +25,7 @@ const oneRecord = encodeBatch({
   records: [{ key: null, value: Buffer.from('x'), headers: [], timestampMs: 1 }],
 })
 
-test('the next two produces fail with the error, nothing is stored of them, and then all is well', async () => {
+test('the next two produce requests fail and store nothing, and later ones succeed', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = leaderClient(cluster, 'orders', 0)
@@ -39,7 +39,7 @@ test('the next two produces fail with the error, nothing is stored of them, and 
   expect((await client.consume('orders', 0)).values).toEqual(['three'])
 })
 
-test('only the named topic fails, and the rest of the same request is carried out', async () => {
+test('only the named topic fails, and the rest of the request is executed', async () => {
   const cluster = await start({ nodes: 1 })
   for (const name of ['orders', 'payments']) await cluster.createTopic({ name, partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -57,7 +57,7 @@ test('only the named topic fails, and the rest of the same request is carried ou
   expect((await client.consume('payments', 0)).values).toEqual(['x'])
 })
 
-test('a topic that a request names by its id only is known by its name', async () => {
+test('a topic filter also matches requests that carry only the topic ID', async () => {
   const cluster = await start({ nodes: 1 })
   for (const name of ['orders', 'payments']) await cluster.createTopic({ name, partitions: 1 })
   const { topicsByName } = cluster.node(1).image
@@ -104,7 +104,7 @@ test('only the named node fails, and only until the failure is cancelled', async
   expect(await codes()).toEqual([0, 0, 0])
 })
 
-test('metadata fails by topic, with the brokers as they are', async () => {
+test('metadata fails per topic, and still lists the brokers', async () => {
   const cluster = await start()
   for (const name of ['orders', 'payments']) await cluster.createTopic({ name, partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -121,7 +121,7 @@ test('metadata fails by topic, with the brokers as they are', async () => {
   expect(all).toEqual([UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_OR_PARTITION])
 })
 
-test('a consumer is told the error for its partitions, and reads on when it asks again', async () => {
+test('a consumer gets the error for its partitions, and its next fetch succeeds', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -139,7 +139,7 @@ test('a consumer is told the error for its partitions, and reads on when it asks
   })
 })
 
-test('a produce that wants no answer ends its connection, as with Kafka', async () => {
+test('a failed produce with acks=0 closes its connection, as in Kafka', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -153,11 +153,11 @@ test('a produce that wants no answer ends its connection, as with Kafka', async 
   await expect(noResponse).rejects.toThrow('connection closed')
 })
 
-test('a stored record whose answer is lost is there, and its client cannot know', async () => {
+test('a record is stored even though its response is dropped', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const lost = cluster.failNext({ api: 'produce', after: 'stored' })
-  expect(String(cluster.explain())).toContain('The next Produce request: stored, and no answer.')
+  expect(String(cluster.explain())).toContain('The next Produce request: stored, response dropped.')
   await expect(clientOf(cluster, 1).produce('orders', 0, 'one')).rejects.toThrow('closed')
   await lost.happened
   cluster.failNext({ api: 'produce', after: 'stored', error: 'REQUEST_TIMED_OUT' })
@@ -166,7 +166,7 @@ test('a stored record whose answer is lost is there, and its client cannot know'
   expect((await client.consume('orders', 0)).values).toEqual(['one', 'two'])
 })
 
-test('an answer comes as late as it is told to, by the clock of the cluster', async () => {
+test("a response is delayed by delayMs, measured by the cluster's clock", async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -193,24 +193,26 @@ test('happened resolves after the last failed request, and rejects if it is canc
   await failure.happened
   const never = cluster.failNext({ api: 'produce', error: 'REQUEST_TIMED_OUT' })
   never.cancel()
-  await expect(never.happened).rejects.toThrow('cancelled when 1 of its requests had not come yet')
+  await expect(never.happened).rejects.toThrow(
+    'cancelled while still waiting for 1 of its requests',
+  )
 })
 
-test('failNext refuses impossible options at the call', async () => {
+test('failNext rejects invalid options immediately', async () => {
   const cluster = await start({ nodes: 1 })
   const error = 'REQUEST_TIMED_OUT'
   const bad: [Parameters<typeof cluster.failNext>[0], string][] = [
-    [{ api: 'producer' as never, error }, 'there is no api producer; the apis are produce, fetch'],
-    [{ api: 999, error }, 'there is no api 999'],
+    [{ api: 'producer' as never, error }, 'unknown API producer; the APIs are produce, fetch'],
+    [{ api: 999, error }, 'unknown API 999'],
     [{ api: 'produce', error: 'OUT_OF_COFFEE' as never }, 'OUT_OF_COFFEE is none of Kafka'],
     [{ api: 'produce', error: 0 }, '0 is none of Kafka'],
     [{ api: 'produce', error: 4711 }, '4711 is none of Kafka'],
-    [{ api: 'produce', error, times: 0 }, 'times: 0 is no number of requests'],
-    [{ api: 'heartbeat', error, topic: 'orders' }, 'Heartbeat fails as a whole, not by topic'],
+    [{ api: 'produce', error, times: 0 }, 'times must be a positive integer, got 0'],
+    [{ api: 'heartbeat', error, topic: 'orders' }, 'Heartbeat has no per-topic errors'],
     [{ api: 'produce', error, nodeId: 7 }, 'there is no node 7'],
-    [{ api: 'produce' }, 'what shall happen?'],
-    [{ api: 'produce', after: 'lunch' as never }, "'lunch' is no moment; there is 'stored'"],
-    [{ api: 'produce', delayMs: -1 }, 'delayMs: -1 is no number of milliseconds'],
+    [{ api: 'produce' }, 'no effect specified'],
+    [{ api: 'produce', after: 'lunch' as never }, "after must be 'stored', got 'lunch'"],
+    [{ api: 'produce', delayMs: -1 }, 'delayMs must be a number of milliseconds, got -1'],
   ]
   for (const [options, text] of bad) expect(() => cluster.failNext(options)).toThrow(text)
 })
@@ -228,7 +230,7 @@ function sample(fields: Struct, seed: { next: number }): Record<string, unknown>
   return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, one(field)]))
 }
 
-/** Returns every `errorCode` in a decoded answer that is on the wire in this version. */
+/** Returns every `errorCode` of a decoded response that this version encodes. */
 function codesIn(fields: Struct, value: Record<string, unknown>, version: number): number[] {
   return Object.entries(fields).flatMap(([name, { wire, facts }]) => {
     if (facts.since !== undefined && !inVersions(facts.since, version)) return []
@@ -244,7 +246,7 @@ function codesIn(fields: Struct, value: Record<string, unknown>, version: number
 const served = Object.values(apis).filter(api => errorResponses.has(api.key))
 
 test.for(served.map(api => [api.name, api] as const))(
-  'a failed %s is a valid answer with the error in it, in every version',
+  'a failed %s is a valid response that carries the error, in every version',
   ([, api]) => {
     const failing = failingApi(api)
     expect(failing).toBeDefined()
@@ -261,7 +263,8 @@ test.for(served.map(api => [api.name, api] as const))(
       expect(decoded.correlationId).toBe(7)
       const codes = codesIn(api.response, decoded.body as Record<string, unknown>, version)
       const failed = codes.filter(code => code === UNKNOWN_TOPIC_OR_PARTITION)
-      // The request has two topics with two partitions each, so an error per partition occurs four times.
+      // The request has two topics with two partitions each, so an error per partition occurs four
+      // times.
       const { topics } = failing ?? {}
       const isPerPartition = [0, 1, 2, 8, 21, 23, 27, 28].includes(api.key)
       expect(failed.length).toBeGreaterThanOrEqual(isPerPartition ? 4 : topics === null ? 1 : 2)

@@ -18,7 +18,7 @@ function saidBy(script: string, enough: string): Promise<string> {
   })
 }
 
-test('a script that has forgotten its cluster is told what keeps it alive, and how to end it', async () => {
+test('a script that forgets to stop its cluster gets a warning that explains how to stop it', async () => {
   const script = `
     const { startCluster } = await import(${source('index.ts')})
     const { watchForgotten } = await import(${source('in-process/forgotten.ts')})
@@ -31,7 +31,7 @@ test('a script that has forgotten its cluster is told what keeps it alive, and h
   expect(said).toContain('`await cluster.stop()`')
 })
 
-test('a script that stops its cluster ends without a word', async () => {
+test('a script that stops its cluster exits without output', async () => {
   const script = `
     const { startCluster } = await import(${source('index.ts')})
     const cluster = await startCluster({ nodes: 1 })

@@ -27,7 +27,7 @@ async function levelAt(broker, feature: string): Promise<number> {
   return finalizedFeatures.find(({ name }) => name === feature)?.maxVersionLevel ?? 0
 }
 
-test("every broker has a group's settings when their change is answered, and reset removes them", async () => {
+test("every broker has a group's configs once the change is acknowledged, and reset removes them", async () => {
   const { cluster, client, brokers } = await threeNodes()
   const configs = [
     { name: 'share.auto.offset.reset', value: 'by_duration:PT1H', configOperation: 0 },
@@ -53,7 +53,7 @@ test("every broker has a group's settings when their change is answered, and res
   for (const broker of brokers) expect(await ownSettingsAt(broker)).toEqual([])
 })
 
-test('every broker has the level of a feature when its change is answered, and reset restores it', async () => {
+test('every broker has a feature level once the change is acknowledged, and reset restores it', async () => {
   const { cluster, client, brokers } = await threeNodes()
   const levels = (): Promise<number[]> =>
     Promise.all(brokers.map(each => levelAt(each, 'group.version')))
@@ -76,7 +76,7 @@ test.for([
   ['consumer', 'group.version', apis.consumerGroupHeartbeat],
   ['share', 'share.version', apis.shareGroupHeartbeat],
 ] as const)(
-  'the next heartbeat of a %s group meets its new interval, and the level of %s',
+  'the next heartbeat of a %s group reflects its new interval, and the level of %s',
   async ([type, feature, api]) => {
     const cluster = await start({ nodes: 1 })
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })

@@ -49,7 +49,7 @@ function consumer(groupId = 'billing') {
 }
 
 describe('a consumer group', () => {
-  test('moves only what must move, with its offset, and the waits see it', async () => {
+  test('reassigns as few partitions as possible, with their offsets, and the waits observe it', async () => {
     await cluster.createTopic({
       name: 'orders',
       partitions: 2,
@@ -70,7 +70,7 @@ describe('a consumer group', () => {
     expect(cluster.membersOf('billing')).toBe(0)
   })
 
-  test('takes back a member that it has fenced, which commits nothing of before', async () => {
+  test('lets a fenced member rejoin, without committing its earlier progress', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1, records: values(1) })
     const member = consumer()
     await expect.poll(() => member.read, soon).toHaveLength(1)
@@ -80,7 +80,7 @@ describe('a consumer group', () => {
     await member.stop()
   })
 
-  test('keeps a member whose answers get lost', async () => {
+  test('keeps a member whose responses are lost', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1, records: values(1) })
     cluster.failNext({ api: 'consumerGroupHeartbeat', after: 'stored', times: 2 })
     const member = consumer()
@@ -99,7 +99,7 @@ describe('a share group', () => {
     cluster.connect(ShareConsumer, { groupId: 'workers', topics: ['jobs'], ...more })
   const deliveries = records => records.map(each => `${each.offset}×${each.deliveryCount}`)
 
-  test('delivers again what is released or left, and the lag counts what is not done', async () => {
+  test('redelivers released and abandoned records, and the lag counts unfinished ones', async () => {
     await queue(5)
     const first = worker()
     const [left, accepted, released, rejected, renewed] = await first.poll(soon.timeout)
@@ -122,7 +122,7 @@ describe('a share group', () => {
     await cluster.until.consumed('workers')
   })
 
-  test('passes the offsets that compaction has emptied', async () => {
+  test('skips offsets that compaction has removed', async () => {
     const records = ['a', 'a', 'b', 'b'].map(key => ({ key, value: key }))
     const configs = { 'cleanup.policy': 'compact' }
     await queue(0)
@@ -155,7 +155,7 @@ describe('a share group', () => {
     expect(cluster.lagOf('workers')).toBe(0)
   })
 
-  test('gives a record to the next member when its lock runs out, and refuses the first one', async () => {
+  test('delivers a record to another member when its lock expires, and rejects the first member', async () => {
     await queue(1)
     await cluster.configureGroup('workers', { 'share.record.lock.duration.ms': 1000 })
     const [slow, next] = [worker(), worker()]
@@ -166,7 +166,7 @@ describe('a share group', () => {
     expect((await slow.commit())[0].reason).toContain('INVALID_RECORD_STATE')
   })
 
-  test('tells of an acknowledgement that has failed, also if a poll has sent it', async () => {
+  test('reports a failed acknowledgement, even if it was sent by a poll', async () => {
     await queue(1)
     const member = worker()
     member.acknowledge((await member.poll(soon.timeout))[0])
@@ -197,13 +197,13 @@ describe('a share group', () => {
     expect(deliveries(await polled)).toEqual(['1×1'])
   })
 
-  test('is joined again by a member that it drops during the join', async () => {
+  test('lets a member rejoin that it removed during the join', async () => {
     await queue(1)
     cluster.failNext({ api: 'shareGroupHeartbeat', error: 'UNKNOWN_MEMBER_ID' })
     expect(deliveries(await worker().poll(soon.timeout))).toEqual(['0×1'])
   })
 
-  test('says what is wrong with a call', async () => {
+  test('reports invalid calls', async () => {
     expect(() => worker({ topics: 'jobs' })).toThrow("needs topics, as in topics: ['jobs']")
     expect(() => worker({ maxRecords: 0 })).toThrow('maxRecords must be an integer from 1')
     expect(() => worker().acknowledge({ offset: 0 })).toThrow("returned by this consumer's poll")

@@ -5,9 +5,7 @@ import { expect, test } from 'vitest'
 import type { Usage } from './support/leaks.ts'
 
 const starts = 100
-/**
- * A stopped cluster that is still referenced takes 160 KB. So less than one start in seven may leave its own behind.
- */
+/** A leaked cluster retains 160 KB, so this limit fails if about one start in seven leaks. */
 const growthBytesMax = 2 * 1024 * 1024
 
 test(`${starts} clusters, failed and stopped in one process, leave nothing behind`, async () => {

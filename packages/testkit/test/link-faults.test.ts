@@ -4,7 +4,7 @@ import { LinkFaults } from '../src/in-process/link-faults.ts'
 import { PauseGate } from '../src/in-process/pause-gate.ts'
 import type { PeerLinks, PeerReceiver } from '@trimaran/transport/rpc/peer-links'
 
-/** Links two nodes whose frames arrive at once. The test supplies the events of the links. */
+/** Links two nodes with synchronous frame delivery. The test supplies the connection events. */
 function pair() {
   const faults = new LinkFaults()
   const receivers = new Map<NodeId, PeerReceiver>()
@@ -31,7 +31,7 @@ function pair() {
   return { faults, take, one: end(1), two: end(2), told: (at: NodeId) => receivers.get(at) }
 }
 
-test('a cut has a direction; what is sent into it is taken and lost', () => {
+test('a partition is directional, and frames sent across it are accepted and dropped', () => {
   const { faults, take, one, two } = pair()
   faults.cut(1, 2)
   expect(one.say(2, 'hello')).toBe(true)
@@ -42,7 +42,7 @@ test('a cut has a direction; what is sent into it is taken and lost', () => {
   expect(take()).toEqual(['1 says again'])
 })
 
-test('a cut hides a broken link, and heal reports it and the links that lost frames', () => {
+test('a partition hides a broken link, and heal reports it and the links that lost frames', () => {
   const { faults, take, told } = pair()
   told(1)?.reachable(2)
   told(2)?.reachable(1)
@@ -77,7 +77,7 @@ test('a paused node receives and sends its frames in order when it is resumed', 
   expect(take()).toEqual(['2 says first', '1 says late', '2 says second', '2: 1 is reachable'])
 })
 
-test('only a bounded number of bytes waits for a paused node', () => {
+test('the bytes buffered for a paused node are bounded', () => {
   const { take, one, two } = pair()
   one.gate.pause()
   const mebibyte = 'x'.repeat(1024 * 1024)
@@ -88,7 +88,7 @@ test('only a bounded number of bytes waits for a paused node', () => {
   expect(take()).toEqual(['2 says and on'])
 })
 
-test('a write counts as under way until it is durable; a paused node hears of that later', () => {
+test('a write is in flight until it is durable, and a paused node gets the callback on resume', () => {
   const gate = new PauseGate()
   const durable: (() => void)[] = []
   const store = gate.store({ write: (_write, done) => void durable.push(done) })

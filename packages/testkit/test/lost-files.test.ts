@@ -10,7 +10,7 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 const values = ['one', 'two', 'three']
 
-test('the last replica in sync does not lead after it has lost its folder, and fetches what the other has', async () => {
+test('the last in-sync replica does not lead after losing its directory, and refetches from the other replica', async () => {
   const directory = join(scratch, 'three')
   const cluster = await start({
     inMemory: false,
@@ -34,7 +34,7 @@ test('the last replica in sync does not lead after it has lost its folder, and f
   expect((await leaderClient(cluster, 'orders', 0).consume('orders', 0, 0)).values).toEqual(values)
 })
 
-test('a single node goes on without what was removed, and gives no offset twice', async () => {
+test('a single node continues without the deleted files, and never reuses an offset', async () => {
   const directory = join(scratch, 'one')
   const cluster = await start({ inMemory: false, directory, nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 2, replicationFactor: 1 })

@@ -1,4 +1,4 @@
-/** Calls that release b024fc8 has taken, with mistakes in them. They do what they did, and warn. */
+/** Invalid calls that release b024fc8 accepted. They keep their behavior and emit a warning. */
 import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -24,13 +24,13 @@ test('startCluster starts with options that it cannot use', async () => {
   expect(existsSync(directory)).toBe(false)
   expect(warnings()).toEqual(
     containing(
-      "startCluster: there is no 'name' here",
-      "there is no 'brokers' here, use 'nodes'",
-      "there is no broker key 'my.own.key'",
-      "no broker key 'num.partition', use 'num.partitions'",
-      'log.retention.ms: undefined is no value',
-      'directory: a cluster in memory keeps nothing there',
-      'ports: 1 for 2 nodes; the others take free ones',
+      "startCluster: unknown option 'name'",
+      "unknown option 'brokers', use 'nodes'",
+      "unknown broker config 'my.own.key'",
+      "unknown broker config 'num.partition', use 'num.partitions'",
+      'log.retention.ms must be a string, number or boolean, got undefined',
+      'directory is ignored unless inMemory is false',
+      'ports lists 1 for 2 nodes; the other nodes use free ports',
     ),
   )
 })
@@ -46,36 +46,65 @@ test('startCluster starts with values of another type', async () => {
   })
   expect(cluster.controller()).toBe(1)
   expect(warnings()).toEqual(
-    containing("inMemory: 'yes'", "ports: [ '0' ]", 'config: null', 'logLevel: null'),
+    containing(
+      "inMemory must be true or false, got 'yes'",
+      "ports must be an array of ports, got [ '0' ]",
+      'config must be an object of keys and values, got null',
+      'logLevel must be a log level, got null',
+    ),
   )
 })
 
-test('verbs go on after a mistake that does not keep them from their work', async () => {
+test('methods warn and continue after a harmless mistake', async () => {
   await using cluster = await startCluster({ nodes: 2 })
   const warnings = watchWarnings()
   const calls = [
     [
       () => cluster.createTopic({ name: 'a', description: 'x' }),
-      "createTopic: there is no 'description' here",
+      "createTopic: unknown option 'description'",
     ],
     [() => cluster.createTopic({ name: 'b', numPartitions: 3 }), "use 'partitions'"],
-    [() => cluster.createTopic({ name: 'c', partitions: '2' }), "partitions: '2' is no number"],
-    [() => cluster.createTopic({ name: 'd', replicationFactor: null }), 'replicationFactor: null'],
-    [() => cluster.createTopic({ name: 'e', configs: [] }), 'configs: [] is no object'],
-    [() => cluster.partition(), 'partition: no link is cut'],
+    [
+      () => cluster.createTopic({ name: 'c', partitions: '2' }),
+      "partitions must be a positive integer, got '2'",
+    ],
+    [
+      () => cluster.createTopic({ name: 'd', replicationFactor: null }),
+      'replicationFactor must be a positive integer, got null',
+    ],
+    [
+      () => cluster.createTopic({ name: 'e', configs: [] }),
+      'configs must be an object of keys and values, got []',
+    ],
+    [() => cluster.partition(), 'partition: no nodes given'],
     [() => expect(cluster.leaderOf('a')).toBe(null), 'leaderOf: partition is missing'],
-    [() => expect(cluster.leaderOf('a', '0')).toBe(cluster.leaderOf('a', 0)), "partition: '0'"],
-    [() => cluster.failNext({ api: 'produce', error: 6, why: 'x' }), "failNext: there is no 'why'"],
-    [() => cluster.partitionOneWay({ from: new Set([1]), to: [2] }), 'from: Set(1)'],
+    [
+      () => expect(cluster.leaderOf('a', '0')).toBe(cluster.leaderOf('a', 0)),
+      "partition must be a partition number, got '0'",
+    ],
+    [
+      () => cluster.failNext({ api: 'produce', error: 6, why: 'x' }),
+      "failNext: unknown option 'why'",
+    ],
+    [
+      () => cluster.partitionOneWay({ from: new Set([1]), to: [2] }),
+      'from must be an array of node IDs, got Set(1)',
+    ],
     [() => cluster.heal(1), 'heal takes no arguments, and ignores 1'],
     [
       () => cluster.clock.advance(1, 'minutes'),
       "clock.advance takes 1 argument, and ignores 'minutes'",
     ],
     [() => cluster.createTopic({ name: 'f' }, 3), 'createTopic takes 1 argument, and ignores 3'],
-    [() => cluster.records('a', { from: 2 }), "records: there is no 'from' here"],
-    [() => cluster.records('a', { isolation: 'all' }), "isolation: 'all' is no isolation level"],
-    [() => cluster.until.stored('a', 0, 500), 'until.stored: 500 is no object of options'],
+    [() => cluster.records('a', { from: 2 }), "records: unknown option 'from'"],
+    [
+      () => cluster.records('a', { isolation: 'all' }),
+      "isolation must be one of read_committed, read_uncommitted, got 'all'",
+    ],
+    [
+      () => cluster.until.stored('a', 0, 500),
+      'until.stored: expected an options object such as { timeoutMs: … }, got 500',
+    ],
     [() => cluster.until.leader('a', 0, { timeout: 5 }), "use 'timeoutMs'"],
     [() => cluster.until.members('g', 0, {}, 7), 'until.members takes 3 arguments, and ignores 7'],
   ]

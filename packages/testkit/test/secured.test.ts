@@ -33,7 +33,7 @@ async function send(kafka: Kafka, topic = 'orders'): Promise<void> {
 const failedWait = (): Promise<string> =>
   cluster.until.members('billing', 1, { timeoutMs: 0 }).then(String, String)
 
-test('a user may do what its ACLs say, and the helpers of the kit may do everything', async () => {
+test('a user is limited by its ACLs, and the test kit helpers are not', async () => {
   await cluster.createTopic({ name: 'orders.new', records: [{ value: 'zero' }] })
   await cluster.createTopic({ name: 'orders.private' })
   const shop = cluster.connect(Kafka, { as: 'shop' })
@@ -45,7 +45,7 @@ test('a user may do what its ACLs say, and the helpers of the kit may do everyth
   ])
 })
 
-test('a wait that fails names the denial and the failed login, also right after a reset', async () => {
+test('a failed wait reports the ACL denial and the authentication failure, even right after a reset', async () => {
   for (let round = 0; round < 2; round++) {
     expect(await failedWait()).not.toMatch(/Denied|login/)
     await expect(send(cluster.connect(Kafka, { as: 'nobody', ...once }))).rejects.toThrow(
@@ -55,7 +55,7 @@ test('a wait that fails names the denial and the failed login, also right after 
     await expect(send(cluster.connect(Kafka, { as, ...once }))).rejects.toThrow(/authentication/i)
     const text = await failedWait()
     expect(text).toContain('Denied: User:nobody may not DESCRIBE TOPIC orders')
-    expect(text).toContain('A login has failed: SCRAM-SHA-512: the password of shop is wrong.')
+    expect(text).toContain('Authentication failed: SCRAM-SHA-512: the password of shop is wrong.')
     expect(text).not.toContain('MARKED')
     await cluster.reset()
   }
@@ -64,12 +64,12 @@ test('a wait that fails names the denial and the failed login, also right after 
 test.each([
   [{ ssl: false }, 'a plaintext client on a TLS listener'],
   [{ sasl: undefined }, 'the client needs security.protocol=SASL_SSL'],
-])('a wait that fails names a client that lacks a setting: %o', async (lack, words) => {
+])('a failed wait reports a client with a missing security setting: %o', async (lack, words) => {
   await expect(send(cluster.connect(Kafka, { ...lack, ...once }))).rejects.toThrow(/connection/i)
   expect(await failedWait()).toContain(words)
 })
 
-test('a reset takes back what a test has changed of ACLs, users and quotas', async () => {
+test("reset reverts a test's changes to ACLs, users and quotas", async () => {
   const grants = () => {
     const { acls, scramCredentials, clientQuotas } = cluster.node(3).image
     return [new Set(acls.values()), new Map(scramCredentials), new Map(clientQuotas)]
@@ -98,7 +98,7 @@ test('a reset takes back what a test has changed of ACLs, users and quotas', asy
   expect(grants()).toEqual(before)
 })
 
-test('failNext fails requests and logins, and answers no client that has not logged in', async () => {
+test('failNext fails requests and authentication, but never responds to an unauthenticated client', async () => {
   await cluster.createTopic({ name: 'orders' })
   const shop = cluster.connect(Kafka, { as: 'shop', ...once })
   cluster.failNext({ api: 'saslAuthenticate', error: 'SASL_AUTHENTICATION_FAILED' })
@@ -124,7 +124,7 @@ test('a node that is restarted or added is secured like the others', async () =>
   }
 })
 
-test("Confluent's client gets the login in kafkaJS, and the authority by librdkafka's key", () => {
+test("Confluent's client gets the credentials in kafkaJS, and the CA as a librdkafka key", () => {
   class FakeKafka {
     options: object
     constructor(options: object) {
@@ -144,14 +144,16 @@ test("Confluent's client gets the login in kafkaJS, and the authority by librdka
   })
 })
 
-test('an unknown user is refused, with the names of the known ones', () => {
+test('an unknown user is rejected, and the error lists the known ones', () => {
   expect(() => cluster.connect(Kafka, { as: 'alice' })).toThrow(
     "there is no user 'alice'; the users are admin, shop, nobody",
   )
-  expect(() => cluster.credentials({ password })).toThrow('is a name, or { username, password }')
+  expect(() => cluster.credentials({ password })).toThrow(
+    'expected a user name or { username, password }',
+  )
 })
 
-test('a login to a cluster without security is ignored with a warning', async () => {
+test('a user is ignored with a warning on a cluster without security', async () => {
   const warnings = watchWarnings()
   await using plain = await startCluster({ nodes: 1 })
   expect(plain.credentials('alice').kafkajs).toEqual({})
@@ -159,28 +161,34 @@ test('a login to a cluster without security is ignored with a warning', async ()
 })
 
 test.each([
-  ['yes', 'security is no object of protocol, mechanism, users'],
+  ['yes', 'security must be an object with the fields protocol, mechanism, users'],
   [{ protocol: 'TLS' }, "security.protocol: 'TLS' is none of SASL_SSL"],
   [{ mechanism: 'GSSAPI' }, "security.mechanism: 'GSSAPI' is none of SCRAM-SHA-512"],
-  [{ protocol: 'SSL', mechanism: 'PLAIN' }, 'with SSL users log in by certificate'],
-  [{ protocol: 'SSL', users: { a: { password } } }, 'users.a.password: SSL has no passwords'],
-  [{ protocol: 'SSL', users: { 'a,O=b': {} } }, "'a,O=b' cannot be the name of a user"],
-  [{ users: [{ password }] }, 'security.users is no object of users'],
-  [{ users: { a: password } }, 'security.users.a is no object of password, acls, quotas'],
-  [{ users: { a: { password: [password] } } }, 'users.a.password must be a text'],
+  [{ protocol: 'SSL', mechanism: 'PLAIN' }, 'with SSL, users authenticate by certificate'],
+  [{ protocol: 'SSL', users: { a: { password } } }, 'users.a.password: SSL does not use passwords'],
+  [{ protocol: 'SSL', users: { 'a,O=b': {} } }, "'a,O=b' is not a valid user name"],
+  [{ users: [{ password }] }, 'security.users must be an object keyed by user name'],
+  [
+    { users: { a: password } },
+    'security.users.a must be an object with the fields password, acls, quotas',
+  ],
+  [{ users: { a: { password: [password] } } }, 'users.a.password must be a non-empty string'],
   [{ users: { a: { acl: [] } } }, "security.users.a: there is no 'acl' here, use 'acls'"],
   [{ users: { a: { acls: [{ allow: 'produce', topic: 't' }] } } }, "'produce' is none of all"],
   [{ users: { a: { acls: [{ allow: 'read' }] } } }, 'acls[0] needs topic, group'],
   [{ users: { a: { acls: [{ topic: 't' }] } } }, 'acls[0] needs allow or deny'],
-  [{ users: { a: { quotas: { producer_byte_rate: 0 } } } }, 'is no number of bytes above 0'],
-  [{ users: { admin: { acls: [] } } }, 'no ACL binds the super user'],
-])('security: %j is refused, and no password is shown', async (security, words) => {
+  [
+    { users: { a: { quotas: { producer_byte_rate: 0 } } } },
+    'producer_byte_rate must be a positive integer',
+  ],
+  [{ users: { admin: { acls: [] } } }, 'ACLs do not apply to the super user'],
+])('security: %j is rejected, and no password is shown', async (security, words) => {
   const text = await startCluster({ security }).then(String, String)
   expect(text).toContain(words)
   expect(text).not.toContain('MARKED')
 })
 
-test('any name and password survive the way through client.properties', () => {
+test('any user name and password round-trip through client.properties', () => {
   const texts = fc.string({ unit: fc.constantFrom(...'a"\'\\\n\r\t ;=#$/ä€😀'), minLength: 1 })
   const holds = fc.property(texts, texts, (username, word) => {
     const login = { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN', username, password: word }

@@ -39,7 +39,7 @@ test('a reset closes the clients of the last test', async () => {
   await expect.poll(connections).toBe(0)
 })
 
-test('settings for tests give way to those of the caller, one by one', () => {
+test("the caller's options override the test settings key by key", () => {
   const seen: object[] = []
   class FakeKafka {
     constructor(options: { brokers: string[]; retry?: object; ssl?: boolean }) {
@@ -60,7 +60,7 @@ test('settings for tests give way to those of the caller, one by one', () => {
   ])
 })
 
-test('Confluent has the settings of kafkajs one level lower', () => {
+test("Confluent's client gets the kafkajs settings under kafkaJS", () => {
   const seen: object[] = []
   class FakeKafka {
     constructor(options: { kafkaJS?: object }) {
@@ -90,13 +90,13 @@ test('Confluent consumers get test settings that fit their protocol, and the cal
   expect(settings({}, { 'heartbeat.interval.ms': 3000 }).sessionTimeout).toBe(9000)
 })
 
-test('connect refuses an unknown client, and names the known ones', () => {
-  expect(() => cluster.connect(Map)).toThrow('connect: Map is of no client that is known here')
+test('connect rejects an unknown client class, and lists the supported ones', () => {
+  expect(() => cluster.connect(Map)).toThrow('connect: Map is not a supported client class')
   const instance = new Kafka({ brokers: [] }) as unknown as typeof Kafka
-  expect(() => cluster.connect(instance)).toThrow('is no class; give it Kafka of kafkajs')
+  expect(() => cluster.connect(instance)).toThrow('is not a class; pass Kafka from kafkajs')
 })
 
-test('a stopped consumer of kafkajs that fetches without end is stopped by its log', async () => {
+test('the logger breaks the infinite fetch loop of a stopped kafkajs consumer', async () => {
   const log = silentLog()
   const fetch = async (): Promise<void> =>
     log({ log: { message: 'consumer not running, exiting' } })
@@ -105,10 +105,10 @@ test('a stopped consumer of kafkajs that fetches without end is stopped by its l
   const loop = async (): Promise<never> => {
     for (;;) await fetch()
   }
-  await expect(loop()).rejects.toThrow('still fetches')
+  await expect(loop()).rejects.toThrow('still fetching')
 })
 
-test('a group of kafkajs goes on after the death of its coordinator', async () => {
+test('a kafkajs group continues after its coordinator is killed', async () => {
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const consumer = cluster.connect(Kafka).consumer({ groupId: 'billing' })
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })

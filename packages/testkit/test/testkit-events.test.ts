@@ -25,7 +25,7 @@ test('a test awaits the election after a kill, and finds its cause', async () =>
   expect(cluster.explain().events).toContainEqual(moved)
 })
 
-test('a wait that fails tells the last events with their causes', async () => {
+test('a failed wait reports the recent events with their causes', async () => {
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const leader = cluster.leaderOf('orders', 0)
   await cluster.kill(leader)
@@ -37,11 +37,11 @@ test('a wait that fails tells the last events with their causes', async () => {
     /for an event with .*records\.lost.*, but none fits; the kinds are .*broker\.fenced/,
   )
   expect(message).toMatch(
-    new RegExp(`What happened last.*node ${leader} stopped.*└ orders.* moved`, 's'),
+    new RegExp(`Recent events.*node ${leader} stopped.*└ orders.* moved`, 's'),
   )
 })
 
-test('the events of a test are not those of the next', async () => {
+test("a test does not see the previous test's events", async () => {
   await cluster.createTopic({ name: 'orders' })
   expect(cluster.events.all('topic.created')).toHaveLength(1)
   await cluster.reset()
@@ -49,9 +49,9 @@ test('the events of a test are not those of the next', async () => {
 })
 
 test.for([
-  ['partition.leeder', /is no kind of event/],
-  [{ partition: 0 }, /partition of a topic that is named too/],
+  ['partition.leeder', /must be an event kind/],
+  [{ partition: 0 }, /partition number, given together with topic/],
   [{ after: 'm1.1' }, /is no event/],
-])('the filter %j is refused at once', async ([filter, message]) => {
+])('the filter %j is rejected immediately', async ([filter, message]) => {
   await expect(cluster.events.until(filter)).rejects.toThrow(message)
 })

@@ -43,7 +43,7 @@ test('workers have clusters of their own, and names that do not collide', async 
   expect(next.leaderOf('orders', 0)).toBe(null)
 })
 
-test('a cluster in another process answers synchronously where a local one does', async () => {
+test("a remote cluster's methods are synchronous wherever a local one's are", async () => {
   await using cluster = (await begun(one)).cluster
   await cluster.createTopic({
     name: 'orders',
@@ -64,7 +64,7 @@ test('a cluster in another process answers synchronously where a local one does'
   expect(record?.bytes.value).toEqual(Buffer.from('{"total":10}'))
 })
 
-test('waits end before their test does, one after the other', async () => {
+test('successive waits time out before their test does', async () => {
   await using cluster = (await begun(one, 300)).cluster
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited (300|[12]\d\d) ms/)
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited 100 ms/)
@@ -72,7 +72,7 @@ test('waits end before their test does, one after the other', async () => {
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited 10 ms/)
 })
 
-test('a failure on command is followed from another process', async () => {
+test('a failNext handle works across processes', async () => {
   await using cluster = (await begun(one)).cluster
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const producer = cluster.connect(Kafka).producer()
@@ -87,7 +87,7 @@ test('a failure on command is followed from another process', async () => {
   await expect(cancelled.happened).rejects.toThrow('cancelled')
 })
 
-test('errors keep their class and code on the way, and lead to the line that asked', async () => {
+test('remote errors keep their class and code, and their stack points to the caller', async () => {
   await using cluster = (await begun(one)).cluster
   const later = await cluster.kill(7).catch((error: unknown) => error)
   expect(later).toBeInstanceOf(ClusterError)
@@ -105,20 +105,20 @@ test('errors keep their class and code on the way, and lead to the line that ask
   })
 })
 
-test('a host that cannot start says why', async () => {
+test('a host that cannot start reports the reason', async () => {
   await expect(startHost({ nodes: 0 })).rejects.toMatchObject({
     code: 'BAD_CONFIG',
     message: expect.stringContaining('nodes: 0'),
   })
 })
 
-test('a cluster that was given back refuses further calls', async () => {
+test('a released cluster rejects further calls', async () => {
   const { cluster, end } = await begun(one)
   await end()
   expect(() => cluster.controller()).toThrow('the test has ended')
 })
 
-test('a failed test is told what its handler threw and what it waited for, and its cluster is replaced', async () => {
+test('a failed test gets its handler errors and pending calls, and its cluster is replaced', async () => {
   const { cluster, end } = await begun(one)
   await cluster.createTopic({ name: 'orders', records: [{ key: 'a' }] })
   const thrown = await startFailingConsumer(cluster)
@@ -133,7 +133,7 @@ test('a failed test is told what its handler threw and what it waited for, and i
   expect(await waiting).toContain('the cluster was stopped')
 })
 
-test('the host refuses a connection without the secret', async () => {
+test('the host rejects a connection without the secret', async () => {
   const path = process.env[hostVariable]?.split('@')[1] ?? ''
   const socket = createConnection(path)
   const wrong = Buffer.alloc(68, 'x')
@@ -151,7 +151,7 @@ const runner = `
   console.log(process.env[hostVariable])
   setInterval(() => {}, 1000)`
 
-test('one cluster for all: tests wait for each other; it ends with a runner that is killed', async () => {
+test('with one shared cluster, tests take turns, and the host exits when the runner is killed', async () => {
   const child = spawn(process.execPath, ['--input-type=module-typescript', '-e', runner], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
@@ -164,7 +164,8 @@ test('one cluster for all: tests wait for each other; it ends with a runner that
   const { cluster } = await begun(first)
   const waiting = begun(second)
   expect(await Promise.race([waiting, cluster.kill(1)])).toBe(undefined)
-  // The host takes the cluster back when the worker's connection ends, as it does when the worker dies.
+  // The host reclaims the cluster when the worker's connection closes, as it would if the worker
+  // died.
   await first.close()
   const next = await waiting
   expect(next.cluster.topicNames()).toEqual([])
@@ -173,7 +174,7 @@ test('one cluster for all: tests wait for each other; it ends with a runner that
   await expect(next.cluster.records('orders')).rejects.toThrow('has ended')
 })
 
-test('a secured cluster in another process lends its logins, and tells its denials', async () => {
+test('a secured remote cluster provides its credentials and reports its denials', async () => {
   const lease = await one.acquire({ nodes: 1, security: { mechanism: 'OAUTHBEARER' } })
   await using cluster = lease.begin(10_000)
   await cluster.createTopic({ name: 'orders' })

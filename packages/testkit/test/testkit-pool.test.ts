@@ -14,7 +14,7 @@ afterEach(async () => {
 
 const options = { nodes: 1 }
 
-test('a cluster that is given back is lent again, as new', async () => {
+test('a released cluster is reset and reused', async () => {
   const first = await pool.acquire(options)
   await first.createTopic({ name: 'orders' })
   await first.clock.advance(5000)
@@ -45,7 +45,7 @@ test('a cluster that cannot be reset is replaced', async () => {
   expect(third.controller()).toBe(1)
 })
 
-test('a client that a test has left behind does not meet the next one', async () => {
+test('a client leaked by one test does not affect the next', async () => {
   const first = await pool.acquire(options)
   const producer = new Kafka({ brokers: first.brokers, logLevel: 0 }).producer()
   await producer.connect()
@@ -54,7 +54,7 @@ test('a client that a test has left behind does not meet the next one', async ()
   await producer.disconnect()
 })
 
-test('with a maximum, the next one waits until a cluster is given back', async () => {
+test('with a maximum, the next test waits until a cluster is released', async () => {
   pool = new ClusterPool(1)
   const first = await pool.acquire(options)
   const waiting = pool.acquire(options)
@@ -64,10 +64,10 @@ test('with a maximum, the next one waits until a cluster is given back', async (
   expect(await waiting).toBe(first)
   pool.release(first)
   expect(await other).not.toBe(first)
-  expect(() => new ClusterPool(0)).toThrow('clusters: 0 is no number of clusters')
+  expect(() => new ClusterPool(0)).toThrow('clusters must be at least 1, got 0')
 })
 
-test('a test that has ended cannot use its cluster, which the next one has', async () => {
+test('a finished test cannot use its cluster once the next test has it', async () => {
   const lease = await pool.lease(options)
   const cluster = lease.begin(10_000)
   const { clock, until, clusterId } = cluster
@@ -84,7 +84,7 @@ test('a test that has ended cannot use its cluster, which the next one has', asy
   expect(next.topicNames()).toEqual([])
 })
 
-test('the cluster of a failed test is replaced, and the test is told what its handler threw', async () => {
+test('the cluster of a failed test is replaced, and the test gets its handler error', async () => {
   const lease = await pool.lease(options)
   const cluster = lease.begin(10_000)
   await cluster.createTopic({ name: 'orders', records: [{ key: 'a' }] })

@@ -41,7 +41,7 @@ test('a file of node:test ends, even if a test fails while its consumer runs, or
     stdout: expect.stringMatching(
       /^ok 1 - passes.*^# 1 node.*^not ok 2 - fails.*^not ok 3 - times out.*^ok 4 - comes next/ms,
     ),
-    stderr: expect.stringContaining('times out: The test ended while it waited for until.members'),
+    stderr: expect.stringContaining('times out: The test ended while waiting for until.members'),
   })
 })
 

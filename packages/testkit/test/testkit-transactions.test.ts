@@ -46,7 +46,7 @@ test('explain names open transactions, and the one that holds the last stable of
   await producer.commit()
   await expect.poll(() => cluster.explain().transactions).toEqual([])
   expect(String(cluster.explain())).toContain(
-    'offset 2 of 4: read_committed consumers wait for a transaction of producer 4711 that no running coordinator knows.',
+    'offset 2 of 4: read_committed consumers wait for a transaction of producer 4711 that is unknown to the running coordinators.',
   )
 })
 
@@ -62,7 +62,7 @@ test('records and until.stored leave out open and aborted transactions', async (
   expect(await cluster.until.stored('orders', 1)).toMatchObject([{ value: 'shop' }])
 })
 
-test('records waits for the markers of a transaction whose commit has been answered', async () => {
+test('records waits for the markers of a transaction whose commit was acknowledged', async () => {
   const { cluster, client } = await setUp(3)
   const producer = await begin(client, 'shop', 'orders')
   const setMinIsr = (value: string) =>
@@ -87,7 +87,7 @@ test('records waits for the markers of a transaction whose commit has been answe
   expect(await reading).toMatchObject([{ value: 'shop' }])
 }, 20_000)
 
-test('markers and aborted records are no lag, and records of an open transaction are', async () => {
+test('markers and aborted records do not count as lag, but records of an open transaction do', async () => {
   const { cluster, client } = await setUp()
   await (await begin(client, 'shop', 'orders')).commit()
   await (await begin(client, 'shop', 'orders')).abort()

@@ -11,9 +11,9 @@ describe('after a test that has timed out', () => {
   const late = Promise.withResolvers<unknown>()
   let brokers: string[]
 
-  test.fails('that test goes on', { timeout: 200 }, async ({ cluster }) => {
+  test.fails('that test keeps running', { timeout: 200 }, async ({ cluster }) => {
     brokers = cluster.brokers
-    // The next cluster takes longer than its test may.
+    // The next cluster takes longer to start than its test's timeout.
     const { lease } = ClusterPool.prototype
     vi.spyOn(ClusterPool.prototype, 'lease').mockImplementationOnce(async function (options) {
       await sleep(1100)
@@ -24,7 +24,7 @@ describe('after a test that has timed out', () => {
   })
 
   test(
-    'the next one has its whole time, and a cluster out of reach of the first',
+    'the next test gets its full timeout, and a cluster that the first cannot reach',
     { timeout: 1000 },
     async ({ cluster }) => {
       next.resolve()

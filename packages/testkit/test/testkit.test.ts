@@ -39,15 +39,15 @@ describe('records', () => {
     expect(Object.keys(records[1] ?? {})).not.toContain('bytes')
   })
 
-  test('a topic is created with its records, in the time of the cluster', async () => {
+  test("a topic is created with its records, timestamped by the cluster's clock", async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
     const [record] = await cluster.records('orders')
     expect(Math.abs(cluster.clock.nowMs() - (record?.timestamp ?? 0))).toBeLessThan(10_000)
   })
 
-  test('a broker that has not heard of a topic yet is asked again', async () => {
+  test('a request is retried on a broker whose metadata does not have the topic yet', async () => {
     await cluster.disconnect()
-    // Clients ask node 1 first. It is cut off, so another node has to be the controller.
+    // Clients contact node 1 first. It will be isolated, so another node must be the controller.
     if (cluster.controller() === 1) await cluster.restart(1)
     cluster.partition([1])
     await cluster.createTopic({ name: 'orders', partitions: 1 })
@@ -59,7 +59,7 @@ describe('records', () => {
 
   // Retried because the reads are bounded in wall-clock time.
   test(
-    'a topic of many leaders is read without waiting for those that have nothing',
+    'reading a topic with many leaders does not wait for those without records',
     { retry: 1 },
     async () => {
       await cluster.createTopic({ name: 'orders', partitions: 12, records: [{ key: 'a' }] })
@@ -82,10 +82,10 @@ describe('records', () => {
     expect(failure.left).toBe(0)
   })
 
-  test('the error for a wrong argument says what would be right', async () => {
+  test('the error for an invalid argument says what is expected', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1 })
     await expect(cluster.createTopic('orders' as never)).rejects.toThrow(
-      "createTopic: 'orders' is no object of options, as in { name: … }",
+      "createTopic: expected an options object such as { name: … }, got 'orders'",
     )
     await expect(cluster.produce('ordres', { key: 'a' })).rejects.toThrow(
       'there is no topic ordres; the topics are orders',
@@ -93,15 +93,19 @@ describe('records', () => {
     await expect(cluster.records('ordres')).rejects.toThrow('the topics are orders')
     await expect(cluster.produce('orders', { partition: 1 })).rejects.toThrow('no partition 1')
     const list = [{ key: 'a' }] as unknown as { key: string }
-    await expect(cluster.produce('orders', list)).rejects.toThrow('one by one')
+    await expect(cluster.produce('orders', list)).rejects.toThrow('as separate arguments')
     const message = { topic: 'orders', messages: [] } as unknown as string
-    await expect(cluster.produce(message)).rejects.toThrow('first the name of a topic')
+    await expect(cluster.produce(message)).rejects.toThrow(
+      'expected a topic name followed by records',
+    )
     const typo = { key: 'a', val: 'b' }
     await expect(cluster.produce('orders', typo)).rejects.toThrow(
       'no "val"; it may have key, value',
     )
     const number = { value: 1 } as unknown as { value: string }
-    await expect(cluster.produce('orders', number)).rejects.toThrow('write it as text')
+    await expect(cluster.produce('orders', number)).rejects.toThrow(
+      'must be a string, bytes or an object',
+    )
     expect(await cluster.records('orders')).toEqual([])
   })
 })
@@ -112,14 +116,14 @@ const byPlace = (
 ): number => a.partition - b.partition || a.offset - b.offset
 
 describe('until', () => {
-  test('records are waited for', async () => {
+  test('until.stored waits for records', async () => {
     const stored = cluster.until.stored('orders', 2)
     await cluster.createTopic({ name: 'orders', partitions: 3, records: [{ key: 'a' }] })
     await cluster.produce('orders', { key: 'b' })
     expect((await stored).map(({ key }) => key)).toEqual(['a', 'b'])
   })
 
-  test('a group is waited for, until it has read everything', async () => {
+  test('until.consumed waits until a group has read everything', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 3, records: [{ key: 'a' }] })
     const kafka = cluster.connect(Kafka)
     const consumer = kafka.consumer({ groupId: 'billing' })
@@ -131,7 +135,7 @@ describe('until', () => {
     expect(seen).toEqual(['a'])
   })
 
-  test('the leader after a kill is waited for', async () => {
+  test('until.leader waits for the new leader after a kill', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1 })
     const leader = await cluster.until.leader('orders', 0)
     await cluster.kill(leader)
@@ -151,7 +155,7 @@ describe('until', () => {
 
   // Retried because the timeout is checked against the wall clock.
   test(
-    'produce without a quorum ends in time, with the state of the cluster',
+    'produce without a quorum times out with the state of the cluster',
     { retry: 1 },
     async () => {
       await using own = await startCluster()
@@ -167,7 +171,7 @@ describe('until', () => {
     },
   )
 
-  test('a wait that times out says what it has found instead', async () => {
+  test('a wait that times out reports the actual state', async () => {
     const options = { timeoutMs: 20 }
     await cluster.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
     await expect(cluster.until.stored('orders', 2, options)).rejects.toThrow(

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { leaderClient, start } from './support/clusters.ts'
 
-test('a node checks a batch that unpacks to much in a thread, keeps its order, and ends the thread when it stops', async () => {
+test('a node validates a highly compressed batch in a worker thread, preserves order, and terminates the thread on stop', async () => {
   const posted = vi.spyOn(Worker.prototype, 'postMessage')
   onTestFinished(() => posted.mockRestore())
   const cluster = await start({ nodes: 1 })

@@ -46,7 +46,8 @@ test('a lost node is replaced by another one while records are written, and none
   expect(cluster.node(5).raft.status.voters).toHaveLength(3)
   await cluster.restart(other)
   expect(acknowledged.length).toBeGreaterThan(0)
-  // A new leader returns what it knows to be committed, and learns of the rest with its followers' next fetch.
+  // A new leader returns only what it knows to be committed, until its followers' next fetch
+  // advances the high watermark.
   const missing = async (): Promise<readonly string[]> => {
     const { values } = await leaderClient(cluster, 'orders', 0).consume('orders', 0)
     return acknowledged.filter(value => !values.includes(value))
@@ -74,7 +75,7 @@ test('a node whose only contact is a follower learns the address of the leader f
   expect(voterIds(cluster, added)).toEqual([1, 2, 3, 4])
 })
 
-test('a leader that is removed is followed by another, and goes on as a broker', async () => {
+test('a removed quorum leader is replaced, and continues as a broker', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 3 })
   const leader = cluster.controller() as NodeId

@@ -17,7 +17,7 @@ export function* abortedReads(history: History): Generator<Anomaly> {
       yield {
         id: 'G1a',
         name: 'aborted-read',
-        what: `${value} at ${partition}@${offset} ${status === 'failed' ? 'had failed' : 'was never sent'}`,
+        what: `${value} was read at ${partition}@${offset}, but ${status === 'failed' ? 'its send had failed' : 'it was never sent'}`,
         partition,
         values: [value],
         offsets: [offset],

@@ -1,6 +1,6 @@
 import type { History, PartitionName } from './history.ts'
 
-/** Describes a broken promise, and where the history shows it. */
+/** A violated guarantee, and where it occurs in the history. */
 export interface Anomaly {
   /** The id of the invariant in docs/internals/invariants.md. */
   readonly id: string
@@ -45,5 +45,5 @@ export type AnomalyName =
   | 'two-holders'
   | 'redelivery'
 
-/** Goes through a history and tells every place where one promise was not kept. */
+/** Scans a history and yields every violation of one guarantee. */
 export type Finder = (history: History) => Iterable<Anomaly>

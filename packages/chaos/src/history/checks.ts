@@ -18,7 +18,9 @@ import { realtimeInversions } from './realtime-inversion.ts'
 import { sendsOutOfOrder } from './send-order.ts'
 import { brokenTransactions, hangingTransactions } from './transactions.ts'
 
-/** Yields every anomaly that the history shows by itself, without a look into the cluster. */
+/**
+ * Yields every anomaly that can be detected from the history alone, without access to the cluster.
+ */
 export function* findAnomalies(
   history: History,
   options?: LostWriteOptions,

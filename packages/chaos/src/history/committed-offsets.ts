@@ -2,8 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { History, OffsetCommit, OffsetFetch } from './history.ts'
 
 /**
- * G3, G4: a committed offset is never lost. A later fetch returns it, or the offset of a commit that may have replaced
- * it. A commit of an older generation cannot have done so: its member is out of the group.
+ * G3, G4: a committed offset is never lost. A later OffsetFetch returns it, or the offset of a
+ * commit that may have replaced it. A commit from an older generation cannot replace it, because
+ * its member has been fenced.
  */
 export function* lostCommits(history: History): Generator<Anomaly> {
   const byPlace = Map.groupBy(history.commits, placeOf)
@@ -18,8 +19,8 @@ export function* lostCommits(history: History): Generator<Anomaly> {
         id: 'G4',
         name: 'lost-commit',
         what:
-          `${group} committed ${offset} of ${partition} in generation ${generation}, ` +
-          `and then read ${read.offset}`,
+          `${group} committed offset ${offset} of ${partition} in generation ${generation}, ` +
+          `but a later OffsetFetch returned ${read.offset}`,
         partition,
         values: [],
         offsets: [offset, read.offset],

@@ -7,7 +7,7 @@ interface Op {
   readonly name: string
   readonly process: string
   invokedAt: number
-  /** The time is Infinity if the operation has not ended. */
+  /** Infinity if the operation has not completed. */
   endedAt: number
   readonly writes: { readonly partition: PartitionName; readonly value: number }[]
   readonly reads: number[]
@@ -16,8 +16,8 @@ interface Op {
 type Edges = ReadonlyMap<Op, ReadonlySet<Op>>
 
 /**
- * `G1c`: an operation that reads what another one wrote comes after it. This order has no cycle, not even together with
- * the order in which the operations of one process (`-process`) or of all processes (`-realtime`) began and ended.
+ * `G1c`: an operation that reads another's write is ordered after it. This order must be acyclic,
+ * even when combined with process order (`-process`) or real-time order (`-realtime`).
  */
 export function* readCycles(history: History): Generator<Anomaly> {
   if (history.polls.every(({ transaction }) => transaction === undefined)) {
@@ -44,8 +44,8 @@ export function* readCycles(history: History): Generator<Anomaly> {
 }
 
 /**
- * Unless a transaction reads, every cycle has a read that ended before its write began. To find those takes no graph,
- * which for a long run would not fit into memory.
+ * If no transaction reads, every cycle contains a read that completed before its write started.
+ * Finding those does not need the dependency graph, which would not fit in memory for a long run.
  */
 function* readsOfTheFuture(history: History): Generator<Anomaly> {
   const sentAt = new Map<number, number>()
@@ -68,7 +68,8 @@ function* readsOfTheFuture(history: History): Generator<Anomaly> {
 }
 
 /**
- * `G0`: transactions whose records are interleaved. Kafka allows that, so it is no anomaly, and no verdict reports it.
+ * `G0`: transactions whose records are interleaved. Kafka allows this, so verdicts do not report it
+ * as an anomaly.
  */
 export function* writeCycles(history: History): Generator<Anomaly> {
   const ops = opsOf(history)
@@ -92,7 +93,7 @@ function cycleAnomaly(name: 'G0' | 'G1c' | 'G1c-process' | 'G1c-realtime', cycle
   return {
     id: 'T1',
     name,
-    what: `${name}: ${cycle.map(op => op.name).join(', ')} each come before the other`,
+    what: `${name}: dependency cycle between ${cycle.map(op => op.name).join(', ')}`,
     partition: writes[0]?.partition ?? '',
     values: writes.map(({ value }) => value),
     offsets: [],
@@ -123,8 +124,8 @@ function opsOf(history: History): Op[] {
   }
   const read = readsByValue(history)
   for (const send of history.sends) {
-    // Skip sends that have failed, alone or with their transaction. One without a known outcome counts if a record of
-    // it was read.
+    // Skip sends that failed or whose transaction aborted. A send with an unknown outcome counts
+    // only if one of its records was read.
     if (send.status === 'failed' || failed.has(send.transaction ?? -1)) continue
     if (send.status !== 'acked' && !send.values.some(value => read.has(value))) continue
     const { partition } = send
@@ -151,8 +152,8 @@ function readEdges(ops: readonly Op[]): Edges {
 }
 
 /**
- * Returns edges from each operation to those that began after it had ended. Only the latest ones before an operation
- * are needed: whatever comes after one of them also comes after everything that was before it.
+ * Returns edges from each operation to the operations that started after it completed. The order is
+ * transitive, so only edges from the immediate predecessors are needed.
  */
 function orderEdges(ops: readonly Op[], concerns: (a: Op, b: Op) => boolean): Edges {
   const edges = new Map<Op, Set<Op>>()
@@ -160,7 +161,7 @@ function orderEdges(ops: readonly Op[], concerns: (a: Op, b: Op) => boolean): Ed
     { at: op.invokedAt, op, isEnd: false },
     { at: op.endedAt, op, isEnd: true },
   ])
-  // At equal times, beginnings go first: an operation that ends when another begins is not before it.
+  // On ties, sort starts first: an operation that ends just as another starts does not precede it.
   marks.sort((a, b) => a.at - b.at || Number(a.isEnd) - Number(b.isEnd))
   const frontier = new Set<Op>()
   const before = new Map<Op, Op[]>()
@@ -188,7 +189,10 @@ interface Visit {
   readonly next: Iterator<Op>
 }
 
-/** Yields the strongly connected components of several operations, by Tarjan's algorithm without recursion. */
+/**
+ * Yields the strongly connected components with more than one operation (iterative Tarjan's
+ * algorithm).
+ */
 function* cyclesIn(ops: readonly Op[], edges: readonly Edges[]): Generator<Op[]> {
   const index = new Map<Op, number>()
   const low = new Map<Op, number>()

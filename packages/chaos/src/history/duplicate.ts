@@ -3,9 +3,9 @@ import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
 
 /**
- * I1, I2 `duplicate`: a record that is sent once, or again with the same sequence numbers, is stored once. Copies that
- * may have been deleted do not count: a leader whose log begins after a record does not know its producer, as with
- * Kafka, and stores the record again if it is sent again.
+ * I1, I2 `duplicate`: a record that is sent once, or retried with the same sequence numbers, is
+ * stored once. Copies that may have been deleted are ignored: as in Kafka, a leader whose log
+ * starts after a record has no state for its producer, and appends a retry again.
  */
 export function* duplicates(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const suspects = new Set<number>()

@@ -2,15 +2,16 @@ import type { Anomaly } from './anomaly.ts'
 import type { EndOffset, History } from './history.ts'
 
 /**
- * P6: the end of a partition, as ListOffsets reports it, never goes back. A former leader that was cut off and does not
- * know of its successor may report an old end. So a reported end binds only its own leader epoch and later ones.
+ * P6: the end offset that ListOffsets reports never decreases. A deposed leader in a network
+ * partition may report a stale end offset, so each response is compared only with responses from
+ * the same or an earlier leader epoch.
  */
 export function* endsThatGoBack(history: History): Generator<Anomaly> {
   const byPartition = Map.groupBy(history.endOffsets, ({ partition }) => partition)
   for (const [partition, told] of byPartition) yield* inPartition(partition, told)
 }
 
-/** Keeps the highest end that each leader epoch has reported so far, since there are few epochs. */
+/** Tracks the highest end offset per leader epoch, which is cheap because there are few epochs. */
 function* inPartition(partition: string, told: readonly EndOffset[]): Generator<Anomaly> {
   const byEnd = told.toSorted((a, b) => a.endedAt - b.endedAt)
   const highest = new Map<number, EndOffset>()
@@ -26,8 +27,8 @@ function* inPartition(partition: string, told: readonly EndOffset[]): Generator<
         id: 'P6',
         name: 'end-goes-back',
         what:
-          `${partition} ended at ${earlier.offset} in epoch ${earlier.leaderEpoch}, ` +
-          `then at ${later.offset} in epoch ${later.leaderEpoch}`,
+          `the end offset of ${partition} was ${earlier.offset} in epoch ${earlier.leaderEpoch}, ` +
+          `then ${later.offset} in epoch ${later.leaderEpoch}`,
         partition,
         values: [],
         offsets: [earlier.offset, later.offset],

@@ -1,7 +1,7 @@
 import type { Anomaly } from './anomaly.ts'
 import type { Delivery, History, Poll, Send, Transaction } from './history.ts'
 
-/** An anomaly with the operations that show it, in the order of time. */
+/** An anomaly with the operations that demonstrate it, in chronological order. */
 export interface Evidence extends Anomaly {
   readonly operations: readonly Operation[]
 }
@@ -14,12 +14,16 @@ export interface Operation {
 }
 
 /**
- * This many operations fit on a screen. A lost record needs its send, nearby faults and the reads of its neighbours.
+ * Fits on one screen, with space for a lost record's send, nearby faults and the reads of adjacent
+ * records.
  */
 const operationsMax = 14
 const neighbours = 1
 
-/** Collects the operations that touch the anomaly's values and offsets, and the faults between them. */
+/**
+ * Collects the operations that involve the anomaly's values and offsets, and the faults between
+ * them.
+ */
 export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   const values = new Set(anomaly.values)
   const near = new Set<number>()
@@ -73,9 +77,9 @@ function sendWords(send: Send): Operation {
   const what = isRun ? range(first, values.length) : values.join(', ')
   const outcomes: Readonly<Record<Send['status'], string>> = {
     acked: `acknowledged ${baseOffset < 0 ? '' : `at offset ${range(baseOffset, values.length)} `}after ${(endedAt - invokedAt).toFixed(1)} ms`,
-    failed: 'refused',
-    unknown: `no outcome known after ${(endedAt - invokedAt).toFixed(1)} ms`,
-    open: 'never answered',
+    failed: 'rejected',
+    unknown: `outcome unknown after ${(endedAt - invokedAt).toFixed(1)} ms`,
+    open: 'no response',
   }
   return { at: invokedAt, process, what: `sends ${what} (${acksWords[acks]}): ${outcomes[status]}` }
 }
@@ -83,8 +87,8 @@ function sendWords(send: Send): Operation {
 const endingWords: Readonly<Record<Transaction['status'], string>> = {
   acked: 'committed',
   failed: 'aborted',
-  unknown: 'no outcome known',
-  open: 'never ended',
+  unknown: 'outcome unknown',
+  open: 'never completed',
 }
 
 const transactionWords = ({ id, process, status, invokedAt, endedAt }: Transaction): Operation => ({
@@ -105,10 +109,10 @@ const deliveryWords = (
 ): Operation => ({
   at: invokedAt,
   process,
-  what: `${outcome}s ${value} at ${offset} in delivery ${deliveryCount}: ${status === 'acked' ? 'stored' : status === 'failed' ? 'refused' : 'no outcome known'}`,
+  what: `${outcome}s ${value} at ${offset} in delivery ${deliveryCount}: ${status === 'acked' ? 'stored' : status === 'failed' ? 'failed' : 'outcome unknown'}`,
 })
 
-/** Returns the first operations and the last ones, with the faults from the first to the last. */
+/** Returns the first and last few operations, merged with the faults in that period. */
 function withFaults({ faults }: History, operations: readonly Operation[]): Operation[] {
   const sorted = operations.toSorted((a, b) => a.at - b.at)
   const half = operationsMax / 2

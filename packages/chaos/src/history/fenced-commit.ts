@@ -2,8 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { History } from './history.ts'
 
 /**
- * G3: once a partition has a new owner, the one before commits nothing for it. In a consumer group (KIP-848) the two
- * have different epochs, so that G1 does not show a partition that was handed on before its owner had let go of it.
+ * G3: once a partition has a new owner, the previous owner cannot commit offsets for it. In a
+ * consumer group (KIP-848) the two members have different epochs, so G1 cannot detect a partition
+ * that was assigned before its previous owner had revoked it.
  */
 export function* fencedCommits({ assignments, commits }: History): Generator<Anomaly> {
   const byMember = Map.groupBy(assignments, ({ group, process }) => `${group} ${process}`)
@@ -13,7 +14,7 @@ export function* fencedCommits({ assignments, commits }: History): Generator<Ano
   )
   for (const { process, group, partition, offset, generation, status, invokedAt } of commits) {
     if (status !== 'acked' || generation < 0) continue
-    // Kafka lets a member commit a partition that it has never owned, or has given up.
+    // Kafka lets a member commit offsets for a partition that it never owned or has revoked.
     const own = byMember.get(`${group} ${process}`)?.findLast(({ at }) => at <= invokedAt)
     if (own?.partitions.includes(partition) !== true) continue
     const successor = byPlace
@@ -25,7 +26,7 @@ export function* fencedCommits({ assignments, commits }: History): Generator<Ano
       name: 'fenced-commit',
       what:
         `${process} committed ${offset} of ${partition} in generation ${generation} of ${group}, ` +
-        `after ${successor.process} had got it in ${successor.generation}`,
+        `after it was assigned to ${successor.process} in generation ${successor.generation}`,
       partition,
       values: [],
       offsets: [],

@@ -1,7 +1,7 @@
 import type { Anomaly } from './anomaly.ts'
 import type { History } from './history.ts'
 
-/** G1, G2: in one generation a partition has one owner; a member never gets an older generation than before. */
+/** G1, G2: a partition has one owner per generation, and a member's generation never decreases. */
 export function* groupAnomalies(history: History): Generator<Anomaly> {
   const owners = new Map<string, string>()
   const generations = new Map<string, number>()

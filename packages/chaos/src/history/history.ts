@@ -1,12 +1,13 @@
 /**
- * A history records the requests of clients and the responses. Anomalies are computed from it alone, so that simulated
- * and real clients are judged in the same way. Times are those of any clock that all clients share.
+ * A history records client requests and their responses. Anomalies are computed from the history
+ * alone, so simulated and real clients are checked in the same way. Times can come from any clock
+ * that all clients share.
  */
 
 /** `topicId/partition`, or any name that is never used for another log. */
 export type PartitionName = string
 
-/** A batch that a producer sent, and what became of it. */
+/** A batch that a producer sent, and its outcome. */
 export interface Send {
   readonly process: string
   readonly partition: PartitionName
@@ -14,16 +15,19 @@ export interface Send {
   readonly values: readonly number[]
   /** The key of each value, for a compacted partition. */
   readonly keys?: readonly string[]
-  /** The values that stand for a record without a value, which deletes its key. */
+  /** The values that represent tombstones. */
   readonly tombstones?: readonly number[]
   readonly acks: -1 | 0 | 1
-  /** The batch was sent once, or again with the same sequence numbers, so no value may be stored twice. */
+  /**
+   * True if the batch was sent once or retried with the same sequence numbers, so that duplicates
+   * are anomalies.
+   */
   readonly atMostOnce: boolean
   readonly invokedAt: number
   endedAt: number
-  /** A `failed` batch was definitely not written. An `unknown` one got no answer, or one that leaves it open. */
+  /** `failed`: definitely not written. `unknown`: no response, or an inconclusive one. */
   status: 'open' | 'acked' | 'failed' | 'unknown'
-  /** The offset of the first value; -1 if the client was not told. */
+  /** The offset of the first value, or -1 if the client did not receive it. */
   baseOffset: number
   /** The id of the transaction that the batch belongs to. */
   readonly transaction?: number
@@ -33,18 +37,18 @@ export interface Send {
 export interface Poll {
   readonly process: string
   readonly partition: PartitionName
-  /** Polls of one stream follow each other; a seek begins another. */
+  /** Identifies a sequence of consecutive polls. A seek starts a new stream. */
   readonly stream: string
   readonly invokedAt: number
   readonly endedAt: number
   readonly records: readonly { readonly offset: number; readonly value: number }[]
-  /** The group as whose member the consumer has read. */
+  /** The consumer's group, if it polled as a group member. */
   readonly group?: string
   /** The id of the transaction that commits the offsets of these records. */
   readonly transaction?: number
 }
 
-/** A transaction and how it ended. */
+/** A transaction and its outcome. */
 export interface Transaction {
   readonly id: number
   readonly process: string
@@ -54,20 +58,27 @@ export interface Transaction {
   status: 'open' | 'acked' | 'failed' | 'unknown'
 }
 
-/** Says how far read_committed consumers get in a partition, after every transaction has had the time to end. */
+/**
+ * The last stable offset of a partition, sampled after every transaction has had time to complete.
+ */
 export interface StableEnd {
   readonly partition: PartitionName
   readonly lastStableOffset: number
   readonly highWatermark: number
 }
 
-/** A partition that keeps the last record of each key, and may drop the earlier ones at any time. */
+/**
+ * A compacted partition: it keeps the latest record of each key and may drop earlier ones at any
+ * time.
+ */
 export interface CompactedPartition {
-  /** Records that are older may be gone altogether; Infinity means that only compaction takes records away. */
+  /**
+   * Older records may be deleted by retention. Infinity means that only compaction removes records.
+   */
   readonly retentionMs: number
 }
 
-/** The end of a partition, as its leader told it. */
+/** A partition's end offset, as reported by its leader. */
 export interface EndOffset {
   readonly process: string
   readonly partition: PartitionName
@@ -81,17 +92,22 @@ export interface EndOffset {
 export interface Deletion {
   readonly process: string
   readonly partition: PartitionName
-  /** Records below this offset are to be deleted; with -1, all that are committed when the leader is asked. */
+  /**
+   * Records below this offset are deleted. -1 means the high watermark at the time of the request.
+   */
   readonly offset: number
   readonly invokedAt: number
   endedAt: number
   /** A `failed` deletion was definitely not carried out. */
   status: 'open' | 'acked' | 'failed' | 'unknown'
-  /** All replicas begin at this offset or later, as the response says. It is -1 if the client was not told. */
+  /**
+   * The low watermark from the response (no replica starts below it), or -1 if the client did not
+   * receive it.
+   */
   lowWatermark: number
 }
 
-/** Says where a partition begins, as its leader told it. */
+/** A partition's log start offset, as reported by its leader. */
 export interface LogStart {
   readonly process: string
   readonly partition: PartitionName
@@ -101,7 +117,7 @@ export interface LogStart {
   readonly endedAt: number
 }
 
-/** Partitions that a member of a group had in one generation. */
+/** The partitions assigned to a group member in one generation. */
 export interface Assignment {
   readonly process: string
   readonly group: string
@@ -111,7 +127,7 @@ export interface Assignment {
   readonly at: number
 }
 
-/** An offset that a group has committed, or tried to. */
+/** An offset commit by a group, successful or not. */
 export interface OffsetCommit {
   readonly process: string
   readonly group: string
@@ -123,18 +139,18 @@ export interface OffsetCommit {
   status: 'open' | 'acked' | 'failed' | 'unknown'
 }
 
-/** An offset that a group was told to begin at. */
+/** A committed offset returned by OffsetFetch. */
 export interface OffsetFetch {
   readonly process: string
   readonly group: string
   readonly partition: PartitionName
-  /** The offset is -1 if the group has committed none. */
+  /** -1 if the group has no committed offset. */
   readonly offset: number
   readonly invokedAt: number
   readonly endedAt: number
 }
 
-/** Records that a member of a share group was given by one fetch, and how it acknowledged them. */
+/** The records that a share group member acquired in one fetch, and how it acknowledged them. */
 export interface Delivery {
   readonly process: string
   readonly group: string
@@ -145,34 +161,41 @@ export interface Delivery {
     readonly deliveryCount: number
     readonly outcome: 'accept' | 'release' | 'reject'
   }[]
-  /** The fetch was sent at this time or later. The locks last for `lockMs`. */
+  /**
+   * The earliest time at which the fetch can have been sent. Acquisition locks last for `lockMs`.
+   */
   readonly requestedAt: number
   readonly lockMs: number
-  /** These three are of the acknowledgement. */
+  /** `invokedAt`, `endedAt` and `status` describe the acknowledgement request. */
   readonly invokedAt: number
   endedAt: number
   status: 'open' | 'acked' | 'failed' | 'unknown'
 }
 
-/** After the last write, the cluster has said that a group which began at the start of a partition is at its end. */
+/**
+ * Records that a group which started at the beginning of a partition had reached its end, according
+ * to the cluster, after the last write.
+ */
 export interface Drained {
   readonly group: string
   readonly partition: PartitionName
-  /** How often a share group delivers a record at most. Other groups have no limit. */
+  /** The delivery count limit of a share group. Other group types have no limit. */
   readonly deliveryLimit?: number
 }
 
-/** No anomaly depends on a fault, but people want to see the faults among the operations. */
+/**
+ * An injected fault. Faults appear in reports for context, but no anomaly check depends on them.
+ */
 export interface Fault {
   readonly what: string
-  /** This is -1 if the fault concerns the whole cluster. */
+  /** -1 if the fault affects the whole cluster. */
   readonly node: number
   readonly at: number
-  /** False means that it takes a fault back, as `start` and `resume` do. */
+  /** False for an action that reverts a fault, such as `start` or `resume`. */
   readonly harms: boolean
 }
 
-/** Everything that clients did and saw, and what was done to the cluster meanwhile. */
+/** All client operations of a run, and the faults injected during it. */
 export class History {
   readonly sends: Send[] = []
   readonly polls: Poll[] = []
@@ -188,10 +211,13 @@ export class History {
   readonly stableEnds: StableEnd[] = []
   readonly faults: Fault[] = []
   readonly compacted = new Map<PartitionName, CompactedPartition>()
-  /** Partitions that were deleted while the history was recorded, so that their records may be gone. */
+  /** Partitions that were deleted during the run. Their missing records do not count as lost. */
   readonly deleted = new Set<PartitionName>()
-  /** Partitions that were read to their end after everything else was over. */
+  /** Partitions that were read to the end after all other operations had finished. */
   readonly finallyRead = new Set<PartitionName>()
-  /** These streams made the final reads. A record that they did not get is lost, even if others had read it. */
+  /**
+   * The stream that performed each partition's final read. A record that it did not receive counts
+   * as lost, even if another consumer read it earlier.
+   */
   readonly finalStreams = new Map<PartitionName, string>()
 }

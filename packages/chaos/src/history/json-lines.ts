@@ -1,6 +1,6 @@
 /**
- * A history as JSON Lines: one object per line, in the order in which things happened. Any program can write such lines
- * and have its history judged. docs/reference/history-format.md has the format.
+ * Parses a history in JSON Lines format: one object per line, in chronological order. Any program
+ * can write this format and have its history checked. See docs/reference/history-format.md.
  */
 import type {
   Deletion,
@@ -13,7 +13,7 @@ import type {
   Transaction,
 } from './history.ts'
 
-/** Tells the author of a history what is wrong with a line. */
+/** Thrown when a line of a history is malformed. */
 export class HistoryFormatError extends Error {
   override readonly name = 'HistoryFormatError'
 }
@@ -29,7 +29,7 @@ const statuses: Readonly<Record<Outcome, Send['status']>> = {
   info: 'unknown',
 }
 
-/** Offsets and values are whole numbers that JSON keeps exactly. */
+/** Offsets and values must be safe integers, which JSON represents exactly. */
 const isWhole = (value: unknown): value is number => Number.isSafeInteger(value)
 
 function want<T>(line: Line, key: string, is: (value: unknown) => value is T, what: string): T {
@@ -42,7 +42,7 @@ function want<T>(line: Line, key: string, is: (value: unknown) => value is T, wh
 
 const text = (line: Line, key: string): string =>
   want(line, key, value => typeof value === 'string', 'a string')
-const whole = (line: Line, key: string): number => want(line, key, isWhole, 'a whole number')
+const whole = (line: Line, key: string): number => want(line, key, isWhole, 'an integer')
 const time = (line: Line, key = 'time'): number =>
   want(line, key, value => typeof value === 'number', 'a time in milliseconds')
 const wholes = (line: Line, key: string): readonly number[] =>
@@ -50,7 +50,7 @@ const wholes = (line: Line, key: string): readonly number[] =>
     line,
     key,
     (value): value is readonly number[] => Array.isArray(value) && value.every(isWhole),
-    'an array of whole numbers',
+    'an array of integers',
   )
 const pairs = (line: Line, key: string): readonly (readonly [number, number])[] =>
   want(
@@ -70,10 +70,10 @@ const texts = (line: Line, key: string): readonly string[] =>
     'an array of strings',
   )
 
-/** Takes a history's lines one by one. */
+/** Parses a history line by line. */
 export class HistoryReader {
   readonly #history: History
-  /** Operations that have begun and not ended, by their `op`. */
+  /** Operations that were invoked and have not completed, by `op`. */
   readonly #open = new Map<number, Operation>()
 
   constructor(history: History) {
@@ -200,7 +200,7 @@ export class HistoryReader {
   #begin<T extends Operation>(line: Line, begun: T, all: T[]): void {
     const op = whole(line, 'op')
     if (this.#open.has(op)) {
-      throw new HistoryFormatError(`operation ${op} begins a second time`)
+      throw new HistoryFormatError(`operation ${op} is invoked a second time`)
     }
     this.#open.set(op, begun)
     all.push(begun)
@@ -209,7 +209,8 @@ export class HistoryReader {
   #end(line: Line): Operation {
     const op = whole(line, 'op')
     const ended = this.#open.get(op)
-    if (ended === undefined) throw new HistoryFormatError(`operation ${op} ends and never began`)
+    if (ended === undefined)
+      throw new HistoryFormatError(`operation ${op} completes but was never invoked`)
     const type = want(
       line,
       'type',
@@ -225,7 +226,7 @@ export class HistoryReader {
   #endSend(line: Line): void {
     const ended = this.#end(line)
     if (!('values' in ended))
-      throw new HistoryFormatError(`operation ${whole(line, 'op')} is no send`)
+      throw new HistoryFormatError(`operation ${whole(line, 'op')} is not a send`)
     if (ended.status === 'acked' && line['offset'] !== undefined) {
       ended.baseOffset = whole(line, 'offset')
     }
@@ -234,7 +235,9 @@ export class HistoryReader {
   #endDeletion(line: Line): void {
     const ended = this.#end(line)
     if (!('lowWatermark' in ended))
-      throw new HistoryFormatError(`operation ${whole(line, 'op')} is no deletion of records`)
+      throw new HistoryFormatError(
+        `operation ${whole(line, 'op')} is not a delete-records operation`,
+      )
     if (ended.status === 'acked') ended.lowWatermark = whole(line, 'lowWatermark')
   }
 }
@@ -246,7 +249,7 @@ function parse(source: string): Line {
   } catch {
     // The error below covers this case, too.
   }
-  throw new HistoryFormatError(`this is no JSON object: ${source.slice(0, 80)}`)
+  throw new HistoryFormatError(`expected a JSON object, got: ${source.slice(0, 80)}`)
 }
 
 const who = (line: Line): { process: string; partition: PartitionName } => ({
@@ -262,7 +265,7 @@ const open = { endedAt: Number.POSITIVE_INFINITY, status: 'open' } as const
 const inTransaction = (line: Line): { readonly transaction?: number } =>
   line['transaction'] === undefined ? {} : { transaction: whole(line, 'transaction') }
 
-/** Sends to compacted partitions have these fields; other sends do without. */
+/** Only sends to compacted partitions have these fields. */
 function keysOf(line: Line): Pick<Send, 'keys' | 'tombstones'> {
   if (line['keys'] === undefined) return {}
   const keys = texts(line, 'keys')

@@ -4,7 +4,10 @@ import type { CompactedPartition, Send } from './history.ts'
 export interface KeyedWrite {
   readonly value: number
   readonly isTombstone: boolean
-  /** The offset is Infinity if no acknowledgement and no read has shown it. Then the record may lie after any other. */
+  /**
+   * Infinity if no acknowledgement or read revealed the offset. The record may then follow any
+   * other.
+   */
   readonly offset: number
   readonly process: string
   readonly acks: Send['acks']
@@ -14,7 +17,7 @@ export interface KeyedWrite {
 
 export class KeyedLog {
   readonly #writesByKey = new Map<string, KeyedWrite[]>()
-  /** The time from which on each value may be gone. */
+  /** The earliest time at which each value may have been removed. */
   readonly #goneAt = new Map<number, number>()
   readonly #retentionMs: number
 
@@ -31,7 +34,7 @@ export class KeyedLog {
   /** Must be called after the last `add`. */
   finish(): void {
     for (const writes of this.#writesByKey.values()) {
-      // Infinity − Infinity is NaN: writes of unknown offset stay in the order of their sends.
+      // Infinity − Infinity is NaN, so `|| 0` keeps writes with unknown offsets in send order.
       writes.sort((a, b) => a.offset - b.offset || 0)
       let laterAt = Infinity
       for (const write of writes.toReversed()) {
@@ -42,7 +45,7 @@ export class KeyedLog {
     }
   }
 
-  /** Yields each key with its writes in the order of the log. Those of unknown offset come last. */
+  /** The writes of each key, in log order. Writes with unknown offsets come last. */
   get writesByKey(): ReadonlyMap<string, readonly KeyedWrite[]> {
     return this.#writesByKey
   }
@@ -51,7 +54,7 @@ export class KeyedLog {
     return invokedAt + this.#retentionMs
   }
 
-  /** Tells whether a reader at that time may have been given everything around the value, but not the value. */
+  /** Returns true if compaction or retention may have removed the value by the given time. */
   mayBeGone(value: number, at: number): boolean {
     return (this.#goneAt.get(value) ?? Infinity) <= at
   }

@@ -2,9 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { History, LogStart } from './history.ts'
 
 /**
- * P14: the start of a partition, as ListOffsets reports it, does not go back within a leader epoch. Another leader may
- * not have heard of a deletion, or may have forgotten it when it was killed (Kafka saves the start once a minute).
- * Deleted records are then there again, which breaks no promise.
+ * P14: the log start offset that ListOffsets reports never decreases within a leader epoch. A new
+ * leader may have missed a deletion, or lost it in a crash (Kafka checkpoints the log start offset
+ * once a minute). Deleted records then reappear, which violates no guarantee.
  */
 export function* logStartsThatGoBack({ logStarts }: History): Generator<Anomaly> {
   const byLeader = Map.groupBy(
@@ -27,7 +27,7 @@ function* ofLeader(told: readonly LogStart[]): Generator<Anomaly> {
     yield {
       id: 'P14',
       name: 'start-goes-back',
-      what: `${partition} began at ${highest}, then at ${offset}, both in epoch ${leaderEpoch}`,
+      what: `the log start offset of ${partition} fell from ${highest} to ${offset} in epoch ${leaderEpoch}`,
       partition,
       values: [],
       offsets: [highest, offset],

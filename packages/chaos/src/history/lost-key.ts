@@ -11,9 +11,9 @@ export interface KeyOutcome {
   readonly last: KeyedWrite
   /** The last write of the key that was found when the partition was read to its end. */
   readonly found: KeyedWrite | undefined
-  /** This is true if the key must still have a record: `last` or a later one. Otherwise it may be gone. */
+  /** True if the key must still have a record, either `last` or a later one. */
   readonly mustBeThere: boolean
-  /** Acknowledged writes before the last one that were no longer there. */
+  /** The number of earlier acknowledged writes that compaction removed. */
   readonly cleaned: number
 }
 
@@ -45,7 +45,7 @@ export function* keyOutcomes(
   }
 }
 
-/** A write may be gone because of a tombstone, because of its age, or because a client has deleted records. */
+/** A write may legitimately be missing because of a tombstone, retention or DeleteRecords. */
 function mayBeDeleted(
   writes: readonly KeyedWrite[],
   last: KeyedWrite,
@@ -60,7 +60,9 @@ function mayBeDeleted(
   )
 }
 
-/** Returns the time of the last operation, which is no earlier than the last read of any partition. */
+/**
+ * Returns the time of the last operation, which is no earlier than the last read of any partition.
+ */
 function endOf({ polls, sends }: History): number {
   let last = 0
   for (const { endedAt } of polls) last = Math.max(last, endedAt)
@@ -69,9 +71,9 @@ function endOf({ polls, sends }: History): number {
 }
 
 /**
- * P1: the stream that reads a compacted partition to its end is given the last acknowledged value of every key, or one
- * that was written after it. `lost-key`: the key has no value at all, although nothing had deleted it. `stale-key`: it
- * has an older value, or one that was deleted.
+ * P1: the final read of a compacted partition returns the last acknowledged value of every key, or
+ * a later one. `lost-key`: the key has no value, although nothing deleted it. `stale-key`: the key
+ * has an older or deleted value.
  */
 export function* lostKeys(
   history: History,
@@ -81,14 +83,16 @@ export function* lostKeys(
   for (const outcome of keyOutcomes(history, logs, options)) {
     const { partition, key, last, found, mustBeThere } = outcome
     if (found === undefined ? !mustBeThere : mayStandFor(found, last)) continue
-    const what = last.isTombstone ? `the deletion ${last.value}` : `the value ${last.value}`
+    const what = last.isTombstone ? `the tombstone ${last.value}` : `the value ${last.value}`
     const place = last.offset < Infinity ? `${partition}@${last.offset}` : partition
     yield {
       id: 'P1',
       name: found === undefined ? 'lost-key' : 'stale-key',
       what:
-        `${found === undefined ? 'lost key' : 'stale key'}: ${what} of ${key}, acked at ${place}, is gone; ` +
-        (found === undefined ? 'nothing is there' : `${found.value} at ${found.offset} is there`),
+        `${found === undefined ? 'lost key' : 'stale key'}: ${what} of ${key}, acked at ${place}, is missing; ` +
+        (found === undefined
+          ? 'the key has no record'
+          : `found ${found.value} at ${found.offset} instead`),
       partition,
       values: found === undefined ? [last.value] : [found.value, last.value],
       offsets: [found, last].flatMap(write =>
@@ -98,6 +102,9 @@ export function* lostKeys(
   }
 }
 
-/** Returns true if the write is `last` or may lie after it. If the offset of `last` is unknown, any write may. */
+/**
+ * Returns true if the write is `last` or may follow it. If the offset of `last` is unknown, any
+ * write may.
+ */
 const mayStandFor = (write: KeyedWrite, last: KeyedWrite): boolean =>
   last.offset === Infinity || write.offset >= last.offset

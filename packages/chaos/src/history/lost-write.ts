@@ -3,14 +3,18 @@ import { type SeenLog, seenLogs, statusIn, transactionsById } from './seen-log.t
 import type { History } from './history.ts'
 
 export interface LostWriteOptions {
-  /** Records that only a leader has acknowledged may be lost without breaking a promise. They count only on request. */
+  /**
+   * Whether to count the loss of records acknowledged with acks=1. Such a loss violates no
+   * guarantee.
+   */
   readonly countLeaderAcks: boolean
 }
 
 /**
- * P1: a record that was acknowledged with acks=all is given to the stream that reads the partition to its end.
- * `lost-write`: later records were read; `unseen`: none were, so the end of the log is gone. Records that may have been
- * deleted are not lost. Where any were deleted, that includes records of unknown offset.
+ * P1: the final read of a partition returns every record acknowledged with acks=all. `lost-write`:
+ * the record is missing, but later records were read. `unseen`: no later records were read, so the
+ * tail of the log is missing. Records that may have been deleted do not count as lost. If any
+ * deletion took place, that includes records with unknown offsets.
  */
 export function* lostWrites(
   history: History,
@@ -24,7 +28,7 @@ export function* lostWrites(
     if (status !== 'acked' || acks === 0 || (acks === 1 && !options.countLeaderAcks)) continue
     if (history.deleted.has(partition) || !history.finallyRead.has(partition)) continue
     const log = logs.get(partition)
-    // A compacted partition owes the last record of each key, which `lostKeys` looks for.
+    // A compacted partition guarantees only the latest record of each key, which `lostKeys` checks.
     if (log !== undefined && log.keyed !== null) continue
     const polled = log?.polled
     for (const [at, value] of values.entries()) {

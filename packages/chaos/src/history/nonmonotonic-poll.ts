@@ -4,15 +4,19 @@ import type { History } from './history.ts'
 
 interface Position {
   readonly last: number | undefined
-  /** The transaction of the last poll. `before` is where the stream stood when that transaction began. */
+  /**
+   * The transaction of the last poll. `before` is the stream's position when that transaction
+   * started.
+   */
   readonly transaction: number | undefined
   readonly before: number | undefined
 }
 
 /**
- * P13 `nonmonotonic-poll`, `poll-skip`: a stream never goes back, reads nothing twice and misses no record that is
- * known to be there. `int-nonmonotonic-poll`, `int-poll-skip`: the same within one poll. A failed transaction does not
- * move the stream on, and after one without an outcome its position is unknown.
+ * P13 `nonmonotonic-poll`, `poll-skip`: a stream never moves backward, repeats an offset or skips a
+ * record that is known to exist. `int-nonmonotonic-poll`, `int-poll-skip`: the same within one
+ * poll. An aborted transaction does not advance the stream, and after a transaction with an unknown
+ * outcome the position is unknown.
  */
 export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const transactions = transactionsById(history)
@@ -34,7 +38,7 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
       last = offset
       if (former === undefined || offset === former + 1) continue
       const goesBack = offset <= former
-      // Control records leave gaps that are no losses. Nor is a reader given what was deleted before.
+      // Control records and deleted records leave gaps that are not losses.
       const from = Math.max(former, (log?.deletedBelow ?? 0) - 1)
       if (!goesBack && !leavesOut(log, from, offset, endedAt)) continue
       yield {
@@ -51,7 +55,7 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
   }
 }
 
-/** Returns true if a record between the two offsets is known and had to be there at that time. */
+/** Returns true if a known record between the two offsets must have existed at that time. */
 function leavesOut(log: SeenLog | undefined, from: number, to: number, at: number): boolean {
   if (log === undefined) return false
   const { keyed } = log

@@ -1,16 +1,25 @@
 import type { Fault, History } from './history.ts'
 
-/** Says what a fault cost: the longest time in which one partition acknowledged nothing before the next fault. */
+/**
+ * The unavailability caused by a fault: the longest time without an acknowledgement on any one
+ * partition, up to the next fault.
+ */
 export interface FaultCost {
   readonly fault: Fault
   readonly partition: string
   readonly silenceMs: number
 }
 
-/** Faults this close to each other count as one, as when all nodes lose power: nothing recovers in between. */
+/**
+ * Faults within this interval count as one, as when all nodes lose power. Nothing can recover in
+ * between.
+ */
 const simultaneousMs = 100
 
-/** Returns for each harmful fault the longest gap in one partition's acknowledgements, until the next fault. */
+/**
+ * For each injected fault, returns the longest gap in any partition's acknowledgements before the
+ * next fault.
+ */
 export function faultCosts({ sends, faults }: History): FaultCost[] {
   const harms = faults.filter(fault => fault.harms).toSorted((a, b) => a.at - b.at)
   let lastAt = 0
@@ -39,7 +48,8 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
 }
 
 /**
- * Returns the longest gap between two acknowledgements that reaches into the time `from`–`until`, cut off at `until`.
+ * Returns the longest gap between two acknowledgements that overlaps `from`–`until`, clipped at
+ * `until`.
  */
 function longestGap(acks: Float64Array, from: number, until: number, lastAt: number): number {
   let low = 0
@@ -58,7 +68,7 @@ function longestGap(acks: Float64Array, from: number, until: number, lastAt: num
   return longest
 }
 
-/** Returns 0 if there are no numbers. */
+/** Returns the median, or 0 for an empty array. */
 export function median(numbers: readonly number[]): number {
   const sorted = numbers.toSorted((a, b) => a - b)
   const upper = sorted[sorted.length >> 1] ?? 0

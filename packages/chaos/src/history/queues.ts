@@ -1,6 +1,7 @@
 /**
- * What share groups promise. A leader that is cut off hands out records until it learns of its successor, but it
- * cannot store an acknowledgement. So only deliveries whose acknowledgement has succeeded count against each other.
+ * Checks the guarantees of share groups. A deposed leader in a network partition keeps delivering
+ * records until it discovers the new leader, but it cannot persist acknowledgements. So only
+ * successfully acknowledged deliveries are compared with each other.
  */
 import type { Anomaly } from './anomaly.ts'
 import type { Delivery, History } from './history.ts'
@@ -23,14 +24,17 @@ function* repeated({ deliveries }: History): Generator<readonly Handling[]> {
   }
 }
 
-/** Q1: a record is locked by one member at a time. Q2: once accepted or rejected, it is never delivered again. */
+/**
+ * Q1: a record is locked by one member at a time. Q2: once accepted or rejected, it is never
+ * delivered again.
+ */
 export function* repeatedDeliveries(history: History): Generator<Anomaly> {
   for (const handlings of repeated(history)) {
     for (const [at, later] of handlings.entries()) {
       const { offset, value, delivery } = later
       const { process, group, partition } = delivery
       const record = { partition, values: [value], offsets: [offset] }
-      const words = `${group} gave offset ${offset} of ${partition} to ${process}`
+      const words = `${group} delivered offset ${offset} of ${partition} to ${process}`
       const before = handlings.slice(0, at)
       const ending = before.find(
         other => other.outcome !== 'release' && other.delivery.endedAt < delivery.requestedAt,
@@ -48,15 +52,19 @@ export function* repeatedDeliveries(history: History): Generator<Anomaly> {
 }
 
 /**
- * A leader counts each lock that it gives, so the same count means the same lock. A new leader may repeat a count,
- * but then the old one stores no acknowledgement; one that comes after the lock has run out proves nothing.
+ * A leader increments the delivery count for each lock, so equal counts mean the same lock. A new
+ * leader may repeat a count, but the old leader then cannot persist an acknowledgement. An
+ * acknowledgement after the lock expired proves nothing.
  */
 const isHeldDuring = (first: Handling, second: Handling): boolean =>
   first.deliveryCount === second.deliveryCount &&
   second.delivery.invokedAt < first.delivery.endedAt &&
   first.delivery.endedAt < first.delivery.requestedAt + first.delivery.lockMs
 
-/** A queue delivers what the log has at that offset, and nothing that read_committed consumers are not given. */
+/**
+ * A share group delivers the record that the log holds at that offset, and only records visible to
+ * read_committed consumers.
+ */
 export function* wrongDeliveries(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   for (const { process, partition, records } of history.deliveries) {
     const log = logs.get(partition)
@@ -67,7 +75,7 @@ export function* wrongDeliveries(history: History, logs = seenLogs(history)): Ge
       yield {
         id: 'G1a',
         name: 'aborted-read',
-        what: `${process} was given ${value} at offset ${offset} of ${partition}, where no reader found it`,
+        what: `${process} received ${value} at offset ${offset} of ${partition}, but no consumer found it there`,
         partition,
         values: [value],
         offsets: [offset],
@@ -77,8 +85,9 @@ export function* wrongDeliveries(history: History, logs = seenLogs(history)): Ge
 }
 
 /**
- * Q3, G14: a group that is at the end of a partition has been given every record. In a share group a member has then
- * accepted or rejected it, or tried to, unless the record has had its last delivery.
+ * Q3, G14: a group that has reached the end of a partition has received every record. In a share
+ * group, some member has also accepted or rejected each record (or tried to), unless it reached the
+ * delivery count limit.
  */
 export function* unconsumedRecords(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   for (const { group, partition, deliveryLimit } of history.drained) {

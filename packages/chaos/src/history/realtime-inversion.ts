@@ -1,7 +1,10 @@
 import type { Anomaly } from './anomaly.ts'
 import type { History, Send } from './history.ts'
 
-/** P15 `realtime-inversion`: a record that is sent after another one was acknowledged is stored after it. */
+/**
+ * P15 `realtime-inversion`: a record that is sent after another one was acknowledged is stored
+ * after it.
+ */
 export function* realtimeInversions(history: History): Generator<Anomaly> {
   const byPartition = new Map<string, Send[]>()
   for (const send of history.sends) {

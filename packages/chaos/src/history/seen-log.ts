@@ -2,8 +2,8 @@ import type { Deletion, History, PartitionName, Send, Transaction } from './hist
 import { KeyedLog } from './keyed-log.ts'
 
 /**
- * Holds the values that acknowledgements and polls have shown at each offset of a partition. Nearly every offset has
- * one value and every value one offset, so only those that have more cost a set.
+ * The values observed at each offset of a partition, from acknowledgements and polls. Offsets and
+ * values are almost always one-to-one, so sets are allocated only for the exceptions.
  */
 export class SeenLog {
   readonly #valueByOffset = new Map<number, number>()
@@ -13,13 +13,18 @@ export class SeenLog {
   readonly contested = new Map<number, Set<number>>()
   /** Values at more than one offset. */
   readonly repeated = new Map<number, Set<number>>()
-  /** Values that the final stream of the partition has read, or any stream if the final one is not known. */
+  /**
+   * Values returned by the partition's final read, or by any stream if the final one is not known.
+   */
   readonly polled = new Set<number>()
   /** The offset after the last record that was read. */
   polledEnd = 0
-  /** Records below this offset may be gone: a client has deleted them, or the leader has reported a later start. */
+  /**
+   * Records below this offset may have been deleted, based on DeleteRecords requests and reported
+   * log start offsets.
+   */
   deletedBelow = 0
-  /** Tells which records compaction may remove. It is null if the partition is not compacted. */
+  /** Tracks which records compaction may remove. Null if the partition is not compacted. */
   keyed: KeyedLog | null = null
 
   add(offset: number, value: number): void {
@@ -81,7 +86,8 @@ export function readsByValue({ polls }: History): ReadonlySet<number> {
 }
 
 /**
- * Returns the status of a send's records: if their transaction was aborted, acknowledged ones are not written either.
+ * Returns the effective status of a send. An acknowledged send in an aborted transaction counts as
+ * failed.
  */
 export function statusIn(
   transactions: ReadonlyMap<number, Transaction>,
@@ -95,7 +101,7 @@ export function statusIn(
 export const transactionsById = ({ transactions }: History): ReadonlyMap<number, Transaction> =>
   new Map(transactions.map(transaction => [transaction.id, transaction]))
 
-/** Returns what all consumers together have seen of each partition. */
+/** Combines the observations of all clients into one log per partition. */
 export function seenLogs(history: History): Map<PartitionName, SeenLog> {
   const logs = new Map<PartitionName, SeenLog>()
   const logOf = (partition: PartitionName): SeenLog => {
@@ -117,7 +123,8 @@ export function seenLogs(history: History): Map<PartitionName, SeenLog> {
   const transactions = transactionsById(history)
   for (const send of history.sends) {
     const { partition, values, baseOffset, acks } = send
-    // Another record may take the place of one that only a leader had, and no reader is given an aborted one.
+    // An acks=1 record may be overwritten after a failover, and aborted records are invisible to
+    // consumers.
     if (statusIn(transactions, send) !== 'acked' || baseOffset < 0 || acks !== -1) continue
     values.forEach((value, at) => logOf(partition).add(baseOffset + at, value))
   }

@@ -1,8 +1,9 @@
 import type { History } from './history.ts'
 
 /**
- * `worst-realtime-lag`: the longest time for which a record was known to be there and a reader had not been given it
- * yet. The last read of everything from the start does not count, nor do its failed attempts: it is behind on purpose.
+ * `worst-realtime-lag`: the longest time that a consumer was behind a record known to exist. The
+ * final read and its failed attempts are excluded, because they deliberately start from the
+ * beginning.
  */
 export interface Staleness {
   readonly lagMs: number
@@ -52,7 +53,10 @@ export function worstRealtimeLag(history: History): Staleness | null {
   return worst
 }
 
-/** Tells when a record beyond a given offset was first known. */
+/**
+ * Returns a function that gives the earliest time at which any record after an offset was known to
+ * exist.
+ */
 function suffixMinimum(offsets: ReadonlyMap<number, number>): (offset: number) => number {
   const sorted = [...offsets].sort(([a], [b]) => a - b)
   const firstAt = new Float64Array(sorted.length + 1).fill(Infinity)

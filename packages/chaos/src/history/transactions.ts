@@ -3,8 +3,8 @@ import { readsByValue } from './seen-log.ts'
 import type { History, PartitionName, Send } from './history.ts'
 
 /**
- * `precommitted-read`: a transaction does not read what it wrote itself. `torn-transaction`: the records of a
- * transaction are read as a whole or not at all, in partitions that were read to their end.
+ * `precommitted-read`: a transaction does not read its own writes. `torn-transaction`: in
+ * partitions that were read to the end, either all records of a transaction are read or none.
  */
 export function* brokenTransactions(history: History): Generator<Anomaly> {
   if (history.transactions.length === 0) return
@@ -42,7 +42,8 @@ function* torn(
   const seen: [PartitionName, number][] = []
   const missing: [PartitionName, number][] = []
   for (const { partition, values } of sends) {
-    // A record that was read anywhere shows a commit, but only some partitions must still have theirs.
+    // A record read from any partition proves the commit, but only some partitions must still
+    // contain their records.
     const isOwed =
       finallyRead.has(partition) && !deleted.has(partition) && !compacted.has(partition)
     for (const value of values) {
@@ -55,21 +56,24 @@ function* torn(
   yield {
     id: 'T1',
     name: 'torn-transaction',
-    what: `${seen.map(([, one]) => one).join(' ')} are read, ${missing.map(([, one]) => one).join(' ')} of the same transaction are not`,
+    what: `${seen.map(([, one]) => one).join(' ')} were read, but not ${missing.map(([, one]) => one).join(' ')} of the same transaction`,
     partition,
     values: [value],
     offsets: [],
   }
 }
 
-/** T6 `hanging-transaction`: every transaction ends, so the last stable offset reaches the high watermark. */
+/**
+ * T6 `hanging-transaction`: every transaction ends, so the last stable offset reaches the high
+ * watermark.
+ */
 export function* hangingTransactions({ stableEnds }: History): Generator<Anomaly> {
   for (const { partition, lastStableOffset, highWatermark } of stableEnds) {
     if (lastStableOffset >= highWatermark) continue
     yield {
       id: 'T6',
       name: 'hanging-transaction',
-      what: `the transaction at ${partition}@${lastStableOffset} never ended, and holds readers back from the end at ${highWatermark}`,
+      what: `the transaction at ${partition}@${lastStableOffset} never completed, and blocks read_committed consumers from reaching offset ${highWatermark}`,
       partition,
       values: [],
       offsets: [lastStableOffset],

@@ -7,42 +7,45 @@ import { keyOutcomes, type KeyOutcome } from './lost-key.ts'
 import { worstRealtimeLag, type Staleness } from './staleness.ts'
 import { faultCosts, median, type FaultCost } from './progress.ts'
 
-/** Says whether the promises were kept, with the counts and the evidence that it rests on. */
+/** The result of checking a history: whether the guarantees held, with counts and evidence. */
 export interface Verdict {
-  /** This is true if there is no anomaly, and enough was written and read to trust that. */
+  /** True if there are no anomalies and enough was written and read for that to be conclusive. */
   readonly kept: boolean
   readonly records: {
     readonly acknowledged: number
-    /** Only a leader has acknowledged this many of the acknowledged records (acks=1). */
+    /** The acknowledged records that used acks=1. */
     readonly leaderOnly: number
-    /** The client never learned whether these records were written. */
+    /** Records whose outcome is unknown to the client. */
     readonly unknown: number
-    /** These records were refused, or their transactions were aborted. */
+    /** Records that were rejected, or whose transactions were aborted. */
     readonly refused: number
     readonly read: number
   }
-  /** Says how transactions ended, as far as their clients know. */
+  /** Transaction outcomes, as seen by the clients. */
   readonly transactions: {
     readonly committed: number
     readonly aborted: number
     readonly unknown: number
   }
-  /** Says what each group has done. */
+  /** Statistics per group. */
   readonly groups: readonly {
     readonly group: string
-    /** The generations or epochs in which a member has taken an assignment; 0 for a share group. */
+    /**
+     * The number of generations or epochs in which a member received an assignment. 0 for a share
+     * group.
+     */
     readonly generations: number
-    /** The records that its members were given, repetitions included. */
+    /** Records delivered to the members, including redeliveries. */
     readonly delivered: number
-    /** The offsets that were committed, or the records whose acknowledgement was stored. */
+    /** Successful offset commits or, in a share group, successfully acknowledged records. */
     readonly confirmed: number
   }[]
-  /** Says how much compaction had to do, and how much it did. */
+  /** Compaction statistics. */
   readonly compaction: {
     readonly topics: number
     /** Keys with an acknowledged record, in partitions that were read to their end. */
     readonly keys: number
-    /** Acknowledged records that the last read did not find, since later ones had superseded them. */
+    /** Acknowledged records that were superseded and removed before the final read. */
     readonly cleaned: number
   }
   readonly lost: number
@@ -50,7 +53,7 @@ export interface Verdict {
   readonly reordered: number
   /** The number of anomalies by name. */
   readonly anomalies: Readonly<Partial<Record<AnomalyName, number>>>
-  /** Says why the history does not show that the promises were kept, although it has no anomaly. */
+  /** Reasons why the history is inconclusive, even if it has no anomalies. */
   readonly doubts: readonly string[]
   readonly progress: {
     readonly faults: number
@@ -58,15 +61,15 @@ export interface Verdict {
     readonly silenceMaxMs: number
     readonly each: readonly FaultCost[]
   }
-  /** The longest time for which a reader was not given a record that was known to be there. */
+  /** The longest time that a consumer was behind a record known to exist. */
   readonly stalest: Staleness | null
-  /** Some anomalies of each name, with the operations that show them. */
+  /** A few examples of each kind of anomaly, with the operations that demonstrate them. */
   readonly evidence: readonly Evidence[]
 }
 
-/** Says what counts as a broken promise. */
+/** Controls what counts as a violation. */
 export interface VerdictOptions {
-  /** The loss of a record counts even if only a leader had acknowledged it. */
+  /** Whether to count the loss of records acknowledged with acks=1. */
   readonly countLeaderAcks: boolean
 }
 
@@ -82,10 +85,13 @@ export const reorderings: readonly AnomalyName[] = [
   'int-nonmonotonic-send',
 ]
 
-/** A thousand lost records tell no more than the first ones. */
+/** More examples of the same anomaly add no information. */
 const evidencePerNameMax = 3
 
-/** Looks for every kind of anomaly in a history, and says whether there is enough in it to trust the answer. */
+/**
+ * Checks a history for every kind of anomaly, and determines whether it has enough data to be
+ * conclusive.
+ */
 export function judge(history: History, options: VerdictOptions): Verdict {
   const anomalies: Partial<Record<AnomalyName, number>> = {}
   const shown: Anomaly[] = []
@@ -178,7 +184,7 @@ function countKeys({ compacted }: History, outcomes: Iterable<KeyOutcome>): Verd
   return { topics: new Set([...compacted.keys()].map(topicOf)).size, keys, cleaned }
 }
 
-/** A history in which nothing happened, or that ends too early, has no anomaly either. */
+/** An empty or incomplete history has no anomalies either, so it must not pass. */
 function doubtsOf({ sends, finallyRead, deleted }: History): string[] {
   // With acks=0 there is no response, so such a send proves nothing.
   const acknowledged = sends.filter(

@@ -23,7 +23,10 @@ import { Orders, partitions, topic } from './orders.ts'
 
 export const labNodes = 3
 
-/** Leaders go back soon, so that a student sees it. */
+/**
+ * The short imbalance check interval lets the user watch leadership return to the preferred
+ * leaders.
+ */
 export const labSettings = {
   'test.faults': 'true',
   // A fixed session timeout gives acks=1 Kafka's behavior, which the lessons teach.
@@ -32,7 +35,7 @@ export const labSettings = {
   'offsets.topic.num.partitions': '3',
 }
 
-/** Retention keeps a lab that is forgotten from filling the disk. */
+/** Retention prevents an unattended lab from filling the disk. */
 const topicSettings = {
   'min.insync.replicas': '2',
   'unclean.leader.election.enable': 'false',
@@ -46,7 +49,7 @@ const stepTimeoutMs = 60_000
 
 export interface LabOptions {
   readonly pace: Pace
-  /** Hears of each fault and remedy just before it is carried out. */
+  /** Called just before each fault is injected or reverted. */
   readonly onAction: (action: Action, node: number) => void
 }
 
@@ -60,7 +63,7 @@ interface Course {
   result: string | null
 }
 
-/** A throw-away cluster under load, and what a person can do to it. */
+/** A temporary cluster under load, with the controls that the lab page offers. */
 export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
@@ -120,9 +123,12 @@ export class Lab implements LabControls {
     const can = this.state.nodes.find(({ id }) => id === node)?.can
     if (can === undefined) throw new CliError(`The lab has no node ${node}.`)
     if (!can.includes(action))
-      throw new CliError(`Node ${node} cannot be given ${action} now, only ${can.join(', ')}.`)
+      throw new CliError(
+        `Cannot apply ${action} to node ${node} in its current state. Available actions: ${can.join(', ')}.`,
+      )
     this.#work(`${action} node ${node}`, () => {
-      // The steps of a lesson count on the faults that they have made, and on no others.
+      // A manual fault cancels the lesson, whose steps assume that only their own faults are
+      // active.
       this.#course = null
       return this.#act(action, node)
     })
@@ -135,8 +141,10 @@ export class Lab implements LabControls {
   beginLesson(number: number): void {
     const lesson = lessons[number - 1]
     if (lesson === undefined)
-      throw new CliError(`There are lessons 1 to ${lessons.length}, and no lesson ${number}.`)
-    this.#work('getting the cluster ready', async () => {
+      throw new CliError(
+        `There is no lesson ${number}. Choose a lesson from 1 to ${lessons.length}.`,
+      )
+    this.#work('preparing the cluster', async () => {
       this.#course = null
       await this.#mend()
       if (this.#orders.pace.recordsPerSecond === 0)
@@ -159,7 +167,7 @@ export class Lab implements LabControls {
     const course = this.#course
     const step = course?.steps[course.step]
     if (course === null || step === undefined)
-      throw new CliError('No lesson has a step left. Choose a lesson.')
+      throw new CliError('No lesson is in progress. Choose a lesson.')
     this.#work(step.button, async () => {
       await step.run(course.bench)
       if (step === course.steps.at(-1)) course.result = await this.#resultOf(course)
@@ -168,7 +176,7 @@ export class Lab implements LabControls {
   }
 
   mend(): void {
-    this.#work('ending every fault', () => {
+    this.#work('reverting all faults', () => {
       this.#course = null
       return this.#mend()
     })
@@ -205,8 +213,8 @@ export class Lab implements LabControls {
     const now = this.#orders.tally
     const [lost, twice] = [now.lost - before.lost, now.duplicated - before.duplicated]
     const acknowledged = count(now.acknowledged - before.acknowledged, 'acknowledged record')
-    const fate = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'is' : 'are'} lost`
-    return `In this lesson ${fate}${twice === 0 ? '' : `, and ${twice} are stored twice`}. ${lesson.moral}`
+    const fate = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
+    return `In this lesson ${fate}${twice === 0 ? '' : `, and ${twice} were duplicated`}. ${lesson.moral}`
   }
 
   async #configure(settings: Readonly<Record<string, string>>): Promise<void> {
@@ -258,12 +266,14 @@ export class Lab implements LabControls {
 function requireDone(answers: readonly ResponseStatus[]): void {
   const failed = answers.find(({ errorCode }) => errorCode !== 0)
   if (failed !== undefined)
-    throw new CliError(`The topic ${topic}: ${outcomeText(failed.errorCode, failed.errorMessage)}`)
+    throw new CliError(
+      `Cannot configure topic ${topic}: ${outcomeText(failed.errorCode, failed.errorMessage)}`,
+    )
 }
 
 function actionsFor(faults: ReadonlySet<Fault>): LabAction[] {
   const link = faults.has('cut') ? 'reconnect' : 'cut'
-  // A node that is cut off would never get ready.
+  // A node that starts inside a network partition would never become ready.
   if (faults.has('kill') || faults.has('stop')) return faults.has('cut') ? ['reconnect'] : ['start']
   if (faults.has('pause')) return ['kill', 'resume', link]
   const hasBadDisk = faults.has('slow-disk') || faults.has('fill-disk')

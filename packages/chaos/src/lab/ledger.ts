@@ -1,18 +1,24 @@
 import type { Tally } from '@trimaran/console/lab'
 
-/** A lab runs for hours, so only the newest records stay open to doubt: with 1,000 a second in six partitions, those of two minutes. */
+/**
+ * A lab can run for hours, so only the newest records are rechecked. At 1,000 records per second
+ * over six partitions, this covers two minutes.
+ */
 const openRecordsMax = 20_000
 
 /**
- * Compares what one partition has acknowledged with what its leader's log holds. Each record has a number of its own.
- * After a change of the leader the log is read again, since an unclean election takes back even what was read before.
+ * Compares the acknowledged records of one partition with its leader's log. Each record has a
+ * unique number. The log is reread after a leader change, because an unclean election can remove
+ * records that were already read.
  */
 export class Ledger {
-  /** The offset after the last acknowledged record, and the one up to which the tally holds. */
+  /**
+   * The offset after the last acknowledged record, and the offset up to which the tally is valid.
+   */
   promisedEnd = 0
   judgedEnd = 0
   readonly #openMax: number
-  /** The offset that the acknowledgement of each number has named. */
+  /** The acknowledged offset of each record number. */
   readonly #promised = new Map<number, number>()
   /** The number at each offset, from `#start` to `#position`. */
   readonly #found = new Map<number, number>()
@@ -50,14 +56,14 @@ export class Ledger {
     this.#position = offset + 1
   }
 
-  /** The tally stays as it is until the log has been read to its end again. */
+  /** Restarts the read. The tally is unchanged until the end of the log is reached again. */
   rewind(): void {
     this.#found.clear()
     this.#position = this.#start
     this.judgedEnd = this.#start
   }
 
-  /** The log has no record below this offset any more. Retention loses nothing, so those records are not judged. */
+  /** Advances the log start offset. Records deleted by retention do not count as lost. */
   startsAt(offset: number): void {
     this.#forgetBelow(offset)
     this.#position = Math.max(this.#position, offset)

@@ -1,8 +1,11 @@
-/** The lab's six lessons. A student goes through the steps one by one, and watches partition 0 of the topic. */
+/**
+ * The lab's six lessons. The user runs the steps one at a time and watches partition 0 of the
+ * topic.
+ */
 import type { Pace } from '@trimaran/console/lab'
 import type { Action } from '../faults.ts'
 
-/** What a step can do to the lab. Each call resolves when its effect can be seen. */
+/** The operations available to a lesson step. Each call resolves when its effect is visible. */
 export interface Bench {
   /** The node that led partition 0 when the lesson began, and the other two. */
   readonly leader: number
@@ -17,7 +20,7 @@ export interface Bench {
 }
 
 export interface Step {
-  /** What the student reads before the step, and the words on its button. */
+  /** The explanation shown before the step, and the label of its button. */
   readonly text: string
   readonly button: string
   readonly run: (bench: Bench) => Promise<unknown>
@@ -26,15 +29,17 @@ export interface Step {
 export interface Lesson {
   readonly title: string
   readonly steps: (nodes: Pick<Bench, 'leader' | 'followers'>) => readonly Step[]
-  /** The rule behind what happened. The lab adds what it has counted. */
+  /**
+   * The lesson's conclusion. The lab prefixes it with the counts of lost and duplicated records.
+   */
   readonly moral: string
 }
 
 const aLeaderDies: Lesson = {
-  title: 'A leader dies',
+  title: 'Leader failover',
   steps: ({ leader }) => [
     {
-      text: `Node ${leader} leads partition 0. A record is acknowledged when every replica in sync has it: that is the high watermark.`,
+      text: `Node ${leader} leads partition 0. With acks=all, a record is acknowledged once every in-sync replica (ISR) has it, and the high watermark moves past it.`,
       button: `Kill node ${leader}`,
       run: async bench => {
         await bench.act('kill', leader)
@@ -42,24 +47,24 @@ const aLeaderDies: Lesson = {
       },
     },
     {
-      text: `A replica from the ISR leads now, in a new epoch. Node ${leader} has left the ISR, and its copy stands still.`,
+      text: `Another replica from the ISR is now the leader, in a new leader epoch. Node ${leader} has left the ISR, and its log has stopped growing.`,
       button: `Start node ${leader}`,
       run: bench => bench.act('start', leader),
     },
   ],
-  moral: 'Only a replica that is in sync may lead, and it has every acknowledged record.',
+  moral: 'Only an in-sync replica can be elected leader, and it has every acknowledged record.',
 }
 
 const tooFewInSync: Lesson = {
-  title: 'Too few in sync',
+  title: 'Too few in-sync replicas',
   steps: ({ followers: [follower] }) => [
     {
-      text: 'min.insync.replicas says how many copies a record needs before acks=all is answered. It is 2, so one node may fail.',
+      text: 'min.insync.replicas is the number of in-sync replicas required to accept a write with acks=all. It is 2, so one node can fail.',
       button: 'Require 3',
       run: bench => bench.configure({ 'min.insync.replicas': '3' }),
     },
     {
-      text: 'Now every record needs all three copies, and no node may fail.',
+      text: 'Every write now needs all three replicas, so the partition cannot tolerate a failure.',
       button: `Kill node ${follower}`,
       run: async bench => {
         await bench.act('kill', follower)
@@ -68,18 +73,18 @@ const tooFewInSync: Lesson = {
       },
     },
     {
-      text: 'The leader lives, and refuses every write: the count of acknowledged records stands still. Reading goes on.',
+      text: 'The leader is running but rejects every write, so the count of acknowledged records has stopped rising. Consumers can still read.',
       button: `Start node ${follower}`,
       run: bench => bench.act('start', follower),
     },
   ],
   moral:
-    'A partition with too few replicas in sync refuses writes, rather than promise what it cannot keep.',
+    'A partition with too few in-sync replicas rejects writes instead of weakening their durability.',
 }
 
 const cutOff = (leader: number, text: string): Step => ({
   text,
-  button: `Cut off node ${leader}`,
+  button: `Isolate node ${leader}`,
   run: async bench => {
     await bench.act('cut', leader)
     await bench.untilLeaderIsNot(leader)
@@ -97,22 +102,22 @@ const twoLeaders: Lesson = {
   steps: ({ leader }) => [
     cutOff(
       leader,
-      `Clients will still reach node ${leader}, but the other nodes will not. The controller waits some seconds before it believes the silence.`,
+      `Clients will still reach node ${leader}, but the other nodes will not. The controller waits for the broker session to time out before it elects a new leader.`,
     ),
     reconnect(
       leader,
-      `Another node leads, and node ${leader} has not heard of it. The records at the end of its copy are on no other node, so they were never acknowledged.`,
+      `Another node is now the leader, but node ${leader} does not know that. The records at the end of its log were not replicated, so they were never acknowledged.`,
     ),
   ],
   moral:
-    'An old leader cannot commit without its followers. When it is back, the epochs show where its copy differs, and it drops that end.',
+    'A deposed leader cannot commit without its followers. When it rejoins, it uses leader epochs to find where its log diverges, and truncates it there.',
 }
 
 const noQuorum: Lesson = {
   title: 'No quorum',
   steps: ({ leader, followers: [follower, survivor] }) => [
     {
-      text: 'The controller chooses leaders, and needs a majority of the three voters for each decision.',
+      text: 'The controller elects partition leaders. Each of its decisions needs a majority of the three voters.',
       button: `Kill node ${follower}`,
       run: async bench => {
         await bench.act('kill', follower)
@@ -128,53 +133,57 @@ const noQuorum: Lesson = {
       },
     },
     {
-      text: `Node ${survivor} has every record, and nobody can make it the leader. It cannot tell two dead nodes from its own cable being cut.`,
+      text: `Node ${survivor} has every record, but there is no controller to elect it leader. It cannot distinguish two failed nodes from a network partition.`,
       button: 'Start both',
       run: bench => Promise.all([bench.act('start', leader), bench.act('start', follower)]),
     },
   ],
   moral:
-    'Without a majority nothing is decided, so two parts of a cluster never decide different things.',
+    'Metadata cannot change without a majority, so two sides of a network partition never make conflicting decisions.',
 }
 
 const acksOneLoses: Lesson = {
-  title: 'acks=1 loses',
+  title: 'Data loss with acks=1',
   steps: ({ leader }) => [
     {
-      text: 'With acks=1 the leader answers as soon as it has a record itself, without waiting for the high watermark.',
+      text: 'With acks=1, the leader responds as soon as it has written a record, without waiting for replication.',
       button: 'Produce with acks=1',
       run: bench => bench.setAcks('1'),
     },
-    cutOff(leader, `Node ${leader} will go on acknowledging records that no follower can fetch.`),
+    cutOff(
+      leader,
+      `Node ${leader} will continue to acknowledge records that no follower can fetch.`,
+    ),
     reconnect(
       leader,
-      `The new leader writes other records at the same offsets. What node ${leader} acknowledged alone is only in its copy.`,
+      `The new leader writes different records at the same offsets. The records that node ${leader} acknowledged while isolated exist only in its own log.`,
     ),
   ],
   moral:
-    'acks=1 promises one copy, and a change of the leader can drop that copy. Use acks=all for records that matter.',
+    'acks=1 guarantees only that the leader has the record, so a failover can lose it. Use acks=all for records that matter.',
 }
 
 const uncleanElection: Lesson = {
-  title: 'An unclean election',
+  title: 'Unclean leader election',
   steps: ({ leader, followers }) => [
     {
-      text: 'Two settings trade safety for availability: one copy is enough, and a replica that is out of sync may lead.',
+      text: 'Two settings trade durability for availability. min.insync.replicas=1 accepts writes with a single replica, and unclean.leader.election.enable lets an out-of-sync replica become leader.',
       button: 'Allow both',
       run: bench =>
         bench.configure({ 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' }),
     },
     {
-      text: `When its followers stop, node ${leader} is the whole ISR, and acks=all means one copy.`,
+      text: `When its followers stop, node ${leader} is the only member of the ISR, so acks=all waits for just one replica.`,
       button: `Stop nodes ${followers.join(' and ')}`,
       run: async bench => {
-        // One by one, so that each leaves the ISR while a controller can still record that.
+        // Stop them sequentially, so that each leaves the ISR while a controller can still record
+        // the change.
         for (const node of followers) await bench.act('stop', node)
         await bench.linger()
       },
     },
     {
-      text: `Node ${leader} alone has the newest records, and has acknowledged them.`,
+      text: `Only node ${leader} has the newest records, and it has acknowledged them.`,
       button: `Kill node ${leader}, start the others`,
       run: async bench => {
         await bench.act('kill', leader)
@@ -183,13 +192,13 @@ const uncleanElection: Lesson = {
       },
     },
     {
-      text: `A replica that lacks those records leads. Node ${leader} will have to make its copy equal to the new leader's.`,
+      text: `A replica without those records is now the leader. When node ${leader} restarts, it must truncate its log to match.`,
       button: `Start node ${leader}`,
       run: bench => bench.act('start', leader),
     },
   ],
   moral:
-    'An unclean election takes back acknowledged records, even with acks=all. Without it the partition would have waited for its last leader.',
+    'An unclean leader election loses acknowledged records, even with acks=all. Without it, the partition would have stayed offline until its last leader returned.',
 }
 
 export const lessons: readonly Lesson[] = [

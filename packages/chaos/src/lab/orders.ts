@@ -1,4 +1,7 @@
-/** The lab's load: a shop writes orders, a group reads them, and an auditor counts what became of them. */
+/**
+ * The lab's workload: a producer writes orders, a consumer group reads them, and an auditor counts
+ * lost and duplicated records.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, earliest, type OutgoingRecord } from '@trimaran/client'
 import { fetchedRecords } from '@trimaran/client/fetched-records'
@@ -27,7 +30,7 @@ function orderOf(number: number): OutgoingRecord {
   return { key: Buffer.from(`order-${number}`), value: Buffer.from(JSON.stringify(order)) }
 }
 
-/** A record that a person has produced gets a number that no order has. */
+/** Records produced by the user get negative numbers, which cannot collide with an order's. */
 function numberOf(key: Uint8Array | null, offset: number): number {
   const digits = /^order-(\d{1,15})$/.exec(Buffer.from(key ?? []).toString())?.[1]
   return digits === undefined ? -1 - offset : Number(digits)
@@ -42,7 +45,7 @@ export class Orders {
   #nextNumber = 1
   #isStopped = false
 
-  /** `partitionsNow` returns the topic's partitions as the node with the newest metadata knows them. */
+  /** `partitionsNow` returns the topic's partitions from the node with the newest metadata. */
   constructor(
     bootstrapServers: string,
     pace: Pace,
@@ -59,7 +62,9 @@ export class Orders {
     return { acknowledged: sum('acknowledged'), lost: sum('lost'), duplicated: sum('duplicated') }
   }
 
-  /** Returns a test that becomes true when every record that is acknowledged by now has been looked for. */
+  /**
+   * Returns a predicate that becomes true once every record acknowledged so far has been audited.
+   */
   judgement(): () => boolean {
     const ends = this.#ledgers.map(({ promisedEnd }) => promisedEnd)
     return () => this.#ledgers.every(({ judgedEnd }, at) => judgedEnd >= (ends[at] ?? 0))
@@ -104,20 +109,24 @@ export class Orders {
         const baseOffset = await sender.send(numbers.map(orderOf))
         for (const [at, number] of numbers.entries()) ledger.acknowledged(number, baseOffset + at)
       } catch {
-        // These records were not acknowledged, so they are owed to nobody. A new producer starts without their sequence numbers.
+        // These records were not acknowledged, so they cannot count as lost. A new producer resets
+        // the sequence numbers.
         sender = null
       }
     }
   }
 
-  /** Asks the leader that the controller has chosen. A client's own metadata may name one that is cut off. */
+  /**
+   * Fetches from the leader that the controller elected. The client's cached metadata may name a
+   * deposed one.
+   */
   async #audit(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
     for (let leaderEpoch = -1; !this.#isStopped; await sleep(auditEveryMs)) {
       const now = this.#partitionsNow().find(each => each.partition === partition)
       if (now === undefined || now.leader < 0) continue
       if (now.leaderEpoch !== leaderEpoch) ledger.rewind()
       leaderEpoch = now.leaderEpoch
-      // A leader that does not answer is asked again in the next round.
+      // A failed fetch is retried in the next iteration.
       await readOn(client, now, ledger).catch(() => {})
     }
   }
@@ -132,7 +141,7 @@ export class Orders {
       onGone: () => {},
     })
     while (!this.#isStopped) {
-      // The group's troubles are what the lab is there to show.
+      // Poll errors are expected, since the lab injects faults.
       const records = await subscription.poll().catch(() => [])
       for (const record of records) subscription.done(record)
       await sleep(errorPauseMs)

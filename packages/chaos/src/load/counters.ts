@@ -1,4 +1,4 @@
-/** Counts the work of a load for the live output. The history has the details. */
+/** Workload counters for the live progress output. The history has the details. */
 export class LoadCounters {
   unknown = 0
   errors = 0
@@ -14,7 +14,7 @@ export class LoadCounters {
     for (const partition of partitions) this.#lastAckMs.set(partition, performance.now())
   }
 
-  /** Returns values that no two records of the run share. */
+  /** Returns record values that are unique within the run. */
   takeValues(count: number): number[] {
     return Array.from({ length: count }, () => this.#nextValue++)
   }
@@ -37,7 +37,7 @@ export class LoadCounters {
     return this.#lastAckMs.size
   }
 
-  /** Returns the number of the topic's partitions that have acknowledged nothing for longer than this. */
+  /** Returns the number of the topic's partitions without an acknowledgement in the given time. */
   silent(longerThanMs: number, topic: string): number {
     const before = performance.now() - longerThanMs
     return [...this.#lastAckMs].filter(

@@ -27,20 +27,26 @@ export interface MemberOptions {
   readonly counters: LoadCounters
 }
 
-/** One member of a group of the load, from its join to its leave. */
+/** One group member of the workload, from join to leave. */
 export interface LoadMember {
   /** Reads once, and commits or acknowledges. */
   step(): Promise<void>
   leave(): Promise<void>
-  /** Ends the member without a word to the cluster. */
+  /** Closes the member without leaving the group. */
   close(): Promise<void>
 }
 
-/** Kafka's shortest session of a classic member. Its heartbeats come every third of that. */
+/**
+ * Kafka's minimum session timeout for a classic member. Heartbeats are sent at a third of this
+ * interval.
+ */
 const sessionTimeoutMs = 6000
 const fetchWaitMs = 100
 
-/** Tries each request once, so that each commit of the history is one request, and remembers where the last one went. */
+/**
+ * A client without retries, so that each commit in the history is exactly one request. It remembers
+ * the last coordinator used.
+ */
 class OffsetsClient extends ClusterClient {
   lastCoordinator: KafkaConnection | null = null
 
@@ -63,7 +69,10 @@ export class GroupReader implements LoadMember {
   readonly #reader: PartitionReader
   readonly #committed = new Map<Position, number>()
   #mustJoin = true
-  /** Each assignment begins a stream of polls, as does a position that is no longer in the log. */
+  /**
+   * Incremented on each assignment and each out-of-range reset, both of which start a new stream of
+   * polls.
+   */
   #stream = 0
 
   constructor(protocol: 'classic' | 'consumer', options: MemberOptions) {
@@ -97,7 +106,10 @@ export class GroupReader implements LoadMember {
     await Promise.all([this.#client.close(), this.#offsets.close()])
   }
 
-  /** Every partition begins at its committed offset, also one that the member keeps: that is one more look at the offset. */
+  /**
+   * Resumes every partition from its committed offset, including retained partitions, to check
+   * committed offsets more often.
+   */
   async #join(): Promise<void> {
     const { process, group, file } = this.#options
     this.#mustJoin = true
@@ -111,8 +123,9 @@ export class GroupReader implements LoadMember {
   }
 
   /**
-   * A coordinator that is cut off tells old offsets until it learns of its successor, as in Kafka. It cannot take a
-   * commit, though. So the history gets only those offsets whose coordinator takes one right afterwards.
+   * As in Kafka, a deposed coordinator in a network partition returns stale offsets until it
+   * discovers its successor. It cannot accept a commit, though, so a fetched offset is recorded
+   * only if the same coordinator accepts a commit immediately afterwards.
    */
   async #committedPositions(owned: readonly AssignedPartition[]): Promise<Position[]> {
     const { process, group, file } = this.#options
@@ -135,7 +148,10 @@ export class GroupReader implements LoadMember {
     return positions
   }
 
-  /** A member that may have lost its partitions commits all the same. It is for the coordinator to refuse that. */
+  /**
+   * Commits even if the member may have lost its partitions, to test that the coordinator fences
+   * it.
+   */
   async #commit(positions: readonly Position[]): Promise<boolean> {
     const { process, group, file, counters } = this.#options
     const member = this.#member

@@ -23,7 +23,10 @@ import type { LoadTopic } from './topics.ts'
 export const groupTypes = ['classic', 'consumer', 'share'] as const
 export type GroupType = (typeof groupTypes)[number]
 
-/** With these settings a temporary cluster drops a silent member as soon as a classic group does. */
+/**
+ * Gives consumer and share groups in a temporary cluster the same session timeout as the classic
+ * group.
+ */
 export const groupSettings: Readonly<Record<string, string>> = Object.fromEntries(
   ['consumer', 'share'].flatMap(type =>
     ['', 'min.'].flatMap(bound => [
@@ -41,10 +44,13 @@ const queueConfigs: readonly ConfigChange[] = [
 const groupResourceType = 32
 
 const membersPerGroup = 3
-/** A member leaves after a time between these two, and a new one joins: groups rebalance while faults strike. */
+/**
+ * Each member is replaced after a random time in this range, so that groups rebalance during
+ * faults.
+ */
 const lifeMsMin = 4000
 const lifeMsMax = 20_000
-/** A member that has vanished keeps its partitions for 45 s by default, and a lock lasts 30 s. */
+/** By default, a dead member keeps its partitions for 45 s, and an acquisition lock lasts 30 s. */
 const drainTimeoutMs = 90_000
 
 const groupOf = (topic: string, type: GroupType): string => `${topic}-${type}`
@@ -58,7 +64,7 @@ export interface GroupLoadOptions {
   readonly counters: LoadCounters
 }
 
-/** One group of each wanted type, whose members come and go while they read a topic. */
+/** Consumes a topic with one group of each requested type. Members join and leave continuously. */
 export class GroupLoad {
   readonly #options: GroupLoadOptions
   readonly #members = new Set<LoadMember>()
@@ -79,8 +85,8 @@ export class GroupLoad {
   }
 
   /**
-   * Waits until the cluster says of each group that it is done with the topic, and notes that in the history, which
-   * then shows whether it is true. Returns the groups that did not get there.
+   * Waits until the cluster reports that each group has consumed the topic, and records that in the
+   * history for verification. Returns a message for each group that did not finish.
    */
   async drain(client: ClusterClient): Promise<string[]> {
     const { types, topic, file, counters } = this.#options
@@ -97,7 +103,7 @@ export class GroupLoad {
       let done: boolean
       while (!(done = await isDone(type)) && performance.now() < deadlineMs)
         await sleep(errorPauseMs)
-      if (!done) behind.push(`group ${group} did not get to the end`)
+      if (!done) behind.push(`group ${group} did not reach the end of the topic`)
       for (let partition = 0; done && partition < topic.partitions; partition++) {
         const limit = type === 'share' ? { deliveryLimit } : {}
         file.drained({ group, partition: `${topic.name}/${partition}`, ...limit })
@@ -162,7 +168,8 @@ async function hasReadAll(
     return nextOffset < end ? { topic: name, partition, nextOffset, highWatermark: end } : []
   })
   if (rest.length === 0) return true
-  // A leader passes markers and aborted records, but need not store that before the next acknowledgement.
+  // The leader skips transaction markers and aborted records, but may not persist the new start
+  // offset until the next acknowledgement.
   const reader = new PartitionReader(client, { readCommitted: true })
   reader.assign(rest)
   return (await reader.poll(0)).length === 0 && reader.isAtEnd
@@ -174,7 +181,7 @@ const heartbeatOf = {
   share: apis.shareGroupHeartbeat,
 }
 
-/** Returns the types of groups that the cluster has, and gives the share group its settings. */
+/** Returns the group types that the cluster supports, and configures the share group. */
 export async function prepareGroups(client: ClusterClient, topic: string): Promise<GroupType[]> {
   const broker = await client.retry(() => client.anyBroker())
   const types = groupTypes.filter(type => broker.versionOf(heartbeatOf[type]) !== null)
@@ -182,7 +189,9 @@ export async function prepareGroups(client: ClusterClient, topic: string): Promi
   return types
 }
 
-/** Removes the groups of a run with their settings. One that still has a vanished member stays. */
+/**
+ * Deletes the run's groups and their configs. A group that still has a dead member is not deleted.
+ */
 export async function removeGroups(
   client: ClusterClient,
   topic: string,
@@ -206,6 +215,6 @@ async function configureQueue(
   for (const { errorCode, errorMessage } of await alterConfigs(client, [resource], changes)) {
     if (errorCode === errorCodes.NONE) continue
     const why = outcomeText(errorCode, errorMessage)
-    throw new ClientError(`The settings of group ${resource.resourceName} were refused: ${why}`)
+    throw new ClientError(`Cannot configure group ${resource.resourceName}: ${why}`)
   }
 }

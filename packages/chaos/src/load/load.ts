@@ -17,27 +17,30 @@ export interface LoadOptions {
   readonly consumers: number
   readonly acks: -1 | 1
   readonly compression?: Compression | undefined
-  /** The rate of all producers together. */
+  /** The combined rate of all producers. */
   readonly recordsPerSecond: number
-  /** Half of the records are written in transactions, between the others. */
+  /** If true, half of the records are written in transactions, interleaved with the others. */
   readonly transactions: boolean
-  /** A group of each of these types reads the first topic. `prepareGroups` has been called for them. */
+  /** One group of each type consumes the first topic. Call `prepareGroups` first. */
   readonly groups?: readonly GroupType[]
   readonly seed: number
   readonly file: HistoryFile
 }
 
-/** A transaction of the load times out after 5 s, and Kafka looks for such every 10 s. This is three times their sum. */
+/**
+ * Three times the sum of the workload's transaction timeout (5 s) and Kafka's abort check interval
+ * (10 s).
+ */
 const hangingAfterMs = 45_000
 
 const clientTimeouts = {
-  /** This time is short, since the producers and consumers of the load try again by themselves. */
+  /** Short, because the workload's producers and consumers have their own retry loops. */
   retryTimeoutMs: 10_000,
   queryTimeoutMs: 1000,
   requestTimeoutMs: 2000,
 }
 
-/** Producers that write to every partition, and consumers that read along. */
+/** The workload: producers that write to every partition, and consumers that read concurrently. */
 export class Load {
   readonly counters: LoadCounters
   readonly #options: LoadOptions
@@ -103,7 +106,8 @@ export class Load {
       ...this.#transactionWriters.map(writer => writer.run()),
     ])
     this.#reading = Promise.all(readers)
-    // `finish` awaits these and gets their errors. Until then nothing else would handle them.
+    // `finish` awaits these promises and rethrows their errors. Avoid unhandled rejections until
+    // then.
     this.#writing.catch(() => {})
     this.#reading.catch(() => {})
   }
@@ -120,7 +124,10 @@ export class Load {
     this.#groups = new GroupLoad({ clientOptions, types, topic, seed, file, counters })
   }
 
-  /** Makes two writers for each plain producer: one for each version of the protocol. */
+  /**
+   * Creates two transactional writers per plain producer, one for each transaction protocol
+   * version.
+   */
   #newTransactionWriters(recordsPerSecond: number): TransactionWriter[] {
     const { topics, producers, compression, seed, file } = this.#options
     const length = 2 * producers
@@ -142,8 +149,9 @@ export class Load {
   }
 
   /**
-   * Waits for open sends, and up to `settleMs` for open transactions. Then it reads everything once more. Returns the
-   * reasons why the history may prove less than it should. `onWait` hears what it waits for after the sends.
+   * Waits for in-flight sends, and up to `settleMs` for open transactions, then performs the final
+   * read. Returns the reasons why the history may be inconclusive. `onWait` is called with a
+   * description of each phase after the sends.
    */
   async finish(
     settleMs = hangingAfterMs,
@@ -156,9 +164,9 @@ export class Load {
     const reading = { client, process: 'final', topics, file, counters: this.counters }
     if (transactions) onWait?.('transactions to end')
     const held = transactions ? await awaitStableEnds(reading, settleMs) : new Set<string>()
-    if (this.#groups !== null) onWait?.('the groups to get to the end')
+    if (this.#groups !== null) onWait?.('the groups to catch up')
     const behind = (await this.#groups?.drain(client)) ?? []
-    onWait?.('the last read')
+    onWait?.('the final read')
     const unread = await readAll(reading, held)
     this.#stopReading = true
     await this.#reading

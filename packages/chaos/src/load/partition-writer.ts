@@ -19,20 +19,33 @@ export interface PartitionWriterOptions {
   readonly isStopped: () => boolean
 }
 
-/** The most records in one send. After an outage the writer makes up for one such send, and skips what else was due. */
+/**
+ * The maximum number of records per send. After an outage, the writer catches up by one such send
+ * and skips the rest of the backlog.
+ */
 export const recordsPerSendMax = 100
-/** A whole send must fit into one batch. In a compacted topic it has up to 300 KB, and a broker accepts 1 MiB. */
+/**
+ * Each send must fit in one batch. A send to a compacted topic is up to 300 KB, and a broker
+ * accepts 1 MiB.
+ */
 const batchBytes = 1_000_000
 export const timeouts = {
-  /** After a third more than this the client gives up on a silent broker and asks the current leader. */
+  /**
+   * After 4/3 of this time, the client abandons an unresponsive broker and retries on the current
+   * leader.
+   */
   requestTimeoutMs: 1500,
-  /** A cluster gets over any single fault within this time. After it the outcome of a send is unknown. */
+  /**
+   * Long enough to recover from any single fault. A send that exceeds it has an unknown outcome.
+   */
   deliveryTimeoutMs: 60_000,
 }
 export const errorPauseMs = 100
 export const pauseMsMax = 50
 
-/** Sends one batch after the other at the given rate. Each is in the history before its first byte leaves. */
+/**
+ * Sends batches sequentially at the given rate. Each is recorded in the history before it is sent.
+ */
 export async function writePartition(options: PartitionWriterOptions): Promise<void> {
   const { recordsPerSecond, counters, isStopped } = options
   const intervalMs = 1000 / recordsPerSecond
@@ -55,12 +68,15 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
     const count = Math.min(due, recordsPerSendMax)
     nextDueMs = due > count ? performance.now() : nextDueMs + count * intervalMs
     if (await writeOnce(options, count, sender.send)) continue
-    // The batch may have been stored under its sequence numbers. A producer with a new id starts without that doubt.
+    // The batch may have used up its sequence numbers, so continue with a new producer ID.
     sender = null
   }
 }
 
-/** Makes a batch, and notes in the history how `send` fares with it. Returns false if its outcome is unknown. */
+/**
+ * Builds a batch, sends it and records the outcome in the history. Returns false if the outcome is
+ * unknown.
+ */
 export async function writeOnce(
   options: PartitionWriterOptions & { readonly transaction?: number },
   count: number,
@@ -134,7 +150,8 @@ export class Sender {
     await this.#producer.flush()
     const delivery = this.#delivery
     this.#delivery = null
-    if (delivery?.error !== null) throw new Error(delivery?.error ?? 'the producer told nothing')
+    if (delivery?.error !== null)
+      throw new Error(delivery?.error ?? 'the producer reported no delivery result')
     return delivery.baseOffset
   }
 }

@@ -5,15 +5,18 @@ import type { LoadMember, MemberOptions } from './group-reader.ts'
 import { logOf } from './reading.ts'
 import { numberOf } from './records.ts'
 
-/** Kafka's highest limit. Faults use up deliveries that no worker sees, and must not use up all of a record's. */
+/**
+ * Kafka's maximum. Faults cause deliveries that no worker receives, and those must not exhaust a
+ * record's limit.
+ */
 export const deliveryLimit = 10
-/** A record that has been delivered this often is not released again. */
+/** A record with a higher delivery count is not released again. */
 const releasesMax = 2
-/** These shares of the records are released and rejected. */
+/** The percentages of records that are released and rejected. */
 const percent = { release: 3, reject: 1 }
 const pollWaitMs = 200
 
-/** Takes records from a share group. It accepts most of them, and releases or rejects the others. */
+/** A share group consumer that accepts most records, and releases or rejects the rest. */
 export class QueueWorker implements LoadMember {
   readonly #options: MemberOptions
   readonly #random: Prng

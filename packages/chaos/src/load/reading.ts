@@ -22,11 +22,14 @@ export interface ReadingOptions {
 }
 
 const errorPauseMs = 100
-/** This is enough time to read all records of a load, which are some hundred MB at most. */
+/** Enough time to read all records of a run, which total a few hundred MB at most. */
 const drainTimeoutMs = 120_000
-/** A last read that fails is begun anew, because the cluster may not have healed yet. */
+/** The final read is retried, because the cluster may not have fully recovered. */
 const drainAttempts = 3
-/** After an error a consumer goes back by so many offsets. From the start, each error would add all records to the history. */
+/**
+ * How far a consumer rewinds after an error. Rereading from the start would add every record to the
+ * history again.
+ */
 const rereadOffsets = 1000
 
 export const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string =>
@@ -52,7 +55,7 @@ export function notePolls(
   counters.read += records.length
 }
 
-/** Returns the start of every partition, or 0 where no leader can tell it. */
+/** Returns the log start offset of every partition, or 0 if its leader is unavailable. */
 function positionsFromStart(options: ReadingOptions): Promise<Position[]> {
   return Promise.all(
     options.topics.flatMap(({ name: topic, partitions }) =>
@@ -66,7 +69,7 @@ function positionsFromStart(options: ReadingOptions): Promise<Position[]> {
   )
 }
 
-/** Asks for one partition alone, so that a partition without a leader does not keep others from being read. */
+/** Queries one partition at a time, so that an offline partition does not block the others. */
 async function offsetOf(
   { client, counters }: ReadingOptions,
   { topic, partition }: Pick<Position, 'topic' | 'partition'>,
@@ -88,7 +91,10 @@ const rewound = (starts: readonly Position[], former: readonly Position[]): Posi
     nextOffset: Math.max(start.nextOffset, (former[at]?.nextOffset ?? 0) - rereadOffsets),
   }))
 
-/** Reads all partitions while faults happen. The records that it is given must never change. */
+/**
+ * Consumes all partitions during the faults, so that the checker can verify that delivered records
+ * never change.
+ */
 export async function follow(options: ReadingOptions, isStopped: () => boolean): Promise<void> {
   const { client, process, file, counters } = options
   let reader: PartitionReader | null = null
@@ -106,7 +112,7 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
       const name = `${process}#${stream}`
       notePolls(options, () => name, invokedAt, await reader.poll())
     } catch (error) {
-      // The consumer goes back, and what it has read before must still be there.
+      // Rewind, to verify that the records already read still exist.
       counters.failed((error as Error).message)
       reader = null
       await sleep(errorPauseMs)
@@ -115,8 +121,8 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
 }
 
 /**
- * Waits until no transaction is open, and notes in the history how far each partition is stable by then. Returns the
- * partitions that are still held back.
+ * Waits until no transaction is open, and records each partition's last stable offset in the
+ * history. Returns the partitions that still have an open transaction.
  */
 export async function awaitStableEnds(
   options: ReadingOptions,
@@ -129,7 +135,7 @@ export async function awaitStableEnds(
     for (;;) {
       const highWatermark = await offsetOf(options, position, latest)
       const lastStableOffset = await offsetOf(options, position, latest, true)
-      // The last read reports a partition whose leader does not answer.
+      // An unavailable partition is reported by the final read.
       if (highWatermark === null || lastStableOffset === null) return
       const isHeld = lastStableOffset < highWatermark
       if (!isHeld || performance.now() > deadlineMs) {
@@ -143,7 +149,10 @@ export async function awaitStableEnds(
   return held
 }
 
-/** Reads every partition but those `held` from start to end, and notes that in the history. Returns what was not read. */
+/**
+ * Performs the final read of every partition except those in `held`, and records it in the history.
+ * Returns the partitions that were not read to the end.
+ */
 export async function readAll(
   options: ReadingOptions,
   held: ReadonlySet<string>,
@@ -174,7 +183,8 @@ async function readOnce(
     }),
   )
   const isBehind = (position: Position): boolean => position.nextOffset < (ends.get(position) ?? 0)
-  // Retention may overtake the reader. That partition is then read from its new start, as a stream of its own.
+  // Retention may overtake the reader. The partition is then read from its new log start offset as
+  // a new stream.
   const restarts = new Map<string, number>()
   const streamOf = (partition: string): string =>
     restarts.has(partition) ? `${stream}.${restarts.get(partition)}` : stream

@@ -1,17 +1,20 @@
 import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
 
-/** The contents of a record in a compacted topic, which follow from its number. */
+/** The contents of a record in a compacted topic, derived from its number. */
 export interface KeyedNumber {
   readonly number: number
   readonly key: string
-  /** This text follows the number in the value, to give the record its size. */
+  /** Appended to the number in the value, to set the record's size. */
   readonly padding: string
   readonly isTombstone: boolean
 }
 
-/** Keys that are written again and again, so that most of what is stored is superseded. */
+/** Hot keys are overwritten frequently, so that most stored records are superseded. */
 const hotKeys = 8
-/** Keys that are written seldom. Their last values are large, so that they fill segments cleaned long ago. */
+/**
+ * Cold keys are written rarely. Their values are large, so that they fill old, already compacted
+ * segments.
+ */
 const coldKeys = 128
 const coldEvery = 8
 const hotPadding = 'x'.repeat(1000)
@@ -21,7 +24,9 @@ const tombstoneHeader = 'record'
 
 const utf8 = new TextDecoder()
 
-/** Derives key and value from the number alone, so that a reader can tell whether a record has the right key. */
+/**
+ * Derives the key and value from the number alone, so that a consumer can verify the record's key.
+ */
 export function keyedNumber(number: number): KeyedNumber {
   // Knuth's multiplicative hash, which gives neighbouring numbers unrelated results.
   const drawn = Math.imul(number, 0x9e_37_79_b1) >>> 0
@@ -36,7 +41,7 @@ export const plainRecord = (number: number): OutgoingRecord => ({
   value: Buffer.from(String(number)),
 })
 
-/** The number of a record without a value is in a header. */
+/** A tombstone has no value, so it carries its number in a header. */
 export function keyedRecord({ number, key, padding, isTombstone }: KeyedNumber): OutgoingRecord {
   const text = Buffer.from(String(number))
   return isTombstone
@@ -44,7 +49,10 @@ export function keyedRecord({ number, key, padding, isTombstone }: KeyedNumber):
     : { key: Buffer.from(key), value: Buffer.from(`${number} ${padding}`) }
 }
 
-/** Returns -1, a value that is never sent, if the load cannot have written this record under this key. */
+/**
+ * Returns the record's number, or -1 (which is never sent) if the workload cannot have written this
+ * key and value.
+ */
 export function numberOf({ key, value, headers }: ConsumedRecord): number {
   const text = utf8.decode(value ?? headers[0]?.value ?? new Uint8Array())
   const [digits = ''] = text.split(' ', 1)

@@ -7,7 +7,7 @@ export interface LoadTopic {
 }
 
 export interface Compaction {
-  /** Records older than this may be gone altogether; null means that only compaction takes records away. */
+  /** Older records may be deleted by retention. Null means that only compaction removes records. */
   readonly retentionMs: number | null
 }
 
@@ -20,18 +20,20 @@ const retentionMs = 20_000
 /** How far the clocks of brokers and clients may differ. */
 const clockSkewMsMax = 5000
 
-/** Segments end all the time, by size and by age, so that there is always something to clean and to delete. */
+/**
+ * Rolls segments frequently, by size and by age, so that compaction and retention always have work.
+ */
 const smallSegments: Settings = { 'segment.bytes': String(1024 * 1024), 'segment.ms': '1000' }
 const compaction: Settings = {
   ...smallSegments,
   'min.cleanable.dirty.ratio': '0.01',
-  // Within this time a reader gets from the start to the end, so that it meets the tombstone of every value that it was
-  // given.
+  // Long enough for a consumer to read the whole log, so that it sees the tombstone of every value
+  // it has read.
   'delete.retention.ms': '20000',
   'file.delete.delay.ms': '500',
 }
 
-/** Settings that let the nodes of a temporary cluster look for work for the cleaner almost without a pause. */
+/** Makes the log cleaner and retention run almost continuously in a temporary cluster. */
 export const cleaningSettings: Settings = {
   'log.cleaner.backoff.ms': '200',
   'log.retention.check.interval.ms': '1000',
@@ -49,7 +51,7 @@ export const onlyTopic: typeof topicsWithCompaction = (name, partitions, configs
   plainTopic(name, partitions, configs),
 ]
 
-/** A third of these topics are compacted: one keeps the last records for good, another also deletes old ones. */
+/** A third of these topics are compacted: one with `compact` and one with `compact,delete`. */
 export function topicsWithCompaction(
   name: string,
   partitions: number,

@@ -26,10 +26,10 @@ export interface TransactionWriterOptions {
   readonly isStopped: () => boolean
 }
 
-/** This is shorter than a broker's session, so that long faults also make transactions time out. */
+/** Shorter than the broker session timeout, so that long faults also cause transaction timeouts. */
 const transactionTimeoutMs = 5000
 
-/** With this setting a temporary cluster soon aborts what a vanished producer has left. */
+/** Makes a temporary cluster abort abandoned transactions promptly. */
 export const transactionSettings = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
 }
@@ -38,11 +38,16 @@ export const transactionSettings = {
 const endingCounts = {
   commit: 379,
   abort: 90,
-  /** A new producer takes the id over, and the old one then tries to commit. */
+  /** A new producer takes over the transactional ID, and the old one then tries to commit. */
   fence: 15,
-  /** A new producer takes the id over while the commit is under way, whose answer nobody reads. */
+  /**
+   * A new producer takes over the transactional ID during the commit, whose response is ignored.
+   */
   crash: 15,
-  /** The id is never used again. This is rare, since readers stand still until the transaction times out. */
+  /**
+   * The transactional ID is abandoned. This is rare, because consumers stall until the transaction
+   * times out.
+   */
   vanish: 1,
 }
 type Ending = keyof typeof endingCounts
@@ -51,23 +56,29 @@ const endings = Object.entries(endingCounts).flatMap(([ending, times]) =>
 )
 
 const partitionsPerTransactionMax = 4
-/** Batches grow with the rate, so that a writer needs no more than about so many of them in a second. */
+/**
+ * Batch size grows with the rate, so that a writer sends at most about this many batches per
+ * second.
+ */
 const batchesPerSecond = 40
 
-/** Writes one transaction after the other, each to several partitions, and ends them in every way that clients do. */
+/**
+ * Writes multi-partition transactions sequentially, and ends them in each of the ways in
+ * `endingCounts`.
+ */
 export class TransactionWriter {
   readonly #options: TransactionWriterOptions
   #producer: TransactionalProducer | null = null
   #idNumber = 1
   #nextDueMs = 0
   #hasCommitted = false
-  #lastError = 'it had no error'
+  #lastError = 'no error was reported'
 
   constructor(options: TransactionWriterOptions) {
     this.#options = options
   }
 
-  /** A writer that never got a commit through has shown nothing. */
+  /** The run is inconclusive if this writer never committed a transaction. */
   get doubts(): readonly string[] {
     if (this.#hasCommitted) return []
     return [`${this.#options.process} committed no transaction (${this.#lastError})`]
@@ -104,7 +115,7 @@ export class TransactionWriter {
     const { file, process, random, counters } = this.#options
     const ending = random.pick(endings)
     const transaction = file.beginTransaction(process, producer.version)
-    // Until a commit is asked for, no record of the transaction may ever be read.
+    // Until the commit is requested, no record of the transaction may become visible.
     let outcome: 'ok' | 'fail' | 'info' = 'fail'
     try {
       const isWritten = await this.#write(producer, transaction)
@@ -121,7 +132,8 @@ export class TransactionWriter {
           break
         case 'fence':
           await this.#takeOver()
-          // If the cluster says yes to the fenced producer, it owes the records, and the verdict finds them lost.
+          // If the cluster accepts the fenced producer's commit, the checker reports its records as
+          // lost.
           outcome = await producer.commit().then(
             () => 'ok',
             () => 'fail',
@@ -147,7 +159,9 @@ export class TransactionWriter {
     await Promise.allSettled([committing, this.#takeOver()])
   }
 
-  /** Sends one or two batches to each of a few partitions. Returns true if all were acknowledged. */
+  /**
+   * Sends one or two batches to each of a few partitions. Returns true if all were acknowledged.
+   */
   async #write(producer: TransactionalProducer, transaction: number): Promise<boolean> {
     const { topics, random, recordsPerSecond } = this.#options
     const places = topics.flatMap(topic =>

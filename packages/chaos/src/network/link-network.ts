@@ -2,7 +2,7 @@ import type { LocalCluster, LocalNode } from '@trimaran/local-cluster/processes/
 import type { Fault } from '../faults.ts'
 import { LinkProxy } from './link-proxy.ts'
 
-/** This delay in each direction makes a round trip as slow as one between continents. */
+/** The one-way delay, which gives an intercontinental round-trip time. */
 const slowMs = 100
 
 const silent: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])
@@ -16,9 +16,10 @@ interface Link {
 }
 
 /**
- * The network of a local cluster. One proxy stands in front of each node's client listener, and one between each node
- * and each other node that it dials. Two nodes share one link, which either of them may have dialled. So what node 1
- * sends to node 2 goes forward through one proxy, or back through the other.
+ * The network of a local cluster. There is one proxy in front of each node's client listener, and
+ * one for each ordered pair of nodes. Two nodes share one connection, which either may have opened.
+ * So traffic from node 1 to node 2 goes either forward through one proxy or backward through the
+ * other.
  */
 export class LinkNetwork {
   readonly #links: readonly Link[]
@@ -73,7 +74,10 @@ export class LinkNetwork {
     this.#apply()
   }
 
-  /** Returns true if what `from` sends reaches `to`, whichever of the two has dialled. */
+  /**
+   * Returns true if traffic from `from` reaches `to`, regardless of which node opened the
+   * connection.
+   */
   isOpen(from: number, to: number): boolean {
     const valves = this.#links.flatMap(link => {
       if (link.from === from && link.to === to) return [link.proxy.there]

@@ -2,12 +2,20 @@ import { createServer, connect, type AddressInfo, type Server, type Socket } fro
 import { Transform, type TransformCallback } from 'node:stream'
 import type { HostPort } from '@trimaran/common'
 
-/** A node that is cut off may dial five times a second, and a connection that it gave up can stay for a minute. */
+/**
+ * A partitioned node may reconnect five times a second, and an abandoned connection can linger for
+ * a minute.
+ */
 const connectionsMax = 512
-/** Delayed bytes per connection and direction. What arrives beyond that stays in the kernel's buffers. */
+/**
+ * The limit on delayed bytes per connection and direction. Further data stays in the kernel's
+ * buffers.
+ */
 const delayedBytesMax = 1024 * 1024
 
-/** One direction of all connections of a proxy. While it is shut, nothing passes: no byte, no FIN, no RST. */
+/**
+ * Controls one direction of all connections of a proxy. While closed, it blocks data, FIN and RST.
+ */
 class Valve {
   delayMs = 0
   #isOpen = true
@@ -31,7 +39,10 @@ class Valve {
   }
 }
 
-/** One direction of one connection. While the valve is shut it reads no further, which stops the sender. */
+/**
+ * One direction of one connection. It stops reading while the valve is closed, which applies
+ * backpressure.
+ */
 class Gate extends Transform {
   readonly #valve: Valve
   #delayedBytes = 0
@@ -65,7 +76,7 @@ class Gate extends Transform {
         this.#delayedBytes -= sizeBytes
         action()
         if (this.#delayedBytes > delayedBytesMax) return
-        // The callback may deliver the next chunk at once, and with it the next callback.
+        // The callback may synchronously deliver the next chunk and set `#full` again.
         const taken = this.#full
         this.#full = null
         taken?.()
@@ -76,13 +87,13 @@ class Gate extends Transform {
 }
 
 /**
- * A proxy in front of one address, whose connections can be cut. While they are cut, bytes stay unread and neither side
- * is told anything, as when a network loses its route. What was sent meanwhile arrives when the link is restored. One
- * thing differs from a real network: a new connection still succeeds, because this machine's kernel accepts it, and
- * then stays silent.
+ * A TCP proxy that simulates network partitions. During a partition, data stays unread and neither
+ * side gets an error, as when a route is lost. Buffered data is delivered when the link is
+ * restored. Unlike on a real network, new connections still succeed, because the local kernel
+ * accepts them, but they carry no data.
  */
 export class LinkProxy {
-  /** `there` leads from the side that dials to the target, `back` from the target to that side. */
+  /** `there` is the client-to-target direction, and `back` is the reverse. */
   readonly there = new Valve()
   readonly back = new Valve()
   readonly #target: HostPort
@@ -139,7 +150,7 @@ export class LinkProxy {
 
   #tie(from: Socket, to: Socket, valve: Valve): void {
     from.pipe(new Gate(valve)).pipe(to)
-    // A reset or a refused connection reaches the other side once the valve is open.
+    // Propagate a reset or a refused connection to the other side once the valve is open.
     from.on('close', isBroken => {
       valve.whenOpen(() => {
         if (isBroken) to.resetAndDestroy()

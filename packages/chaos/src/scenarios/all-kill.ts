@@ -3,7 +3,7 @@ import type { Scenario } from './scenario.ts'
 
 export const allKill: Scenario = {
   name: 'all-kill',
-  words: 'all nodes die within moments, and start again on what they have',
+  words: 'all nodes are killed at nearly the same time, then restart from their disks',
   needs: ['kill'],
   compacts: true,
   async round({ torture: nemesis, random, wait }) {

@@ -2,7 +2,7 @@ import type { Scenario } from './scenario.ts'
 
 export const controllerKill: Scenario = {
   name: 'controller-kill',
-  words: 'the active controller dies without a word, and comes back a little later',
+  words: 'the active controller is killed and restarts shortly afterwards',
   needs: ['kill'],
   async round({ torture: nemesis, wait }) {
     const controller = await nemesis.controller()

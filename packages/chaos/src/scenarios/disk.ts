@@ -3,16 +3,16 @@ import { anyLeader, strikeLeader } from './steps.ts'
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',
-  words: "a leader's disk takes up to 300 ms longer for whatever waits for it",
+  words: "a leader's disk operations take up to 300 ms longer",
   needs: ['slow-disk'],
   round: strikeLeader('slow-disk', ({ wait }) => wait(1000, 6000)),
 }
 
-/** No node is started again here, so one that has ended fails the repair of its disk. */
+/** This scenario restarts no nodes, so `repair-disk` fails if a node has exited. */
 export const diskFull: Scenario = {
   name: 'disk-full',
   words:
-    "a leader's disk, or every disk, is full in the middle of a write: no node ends, and all go on with room",
+    "a leader's disk, or every disk, fills up mid-write; nodes must stay up and recover once space is freed",
   needs: ['fill-disk'],
   compacts: true,
   async round(scene) {
@@ -26,16 +26,19 @@ export const diskFull: Scenario = {
 
 export const powerLoss: Scenario = {
   name: 'power-loss',
-  words: 'a leader loses power, and with it what it had not synced',
+  words: 'a leader loses power, and with it any data that was not fsynced',
   needs: ['cut-power'],
   compacts: true,
   round: strikeLeader('cut-power', ({ wait }) => wait(500, 3000)),
 }
 
-/** With the default of log.flush.interval.messages this loses records for certain: no node has synced them. */
+/**
+ * With the default log.flush.interval.messages, this always loses records, because no node has
+ * fsynced them.
+ */
 export const blackout: Scenario = {
   name: 'blackout',
-  words: 'all nodes lose power at once; they sync before they acknowledge (flush.messages=1)',
+  words: 'all nodes lose power simultaneously; they fsync before acknowledging (flush.messages=1)',
   needs: ['cut-power'],
   compacts: true,
   settings: { 'log.flush.interval.messages': '1' },

@@ -29,7 +29,10 @@ const single: readonly Scenario[] = [
   powerLoss,
 ]
 
-/** To add a scenario, write a file like its neighbours and list it here, or run it with `--scenario ./file.ts`. */
+/**
+ * The built-in scenarios. To add one, create a file in this directory and list it here, or run it
+ * with `--scenario ./file.ts`.
+ */
 export const scenarios: readonly Scenario[] = [
   ...single,
   mixOf(single),

@@ -3,7 +3,7 @@ import { strikeLeader } from './steps.ts'
 
 export const leaderKill: Scenario = {
   name: 'leader-kill',
-  words: 'the leader of some partition dies without a word, and comes back a little later',
+  words: 'a partition leader is killed and restarts shortly afterwards',
   needs: ['kill'],
   compacts: true,
   round: strikeLeader('kill', ({ wait }) => wait(500, 3000)),

@@ -2,7 +2,7 @@ import type { Scenario } from './scenario.ts'
 
 export const mixOf = (scenarios: readonly Scenario[]): Scenario => ({
   name: 'mix',
-  words: 'each round plays one of the scenarios that need no settings and destroy no files',
+  words: 'each round runs a random scenario that needs no special settings and destroys no files',
   needs: ['kill'],
   compacts: true,
   wants: [...new Set(scenarios.flatMap(({ needs, wants }) => [...needs, ...(wants ?? [])]))],

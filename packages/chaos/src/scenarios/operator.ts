@@ -5,7 +5,9 @@ import { anyLeader, shuffled } from './steps.ts'
 const takeDown = ({ torture: nemesis, random }: Scene, node: number): Promise<void> =>
   nemesis.strike(random.pick(['stop', 'kill'] as const), node)
 
-/** A restore needs a backup that the cluster has moved on from. Half of the times that of an earlier round serves. */
+/**
+ * A restore needs an outdated backup. Half of the time, a backup from an earlier round is reused.
+ */
 async function prepare(scene: Scene, harm: Harm, node: number): Promise<void> {
   const { torture: nemesis, random, wait } = scene
   if (!restores.includes(harm) || (nemesis.hasBackup(node) && random.chance(1, 2))) return
@@ -16,7 +18,7 @@ async function prepare(scene: Scene, harm: Harm, node: number): Promise<void> {
   await wait(500, 2000)
 }
 
-/** A leader or the controller is harmed while the others serve. */
+/** Applies a file fault to a leader or the controller while the other nodes keep running. */
 export async function harmOne(scene: Scene, harm: Harm): Promise<void> {
   const { torture: nemesis, random, wait } = scene
   const node = await (random.chance(1, 3) ? nemesis.controller() : anyLeader(scene))
@@ -28,8 +30,9 @@ export async function harmOne(scene: Scene, harm: Harm): Promise<void> {
 }
 
 /**
- * All nodes go down, and the last one is harmed: the metadata trust that one most. It starts first, and mostly the node
- * that went down first and lacks the most comes next, so that these two have a majority without the best copy.
+ * Stops all nodes and applies a file fault to the last one, which the metadata treats as the most
+ * up to date. That node restarts first, usually followed by the node that stopped first and is
+ * furthest behind. These two then form a majority without the most complete replica.
  */
 export async function harmLast(scene: Scene, harm: Harm): Promise<void> {
   const { torture: nemesis, random, wait } = scene
@@ -45,7 +48,8 @@ export async function harmLast(scene: Scene, harm: Harm): Promise<void> {
   const starts: Promise<void>[] = []
   for (const node of [last, ...(random.chance(3, 4) ? others : others.toReversed())]) {
     if (starts.length > 0) await (starts.length === 1 ? wait(0, 2000) : wait(3000, 7000))
-    // A start ends when the node serves, which may take the nodes after it. Its error is thrown below.
+    // `start` resolves when the node is ready, which may require the remaining nodes. Errors are
+    // rethrown below.
     const start = nemesis.start(node)
     start.catch(() => {})
     starts.push(start)
@@ -55,7 +59,7 @@ export async function harmLast(scene: Scene, harm: Harm): Promise<void> {
 
 export const operator: Scenario = {
   name: 'operator',
-  words: 'files of a node that is down vanish, shrink, or come back from a backup',
+  words: "a stopped node's files are deleted, truncated, corrupted or restored from a backup",
   needs: ['kill', 'stop', ...harms],
   nodesMin: 3,
   compacts: true,

@@ -2,7 +2,7 @@ import type { Fault } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
 import { anyLeader, strikeLeader, waitAroundSession } from './steps.ts'
 
-/** Cuts a node off for a while, in one of the ways that the cluster supports. */
+/** Isolates a node temporarily, using one of the given faults that the target supports. */
 async function isolate(scene: Scene, node: number, ways: readonly Fault[]): Promise<void> {
   const { torture: nemesis, random } = scene
   await nemesis.strike(random.pick(ways.filter(way => nemesis.can.has(way))), node)
@@ -12,7 +12,7 @@ async function isolate(scene: Scene, node: number, ways: readonly Fault[]): Prom
 
 export const partition: Scenario = {
   name: 'partition',
-  words: 'a leader is cut off without a word; half of the times its clients still reach it',
+  words: 'a leader is isolated by a network partition; half of the time clients can still reach it',
   needs: ['unplug'],
   compacts: true,
   wants: ['cut'],
@@ -21,14 +21,14 @@ export const partition: Scenario = {
 
 export const oneWayPartition: Scenario = {
   name: 'one-way-partition',
-  words: 'a leader does not hear the other nodes, or they do not hear it',
+  words: 'traffic between a leader and the other nodes is blocked in one direction',
   needs: ['mute', 'deafen'],
   round: async scene => isolate(scene, await anyLeader(scene), ['mute', 'deafen']),
 }
 
 export const controllerPartition: Scenario = {
   name: 'controller-partition',
-  words: 'the active controller is cut off without a word',
+  words: 'the active controller is isolated by a network partition',
   needs: ['unplug'],
   wants: ['cut'],
   round: async scene => isolate(scene, await scene.torture.controller(), ['unplug', 'cut']),
@@ -36,7 +36,7 @@ export const controllerPartition: Scenario = {
 
 export const slowLinks: Scenario = {
   name: 'slow-links',
-  words: "a leader's links to nodes and clients take 100 ms longer, each way",
+  words: "a leader's links to nodes and clients get 100 ms of extra latency each way",
   needs: ['slow-links'],
   round: strikeLeader('slow-links', ({ wait }) => wait(1000, 6000)),
 }

@@ -3,7 +3,7 @@ import { strikeLeader, waitAroundSession } from './steps.ts'
 
 export const pause: Scenario = {
   name: 'pause',
-  words: 'a leader hangs with its connections open (SIGSTOP), and wakes up believing that it leads',
+  words: 'a leader is suspended with its connections open (SIGSTOP), then resumes with stale state',
   needs: ['pause'],
   compacts: true,
   round: strikeLeader('pause', waitAroundSession),

@@ -3,7 +3,7 @@ import type { Scenario } from './scenario.ts'
 
 export const rollingRestart: Scenario = {
   name: 'rolling-restart',
-  words: 'every node is stopped in order and started again, one after the other',
+  words: 'each node is shut down gracefully and restarted, one at a time',
   needs: ['stop'],
   compacts: true,
   async round({ torture: nemesis, random, wait }) {

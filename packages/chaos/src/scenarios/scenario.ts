@@ -2,36 +2,44 @@ import type { Prng } from '@trimaran/common'
 import type { Nemesis } from '../nemesis.ts'
 import type { Fault } from '../faults.ts'
 
-/** Says what a scenario sees of a run. */
+/** The context passed to each round of a scenario. */
 export interface Scene {
-  /** The nemesis injects faults and ends them. */
+  /** Injects and reverts faults. */
   readonly torture: Nemesis
   /** The source of all random choices, so that one seed gives one order of events. */
   readonly random: Prng
-  /** The load writes to partitions 0 to this − 1. */
+  /** The number of partitions that the workload writes to. */
   readonly partitions: number
-  /** Waits for a random time between the two. Throws at once when the run is interrupted. */
+  /** Waits for a random time in the given range. Rejects immediately if the run is interrupted. */
   wait(minMs: number, maxMs: number): Promise<void>
 }
 
 type Settings = Readonly<Record<string, string>>
 
-/** A way to make a cluster fail again and again: what happens in a round, and which faults that takes. */
+/** A repeatable failure pattern: the steps of one round, and the faults that they require. */
 export interface Scenario {
   readonly name: string
   /** Describes the scenario in `--help` and in the report. */
   readonly words: string
   readonly needs: readonly Fault[]
-  /** Faults that it uses only if the cluster supports them; it asks `torture.can`. */
+  /** Optional faults, used only if `torture.can` contains them. */
   readonly wants?: readonly Fault[]
-  /** With fewer nodes the scenario would destroy the only copy, or the majority. */
+  /**
+   * The minimum cluster size. With fewer nodes, the scenario would destroy the only replica or the
+   * quorum.
+   */
   readonly nodesMin?: number
-  /** Settings that each node of a temporary cluster gets. */
+  /** Broker configs for each node of a temporary cluster. */
   readonly settings?: Settings
-  /** Settings that all topics get. */
+  /** Configs for all topics. */
   readonly topicConfigs?: Settings
-  /** Adds topics, so that a third of all are compacted, with segments so small that they are always being cleaned. */
+  /**
+   * Adds topics so that a third of all topics are compacted, with small segments that keep the log
+   * cleaner busy.
+   */
   readonly compacts?: boolean
-  /** This is called again and again while the run lasts. The run takes back the faults that a round leaves in place. */
+  /**
+   * Called repeatedly until the run ends. Faults that are still active after a round are reverted.
+   */
   round(scene: Scene): Promise<void>
 }

@@ -2,7 +2,7 @@ import type { Prng } from '@trimaran/common'
 import { remedyOf, type Fault } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
 
-/** Shuffles a copy, by Fisher and Yates. */
+/** Returns a shuffled copy (Fisher–Yates). */
 export function shuffled<T>(random: Prng, items: readonly T[]): T[] {
   const order = [...items]
   for (let at = order.length - 1; at > 0; at--) {
@@ -17,11 +17,14 @@ export function shuffled<T>(random: Prng, items: readonly T[]): T[] {
 export const anyLeader = ({ torture: nemesis, random, partitions }: Scene): Promise<number> =>
   nemesis.leader(random.between(0, partitions - 1))
 
-/** The short waits end about when a silent node is suspected, and the long ones after a broker's session of 9 s. */
+/**
+ * Waits either about as long as failure detection takes, or longer than the 9 s broker session
+ * timeout.
+ */
 export const waitAroundSession = ({ random, wait }: Scene): Promise<void> =>
   random.chance(1, 2) ? wait(200, 2500) : wait(10_000, 13_000)
 
-/** Returns a round that injects the fault into some leader, waits, and ends the fault. */
+/** Returns a round that injects the fault into a random leader, waits, and reverts it. */
 export const strikeLeader =
   (fault: Fault, wait: (scene: Scene) => Promise<void>): Scenario['round'] =>
   async scene => {

@@ -1,11 +1,15 @@
 import type { Scenario } from './scenario.ts'
 
-/** With acks=1 this loses records for certain: the leader acknowledges some that no other node has, and then dies. */
+/**
+ * With acks=1 this always loses records: the leader acknowledges unreplicated records and is then
+ * killed.
+ */
 export const strandedLeader: Scenario = {
   name: 'stranded-leader',
-  words: 'all but one leader hang; it goes on alone, and dies as the others wake up',
+  words:
+    'all nodes but one leader are paused; it continues alone and is killed as the others resume',
   needs: ['kill', 'pause'],
-  // With fast failure detection, a leader that is alone does not acknowledge acks=1.
+  // With fast failure detection, an isolated leader does not acknowledge acks=1 writes.
   settings: { 'silence.detection.enable': 'false' },
   async round({ torture: nemesis, random, partitions, wait }) {
     const leader = await nemesis.leader(random.between(0, partitions - 1))

@@ -6,7 +6,7 @@ import type { Injector } from './remote-target.ts'
 /** Injects faults into the containers of a compose project. */
 export function composeInjector(cluster: ComposeCluster): Injector {
   const has = { signal: true, proxy: false, files: false, route: cluster.hasFaultRoutes }
-  // Docker can take a container off its network, but cannot cut single links.
+  // Docker can disconnect a container from its network, but cannot block individual links.
   const isPossible = (fault: Fault): boolean => fault === 'unplug' || has[meansOf(fault)]
   return {
     bootstrapServers: cluster.bootstrapServers,
@@ -34,10 +34,12 @@ async function act(cluster: ComposeCluster, action: Action, node: number): Promi
     case 'fill-disk':
       return cluster.post(node, routes[action])
     case 'cut-power':
-      // The node dies before it has answered.
+      // The node dies before it responds.
       await cluster.post(node, routes[action]).catch(() => {})
       return cluster.waitUntilGone(node)
     default:
-      throw new CliError(`Containers cannot be given ${action}; a temporary cluster can.`)
+      throw new CliError(
+        `The fault ${action} is not supported for containers. Use a temporary cluster instead.`,
+      )
   }
 }

@@ -13,16 +13,19 @@ export interface Hooks {
   readonly commands: Readonly<Partial<Record<Action, string>>>
 }
 
-/** Stopping a container may take ten seconds: its engine waits that long before it kills the process. */
+/**
+ * Stopping a container may take ten seconds: its engine waits that long before it kills the
+ * process.
+ */
 const commandTimeoutMs = 60_000
-/** The output of a command is read for this long after the command has ended. */
+/** How long to keep reading a command's output after it exits. */
 const outputGraceMs = 200
 
-/** Injects faults by shell commands that the owner of a cluster gives. */
+/** Injects faults with user-supplied shell commands. */
 export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
   for (const command of Object.values(commands)) {
     if (command.includes('{}')) continue
-    throw new UsageError(`"${command}" has no {} for the id of the node that it is about.`)
+    throw new UsageError(`"${command}" has no {} placeholder for the node ID.`)
   }
   const given = Object.keys(commands).filter(isFault)
   return {
@@ -37,8 +40,8 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
 }
 
 /**
- * Returns the commands of a hooks file such as `deploy/chaos-hooks.sh`. `FILE can` prints the faults that it knows, and
- * `FILE <fault or remedy> <node>` carries one out.
+ * Returns the commands of a hook script such as `deploy/chaos-hooks.sh`. `FILE can` prints the
+ * supported faults, and `FILE <fault or remedy> <node>` performs one action.
  */
 export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
@@ -47,7 +50,7 @@ export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
   const strange = words.filter(word => !isFault(word) || isHarm(word))
   if (strange.length > 0 || words.length === 0) {
     throw new UsageError(
-      `"${file} can" said "${words.join(' ')}"; it prints some of: ${faults.filter(fault => !isHarm(fault)).join(' ')}.`,
+      `"${file} can" printed "${words.join(' ')}". It must print one or more of: ${faults.filter(fault => !isHarm(fault)).join(' ')}.`,
     )
   }
   const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])
@@ -55,9 +58,9 @@ export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
 }
 
 /**
- * Runs a command in a process group of its own, so that Ctrl-C does not interrupt it, and returns the end of its
- * output. It is over when the shell is: a process that the shell leaves in the background may keep the output open for
- * as long as it lives.
+ * Runs a command in its own process group, so that Ctrl-C does not interrupt it, and returns the
+ * tail of its output. It waits only for the shell to exit, because a background process may keep
+ * the output pipes open indefinitely.
  */
 export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<string> {
   return new Promise((settle, fail) => {
@@ -73,12 +76,12 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     child.stderr.on('data', (chunk: Buffer) => (complained = last(complained, chunk)))
     const timer = setTimeout(() => {
       isLate = true
-      // Kill the whole group. If only the shell died, the command that it waits for would go on.
+      // Kill the process group. Killing only the shell would leave its child running.
       if (child.pid !== undefined) signal(-child.pid, 'SIGKILL')
     }, timeoutMs)
     child.once('error', error => {
       clearTimeout(timer)
-      fail(new CliError(`"${text}" cannot be run: ${error.message}`))
+      fail(new CliError(`Cannot run "${text}": ${error.message}`))
     })
     child.once('exit', () => {
       clearTimeout(timer)
@@ -88,7 +91,9 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
       }, outputGraceMs).unref()
     })
     child.once('close', code => {
-      const how = isLate ? `did not end within ${timeoutMs / 1000} s` : `ended with ${String(code)}`
+      const how = isLate
+        ? `timed out after ${timeoutMs / 1000} s`
+        : `exited with code ${String(code)}`
       if (code === 0) settle(said)
       else fail(new CliError(`"${text}" ${how}: ${complained.trim()}`))
     })

@@ -21,24 +21,32 @@ import type { Leaders, Target } from './target.ts'
 
 /** A killed process disappears from the process table within moments. */
 const goneTimeoutMs = 5000
-/** A node that loses power first cuts every file that it has not synced, which takes long on a busy disk. */
+/**
+ * Simulated power loss truncates every unsynced file before exiting, which is slow on a busy disk.
+ */
 const powerCutTimeoutMs = 60_000
-/** How long healing may make no progress: recovery and the return to the ISR take time on a busy machine. */
+/**
+ * How long recovery may make no progress. Log recovery and rejoining the ISR are slow on a busy
+ * machine.
+ */
 const healTimeoutMs = 60_000
-/** How long healing may take in all. A replica that a power cut has damaged is fetched from its beginning. */
+/**
+ * The total time limit for recovery. A replica corrupted by power loss is fetched again from the
+ * start.
+ */
 const healLongestMs = 600_000
 
-/** A local cluster, whose nodes are processes of this machine. */
+/** A target whose nodes are local processes. */
 export class LocalTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>
   readonly electionTimeoutMs = 30_000
   readonly #cluster: ProcessCluster
-  /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
+  /** `view` covers the first topic. `healed` waits for the partitions of all topics. */
   readonly #topics: readonly string[]
-  /** The network is null if the nodes are linked without proxies, so that no link can be cut. */
+  /** Null if the nodes connect without proxies, in which case network faults are unavailable. */
   readonly #network: LinkNetwork | null
-  /** This is null unless the cluster's files may be destroyed. */
+  /** Null unless the run is allowed to destroy the cluster's files. */
   readonly #files: NodeFiles | null
 
   constructor(
@@ -83,12 +91,14 @@ export class LocalTarget implements Target {
       case 'fill-disk':
         return this.#post(node, routes[action])
       case 'cut-power':
-        // The node dies before it has answered.
+        // The node dies before it responds.
         await this.#post(node, routes[action]).catch(() => {})
         return this.#mustEnd(node, action, powerCutTimeoutMs)
       default:
         if (this.#files === null)
-          throw new CliError(`${action} is only for a temporary cluster whose scenario needs it.`)
+          throw new CliError(
+            `${action} requires a temporary cluster and a scenario that lists a file fault in its needs.`,
+          )
         return action === 'back-up' ? this.#files.backUp(node) : this.#files.harm(action, node)
     }
   }
@@ -106,7 +116,7 @@ export class LocalTarget implements Target {
   async #obstacle(): Promise<Obstacle | null> {
     const cluster = this.#cluster
     if (this.#files === null) return cluster.obstacle({ topics: this.#topics })
-    // Harm also strikes the internal topics and the quorum.
+    // File faults also affect the internal topics and the quorum.
     return (await cluster.obstacle()) ?? quorumObstacle(cluster.bootstrapServers, this.nodes)
   }
 
@@ -134,7 +144,7 @@ export class LocalTarget implements Target {
 
   async #mustEnd(node: number, action: Action, timeoutMs: number): Promise<void> {
     if (await waitUntilGone(this.#cluster.directory, node, timeoutMs)) return
-    throw new CliError(`Node ${node} is still there ${timeoutMs / 1000} s after ${action}.`)
+    throw new CliError(`Node ${node} is still running ${timeoutMs / 1000} s after ${action}.`)
   }
 
   #post(node: number, path: string): Promise<void> {
@@ -142,7 +152,10 @@ export class LocalTarget implements Target {
   }
 }
 
-/** Returns true if the node serves the routes of faults, as with `cluster up --override test.faults=true`. */
+/**
+ * Returns true if the node serves the fault routes, as with
+ * `cluster up --override test.faults=true`.
+ */
 function hasFaultRoutes(directory: string, node: number): boolean {
   try {
     const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'))

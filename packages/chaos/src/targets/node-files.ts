@@ -24,8 +24,9 @@ interface Hole {
 }
 
 /**
- * Harms the files of nodes that are down. It destroys data, so it is only for a cluster that the run has made itself.
- * Every path is below that cluster's directory, whatever the nodes' settings say, and no link is followed.
+ * Deletes and corrupts the files of stopped nodes. This destroys data, so it is used only on a
+ * cluster that the run created. Every path is inside that cluster's directory regardless of the
+ * nodes' configs, and symlinks are not followed.
  */
 export class NodeFiles {
   readonly #directory: string
@@ -37,7 +38,7 @@ export class NodeFiles {
     this.#random = random
   }
 
-  /** Copies the node's data and its quorum folder, in the place of its former backup. */
+  /** Backs up the node's data and quorum directory, replacing the previous backup. */
   async backUp(node: number): Promise<void> {
     this.#requireDown(node, 'back-up')
     await rm(this.#backup(node), { recursive: true, force: true })
@@ -53,8 +54,9 @@ export class NodeFiles {
   }
 
   /**
-   * Puts back the bytes of holes that are still there, and returns whether there were any. A node finds a hole in an
-   * old segment only when it reads there. Until then the cluster is not whole, and the next fault would be a second one.
+   * Restores the zeroed pages that the nodes have not repaired, and returns whether there were any.
+   * A node detects corruption in an old segment only when it reads it, so without this the next
+   * fault would be a double fault.
    */
   async fillHoles(): Promise<boolean> {
     let hasFilled = false
@@ -66,7 +68,7 @@ export class NodeFiles {
     return hasFilled
   }
 
-  /** Returns the places that it has harmed. */
+  /** Returns the affected locations. */
   async #harm(harm: Harm, node: number): Promise<readonly string[]> {
     const data = this.#data(node)
     switch (harm) {
@@ -101,7 +103,9 @@ export class NodeFiles {
     return items.filter(item => item === one || this.#random.chance(halves, 2))
   }
 
-  /** Returns a segment of each of some partitions: the last one with records, or any. */
+  /**
+   * Picks some partitions and returns one segment of each: the last non-empty one, or a random one.
+   */
   async #someSegments(data: string): Promise<readonly Segment[]> {
     const logs = await Promise.all((await partitionsIn(data)).map(segmentsIn))
     return this.#some(logs.filter(segments => segments.length > 0)).map(segments =>
@@ -134,10 +138,13 @@ export class NodeFiles {
 
   #requireDown(node: number, doing: string): void {
     if (readPid(this.#directory, node) !== null)
-      throw new CliError(`Node ${node} runs; stop or kill it before ${doing}.`)
+      throw new CliError(`Node ${node} is running; stop or kill it before ${doing}.`)
   }
 
-  /** The history names the fault, and this file beside the node's log says where it struck. */
+  /**
+   * The history records only the fault's name. `faults.log` in the node's directory lists the
+   * affected files.
+   */
   #note(node: number, doing: string, places: readonly string[]): Promise<void> {
     const own = nodeDirectory(this.#directory, node)
     const time = new Date().toISOString()
@@ -156,7 +163,7 @@ export class NodeFiles {
 
 const isQuorum = (name: string): boolean => name === quorumFolder
 
-/** Works on one item after the other, so that a seed gives its draws to the same items. */
+/** Processes items sequentially, so that random draws are deterministic for a seed. */
 async function each<T>(items: readonly T[], work: (item: T) => Promise<string>): Promise<string[]> {
   const places: string[] = []
   for (const item of items) places.push(await work(item))
@@ -178,7 +185,7 @@ async function copy(from: string, to: string): Promise<string> {
   return to
 }
 
-/** Returns false if the node has removed the file, cut it, or written other bytes there. */
+/** Returns false if the node has deleted, truncated or overwritten the zeroed range. */
 async function fill({ path, position, bytes }: Hole): Promise<boolean> {
   const file = await open(path, 'r+').catch(nullIfMissing)
   if (file === null) return false
@@ -198,7 +205,10 @@ function nullIfMissing(error: NodeJS.ErrnoException): null {
   throw error
 }
 
-/** Returns the names of plain files and folders, sorted. Links are left out, since they may lead anywhere. */
+/**
+ * Returns the sorted names of files and directories. Symlinks are skipped, because they may point
+ * anywhere.
+ */
 async function namesIn(directory: string, kind?: 'isFile' | 'isDirectory'): Promise<string[]> {
   const entries = (await readdir(directory, { withFileTypes: true }).catch(nullIfMissing)) ?? []
   return entries
@@ -222,7 +232,7 @@ async function topicIdFilesIn(data: string): Promise<string[]> {
   return (await Promise.all(found)).flat()
 }
 
-/** Returns the segments that have something to lose. */
+/** Returns the segments that are large enough to truncate. */
 async function segmentsIn(folder: string): Promise<Segment[]> {
   const paths = await filesIn(folder, name => segmentFile.test(name))
   const sized = paths.map(async path => ({ path, sizeBytes: (await stat(path)).size }))

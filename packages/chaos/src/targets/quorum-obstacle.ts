@@ -5,8 +5,9 @@ import { apis } from '@trimaran/protocol'
 const askTimeoutMs = 2000
 
 /**
- * Returns null if each node is a voter with the store that it has now. A node that has lost its store serves long
- * before that, and /status names voters only by their node ids.
+ * Returns null if every node is a caught-up voter with its current quorum store. A node that lost
+ * its store serves requests long before that, and /status identifies voters only by node ID, so
+ * this uses DescribeQuorum.
  */
 export async function quorumObstacle(
   bootstrapServer: string,
@@ -30,9 +31,9 @@ export async function quorumObstacle(
     if (missing === undefined) return null
     return {
       awaited: `node ${missing} to be a voter`,
-      detail: `node ${missing} is no voter that has all metadata`,
+      detail: `node ${missing} is not a caught-up voter`,
     }
   } catch (error) {
-    return { awaited: 'the quorum to answer', detail: (error as Error).message }
+    return { awaited: 'the quorum to respond', detail: (error as Error).message }
   }
 }

@@ -4,10 +4,10 @@ import { untilHealed, type Obstacle } from '@trimaran/local-cluster/processes/wa
 import type { Action, Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
 
-/** The means to inject faults into a cluster whose nodes are no processes of ours. */
+/** Injects faults into a cluster whose nodes are not local processes. */
 export interface Injector {
   readonly bootstrapServers: string
-  /** The default is the brokers that are alive at the beginning. */
+  /** Defaults to the brokers that are alive at the start of the run. */
   readonly nodes?: readonly number[]
   readonly can: ReadonlySet<Fault>
   act(action: Action, node: number): Promise<void>
@@ -15,10 +15,13 @@ export interface Injector {
 
 /** A JVM may need this long to recover its log and return to the ISR. */
 const healTimeoutMs = 180_000
-/** Time limit of a question about the cluster's state, so that a hanging broker does not hang the run. */
+/** The timeout for metadata queries, so that an unresponsive broker does not hang the run. */
 const askTimeoutMs = 1000
 
-/** Targets any Kafka cluster. An injector causes the faults, and Kafka's protocol tells the cluster's state. */
+/**
+ * A target for any Kafka cluster. An injector causes the faults, and the cluster's state is read
+ * over the Kafka protocol.
+ */
 export class RemoteTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>
@@ -42,7 +45,7 @@ export class RemoteTarget implements Target {
     this.can = injector.can
   }
 
-  /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
+  /** `view` covers the first topic. `healed` waits for the partitions of all topics. */
   static async open(
     injector: Injector,
     topics: readonly string[],
@@ -77,7 +80,7 @@ export class RemoteTarget implements Target {
   healed(onWait?: (awaited: string) => void): Promise<void> {
     return untilHealed(async () => {
       const obstacle = await this.#obstacle().catch(({ message }: Error) => ({
-        awaited: 'a node to answer',
+        awaited: 'a node to respond',
         detail: message,
       }))
       if (obstacle !== null) onWait?.(obstacle.awaited)
@@ -91,7 +94,7 @@ export class RemoteTarget implements Target {
       const { partitions } = await this.#client.topic(this.#topic)
       for (const { partitionIndex, leaderId } of partitions) leaders[partitionIndex] = leaderId
     } catch {
-      // No broker answers, so no leader is known.
+      // No broker responded, so no leader is known.
     }
     return { leaders, controller: await this.#controllerNow() }
   }
@@ -100,7 +103,10 @@ export class RemoteTarget implements Target {
     return this.#client.close()
   }
 
-  /** Metadata responses name any broker as the controller. The active controller is the leader of the quorum. */
+  /**
+   * Metadata responses name an arbitrary broker as the controller, so query the quorum leader
+   * instead.
+   */
   async #controllerNow(): Promise<number> {
     try {
       const response = await this.#client.request(
@@ -119,7 +125,10 @@ export class RemoteTarget implements Target {
     const here = new Set(brokers.map(({ nodeId }) => nodeId))
     const away = this.nodes.filter(node => !here.has(node))
     if (away.length > 0)
-      return { awaited: `node ${away[0]} to serve`, detail: `node ${away.join(', ')} is away` }
+      return {
+        awaited: `node ${away[0]} to be ready`,
+        detail: `node ${away.join(', ')} is unavailable`,
+      }
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of partitions) {
         const behind = replicaNodes.find(node => !isrNodes.includes(node))

@@ -1,17 +1,25 @@
 import type { Action, Fault } from '../faults.ts'
 
-/** The cluster that faults are injected into: processes of this machine, containers, or any cluster behind commands. */
+/**
+ * The cluster under test: local processes, containers, or any cluster controlled by hook commands.
+ */
 export interface Target {
   readonly nodes: readonly number[]
-  /** The cluster supports these faults and their remedies. */
+  /** The supported faults. Each implies support for its remedy. */
   readonly can: ReadonlySet<Fault>
-  /** An election of a leader or a controller may take this long. */
+  /** How long to wait for a leader or controller election. */
   readonly electionTimeoutMs: number
-  /** Resolves when a started node serves, or a killed one is dead. Starting a node that runs is no error. */
+  /**
+   * Resolves when the action has taken effect: a started node is ready, a killed one has exited.
+   * Starting a running node does nothing.
+   */
   act(action: Action, node: number): Promise<void>
-  /** Resolves when every node serves and every replica is in sync. Until then `onWait` hears what is missing. */
+  /**
+   * Resolves when every node is ready and every replica is in sync. Until then, `onWait` is called
+   * with the pending condition.
+   */
   healed(onWait?: (awaited: string) => void): Promise<void>
-  /** Returns the leaders at this moment: -1 where there is none or no node answers. */
+  /** Returns the current leaders, with -1 where there is none or no node responds. */
   view(): Promise<Leaders>
 }
 

@@ -7,15 +7,18 @@ import { newCluster, startNodes } from '@trimaran/local-cluster/processes/startu
 import { LinkNetwork } from '../network/link-network.ts'
 
 export interface TemporaryOptions {
-  /** The name of its directory begins with `trimaran-` and this word. */
+  /** Used in the directory name, which starts with `trimaran-<purpose>-`. */
   readonly purpose: string
   readonly nodes: number
   readonly port: number
-  /** Without proxies no link can be cut. */
+  /** Network faults require proxies. */
   readonly hasProxies: boolean
 }
 
-/** Processes in a directory of their own. They do not outlive this process. */
+/**
+ * A cluster of local processes in a temporary directory. The nodes are killed when this process
+ * exits.
+ */
 export class TemporaryCluster {
   readonly processes: ProcessCluster
   readonly network: LinkNetwork | null

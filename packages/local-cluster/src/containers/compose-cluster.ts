@@ -13,20 +13,23 @@ import { until } from '../processes/wait-until.ts'
 import { addressesOf, inspect, type NodeContainer } from './compose-project.ts'
 import { docker, DockerError, dockerSync } from './docker.ts'
 
-/** The image's node serves HTTP here. The port need not be published, and faults are for the node's own machine, so requests are made from inside the container. */
+/**
+ * The node's HTTP address inside its container. Requests are made from inside the container,
+ * because the port may not be published and the fault routes accept only local requests.
+ */
 const httpAddress = 'http://127.0.0.1:8080'
-/** A node on a busy machine may take so long to answer. */
+/** Allows for a slow response on a busy machine. */
 const responseTimeoutSeconds = 5
-/** A controlled shutdown gets as long as in the compose file. */
+/** Matches the stop grace period in the compose file. */
 const stopTimeoutSeconds = 20
-/** A node recovers its logs before it serves, or cuts them before it dies of a power cut. */
+/** Allows for log recovery at startup, and for log truncation during a simulated power loss. */
 const changeTimeoutMs = 60_000
-/** Each question starts a process in the container, which takes processor time from the node. */
+/** Each poll starts a process in the container, which takes CPU time from the node. */
 const pollPauseMs = 500
 
-/** The nodes of a compose project, which are watched and controlled with the `docker` client. */
+/** The nodes of a compose project, monitored and controlled through the `docker` client. */
 export class ComposeCluster implements ManagedCluster {
-  /** The containers as they were when they were found. */
+  /** The containers' state at discovery time. */
   readonly nodes: readonly NodeContainer[]
 
   constructor(nodes: readonly NodeContainer[]) {
@@ -45,7 +48,7 @@ export class ComposeCluster implements ManagedCluster {
     return addressesOf(this.nodes)
   }
 
-  /** This is true if every node serves the routes of faults. */
+  /** True if every node serves the fault injection routes. */
   get hasFaultRoutes(): boolean {
     return this.nodes.every(({ environment }) => environment.get('KAFKA_TEST_FAULTS') === 'true')
   }
@@ -72,7 +75,7 @@ export class ComposeCluster implements ManagedCluster {
   async act(action: NodeAction, id: number): Promise<void> {
     const { containerId, state } = await this.#inspect(id)
     if (state === 'down') throw await this.#ended(id)
-    // A paused node sees SIGTERM only after it runs again.
+    // A paused node handles SIGTERM only after it is resumed.
     if (state === 'paused' && (action === 'resume' || action === 'stop'))
       await docker(['unpause', containerId])
     if (state === 'running' && action === 'pause') await docker(['pause', containerId])
@@ -88,7 +91,7 @@ export class ComposeCluster implements ManagedCluster {
     await this.start(id)
   }
 
-  /** Lets the node run, whether it is down, paused or unplugged. Resolves when it serves. */
+  /** Starts, resumes or reconnects the node as needed. Resolves when it is ready. */
   async start(id: number): Promise<void> {
     const container = await this.#inspect(id)
     if (container.state === 'paused') await docker(['unpause', container.containerId])
@@ -99,12 +102,12 @@ export class ComposeCluster implements ManagedCluster {
       if ((await this.stateOf(id)).state === 'down') throw await this.#ended(id)
       return false
     }
-    await until(`node ${id} serves`, serves, changeTimeoutMs, pollPauseMs)
+    await until(`node ${id} is ready`, serves, changeTimeoutMs, pollPauseMs)
   }
 
   /**
-   * Ends a pause and a disconnection. It blocks, for a process that is ending and has no time to ask what the node
-   * needs: a command that does not apply fails, and changes nothing.
+   * Unpauses and reconnects the node synchronously, for use in an exit handler. It does not inspect
+   * the container first, because a command that does not apply fails harmlessly.
    */
   wakeSync(id: number): void {
     const container = this.#node(id)
@@ -112,13 +115,16 @@ export class ComposeCluster implements ManagedCluster {
     dockerSync(connectCommand(container))
   }
 
-  /** Works like `wakeSync`, and starts the node anew. A mere start would miss a node that is still dying. */
+  /**
+   * Like `wakeSync`, but also restarts the node. `docker start` would do nothing for a node that is
+   * still exiting.
+   */
   restartSync(id: number): void {
     this.wakeSync(id)
     dockerSync(['restart', '-t', '0', this.#node(id).containerId])
   }
 
-  /** Takes the container off its network, so that neither nodes nor clients reach it. */
+  /** Disconnects the container from its network, isolating it from nodes and clients. */
   async unplug(id: number): Promise<void> {
     const { network, containerId } = this.#node(id)
     await docker(['network', 'disconnect', network, containerId])
@@ -129,7 +135,7 @@ export class ComposeCluster implements ManagedCluster {
     if (!container.isConnected) await docker(connectCommand(container))
   }
 
-  /** Sends the node a request that injects or ends a fault. */
+  /** Sends the node a request that injects or reverts a fault. */
   async post(id: number, path: string): Promise<void> {
     if ((await this.#request(id, 'POST', path)) !== null) return
     throw new CliError(`Node ${id} did not accept POST ${path}.`)
@@ -137,7 +143,7 @@ export class ComposeCluster implements ManagedCluster {
 
   async waitUntilGone(id: number): Promise<void> {
     const isGone = async (): Promise<boolean> => (await this.stateOf(id)).state === 'down'
-    await until(`node ${id} has ended`, isGone, changeTimeoutMs, pollPauseMs)
+    await until(`node ${id} has exited`, isGone, changeTimeoutMs, pollPauseMs)
   }
 
   #node(id: number): NodeContainer {
@@ -157,9 +163,9 @@ export class ComposeCluster implements ManagedCluster {
     return text === null ? null : (JSON.parse(text) as NodeStatus)
   }
 
-  /** Returns the body of the response, or null unless the node answers with success. */
+  /** Returns the response body, or null if the request fails. */
   async #request(id: number, method: 'GET' | 'POST', path: string): Promise<string | null> {
-    // Docker passes the proxy settings of its client on to containers.
+    // Docker passes the client's proxy settings to containers, so bypass any proxy.
     const curl = [
       'curl',
       '-sf',
@@ -180,19 +186,22 @@ export class ComposeCluster implements ManagedCluster {
 
   #lastWords(id: number): Promise<string | null> {
     const command = ['logs', '--tail', String(lastEventLinesMax), this.#node(id).containerId]
-    // Some logging drivers cannot be read.
+    // Some logging drivers do not support reading.
     return docker(command).then(fatalMessage, () => null)
   }
 
   async #ended(id: number): Promise<CliError> {
     const why = await this.#lastWords(id)
     return new CliError(
-      `Node ${id} has ended${why === null ? '' : ` (${why})`}; see: docker logs ${this.#node(id).name}`,
+      `Node ${id} has exited${why === null ? '' : ` (${why})`}; see: docker logs ${this.#node(id).name}`,
     )
   }
 }
 
-/** The other nodes know the container by the name of its service, which a new connection would not have. */
+/**
+ * Other nodes resolve the container by its service name, so the alias must be restored on
+ * reconnect.
+ */
 const connectCommand = ({ service, network, containerId }: NodeContainer): string[] => [
   'network',
   'connect',

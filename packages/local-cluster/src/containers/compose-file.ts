@@ -5,8 +5,9 @@ import { textOfFile } from '@trimaran/common/text-file'
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 
 /**
- * Returns the directory whose file `docker compose` would use from here: this one, or the nearest above it that has one.
- * It is null if there is none, or if the file has nothing to do with Trimaran. Then Docker need not be asked at all.
+ * Returns the directory of the file that `docker compose` would use: this directory or the nearest
+ * ancestor with a compose file. Returns null if there is none or the file does not mention
+ * Trimaran, so that callers can skip Docker entirely.
  */
 export function composeDirectory(from = process.cwd()): string | null {
   for (let directory = resolve(from); ; directory = dirname(directory)) {
@@ -20,7 +21,7 @@ function mentionsTrimaran(file: string): boolean {
   try {
     return textOfFile(readFileSync(file)).includes('trimaran')
   } catch {
-    // Compose could not have started anything from a file that cannot be read.
+    // Compose cannot have started anything from an unreadable file.
     return false
   }
 }

@@ -1,4 +1,7 @@
-/** Finds the containers of a directory's compose project. No container is touched that has not been found here. */
+/**
+ * Discovers the containers of a directory's compose project. Commands act only on containers found
+ * here.
+ */
 import { realpathSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,7 +11,7 @@ import { docker, DockerError } from './docker.ts'
 
 /** The compose file gives each node this label, with the node's id as its value. */
 export const nodeLabel = 'trimaran.node.id'
-/** The nodes of a secured cluster name the administrator's client properties here, from the compose file's directory. */
+/** In a secured cluster, the path of the admin client properties, relative to the compose file. */
 const propertiesLabel = 'trimaran.client.properties'
 const composeLabels = {
   project: 'com.docker.compose.project',
@@ -18,11 +21,11 @@ const composeLabels = {
 } as const
 const clientPort = '9092/tcp'
 const defaultPorts = [9092, 9093, 9094]
-/** The compose file gives a node this long before its health check counts. */
+/** Matches the health check's start period in the compose file. */
 const startTimeoutMs = 20_000
 const startPauseMs = 300
 
-/** The part of `docker inspect` that is read. */
+/** The fields of `docker inspect` output that this module uses. */
 interface Inspection {
   readonly Id: string
   readonly Name: string
@@ -46,27 +49,30 @@ interface Inspection {
 export interface NodeContainer extends NodeProcessState {
   /** The id of the node. */
   readonly id: number
-  /** Commands name the container by this id: its name may pass to a container of another project. */
+  /** Commands address the container by ID, because another project may reuse its name. */
   readonly containerId: string
   readonly name: string
   readonly project: string
   readonly service: string
-  /** Compose started the container from a file in this directory; null if something else started it. */
+  /** The directory of the compose file, or null if the container is not a compose service. */
   readonly directory: string | null
-  /** The port for clients, on the host. */
+  /** The published client port. */
   readonly port: number
-  /** The file on the host with which commands log in; null if they need none. */
+  /**
+   * The host path of the client properties that commands authenticate with, or null if none are
+   * needed.
+   */
   readonly clientProperties: string | null
   readonly network: string
   readonly isConnected: boolean
-  /** The container runs, and has not passed its first health check yet. */
+  /** True if the container is running but has not yet passed its first health check. */
   readonly isStarting: boolean
   readonly environment: ReadonlyMap<string, string>
 }
 
 /**
- * Returns the nodes that compose has made from the file in `directory` or in its `deploy/` or `deploy/secure/`, ordered
- * by id, whether they run or not. Each of the two questions to Docker may take `timeoutMs`.
+ * Returns the running and stopped nodes of the compose project in `directory`, `deploy/` or
+ * `deploy/secure/`, ordered by ID. `timeoutMs` applies to each of the two Docker commands.
  */
 export async function findNodeContainers(
   directory: string,
@@ -91,15 +97,16 @@ export async function findNodeContainers(
   if (alive.length > 1) {
     const names = alive.map(([first]) => first?.project).join(', ')
     throw new CliError(
-      `Several compose projects of ${directory} run (${names}). Stop all but one with: docker-compose -p NAME down`,
+      `Several compose projects are running in ${directory} (${names}). Stop all but one with: docker-compose -p NAME down`,
     )
   }
   return (alive[0] ?? projects[0] ?? []).toSorted((a, b) => a.id - b.id)
 }
 
 /**
- * Returns how to reach the directory's nodes, or null if none of them runs. If Docker does not tell, as for a user who
- * runs it with sudo, the addresses are those that the compose file would choose in this environment.
+ * Returns the connection details of the directory's nodes, or null if none is running. If Docker
+ * cannot be queried, for example because it needs sudo, falls back to the addresses that the
+ * compose file would use in this environment.
  */
 export async function findComposeBrokers(
   directory: string,
@@ -123,8 +130,9 @@ export async function findComposeBrokers(
 }
 
 /**
- * `up -d` returns before the nodes serve, and a topic with three replicas is refused until all three have registered.
- * A cluster that lacks a node is not coming up, and is not waited for.
+ * `up -d` returns before the nodes are ready, and creating a topic with three replicas fails until
+ * all three have registered. Waits only if every container is running: a cluster with a stopped
+ * node is not starting up.
  */
 async function waitWhileStarting(
   found: readonly NodeContainer[],
@@ -133,11 +141,11 @@ async function waitWhileStarting(
   const isComingUp = (nodes: readonly NodeContainer[]): boolean =>
     nodes.every(({ state }) => state === 'running') && nodes.some(({ isStarting }) => isStarting)
   if (!isComingUp(found)) return
-  process.stderr.write('Waiting for the containers to serve…\n')
+  process.stderr.write('Waiting for the containers to become ready…\n')
   const ids = found.map(({ containerId }) => containerId)
   const deadlineMs = performance.now() + startTimeoutMs
   do await sleep(startPauseMs)
-  // The addresses are known, so an engine that stops answering only ends the wait.
+  // The addresses are already known, so a Docker failure just ends the wait.
   while (
     performance.now() < deadlineMs &&
     (await inspect(ids, timeoutMs).then(isComingUp, () => false))
@@ -158,7 +166,8 @@ export async function inspect(
 function containerOf(inspection: Inspection): NodeContainer {
   const { Id, Name, State, Config, HostConfig, NetworkSettings } = inspection
   const labels = Config.Labels ?? {}
-  // `docker compose run` makes containers with a service's labels, which are no nodes of the cluster.
+  // `docker compose run` creates one-off containers that have a service's labels but are not
+  // cluster nodes.
   const isService = labels[composeLabels.oneOff] === 'False'
   const [directory = '', properties] = [labels[composeLabels.directory], labels[propertiesLabel]]
   return {
@@ -184,7 +193,7 @@ function containerOf(inspection: Inspection): NodeContainer {
   }
 }
 
-/** Compose records the directory as the shell names it, which may be through a symbolic link. */
+/** Compose records the directory as the shell reports it, which may include symbolic links. */
 function realPath(path: string): string {
   try {
     return realpathSync(path)

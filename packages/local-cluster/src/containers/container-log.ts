@@ -1,7 +1,10 @@
 import type { LogReader } from '../processes/node-log.ts'
 import { dockerOutput } from './docker.ts'
 
-/** `docker logs --follow` would end with the container. This reader goes on when the node is started again. */
+/**
+ * Follows a container's log across restarts, unlike `docker logs --follow`, which exits with the
+ * container.
+ */
 export function containerLog(containerId: string, firstLines: number): LogReader {
   /** Docker's timestamps have a fixed width, so they compare as text. */
   let seenUntil = ''

@@ -1,14 +1,14 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { CliError } from '@trimaran/common/tool'
 
-/** A stop takes 20 s at most, and a busy engine some more. */
+/** Covers the 20 s stop timeout, plus delays in a busy Docker daemon. */
 const commandTimeoutMs = 60_000
-/** A process that is ending waits no longer than this for a command. */
+/** The timeout for commands run from an exit handler. */
 const lastCommandTimeoutMs = 10_000
-/** The client has no exit code for this, only these words. */
+/** The client has no distinct exit code for an unreachable daemon, so match its message. */
 const noEngine = /Cannot connect to the Docker daemon|if the daemon is running/
 
-/** Docker is `absent` if its client is not installed or has no engine to connect to. */
+/** The reason is `absent` if the Docker client is not installed or cannot connect to a daemon. */
 export class DockerError extends CliError {
   readonly reason: 'absent' | 'failed' | 'timeout'
 
@@ -19,13 +19,13 @@ export class DockerError extends CliError {
 }
 
 /**
- * Runs the `docker` client, which knows the user's context and credentials, and returns its output. It gets a process
- * group of its own, so that Ctrl-C does not leave a container half started.
+ * Runs the `docker` client, which uses the user's context and credentials, and returns its stdout.
+ * It runs in its own process group, so that Ctrl-C does not leave a container half started.
  */
 export const docker = async (args: readonly string[], timeoutMs?: number): Promise<string> =>
   (await dockerOutput(args, timeoutMs)).stdout
 
-/** Works like `docker`, for a command that answers on both streams. */
+/** Like `docker`, but returns both stdout and stderr. */
 export function dockerOutput(
   args: readonly string[],
   timeoutMs = commandTimeoutMs,
@@ -42,11 +42,11 @@ export function dockerOutput(
       // A child of the client may hold the pipes open.
       child.stdout.destroy()
       child.stderr.destroy()
-      reject(new DockerError(`${command} did not answer within ${timeoutMs / 1000} s.`, 'timeout'))
+      reject(new DockerError(`${command} timed out after ${timeoutMs / 1000} s.`, 'timeout'))
     }, timeoutMs)
     child.once('error', error => {
       clearTimeout(timer)
-      reject(new DockerError(`docker cannot be run: ${error.message}.`, 'absent'))
+      reject(new DockerError(`Cannot run docker: ${error.message}.`, 'absent'))
     })
     child.once('close', code => {
       clearTimeout(timer)
@@ -57,7 +57,7 @@ export function dockerOutput(
   })
 }
 
-/** Runs the client for a process that is ending, and can do nothing about a failure. */
+/** Runs the client synchronously and ignores failures, for use in an exit handler. */
 export function dockerSync(args: readonly string[]): void {
   spawnSync('docker', args, { stdio: 'ignore', timeout: lastCommandTimeoutMs })
 }

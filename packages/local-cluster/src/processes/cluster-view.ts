@@ -14,25 +14,28 @@ export interface NodeView {
   readonly pid: number | null
   readonly state: ProcessState | 'starting' | 'fenced' | 'unresponsive' | 'stopping'
   readonly roles: readonly string[]
-  /** Only a view through Kafka's protocol has these two. The host is null for a node that is no broker. */
+  /**
+   * `host` and `isCordoned` are set only in views built over the Kafka protocol. `host` is null if
+   * the node is not a broker.
+   */
   readonly host?: string | null
   readonly isCordoned?: boolean
   readonly port: number
   readonly leaderOf: number
   readonly replicaOf: number
-  /** How long the oldest unfinished change of the node's disk has taken so far. */
+  /** The age of the node's oldest pending disk write. */
   readonly diskWaitMs: number
-  /** Why the node ended by itself; null if it runs, or was stopped or killed. */
+  /** The fatal error that terminated the node. Null if it is running, or was stopped or killed. */
   readonly lastWords: string | null
-  /** What needs an operator, in the node's words. */
+  /** Conditions reported by the node that need an operator's attention. */
   readonly warnings: readonly string[]
-  /** The nodes that this one does not reach. */
+  /** The peers that this node cannot reach. */
   readonly unreachable: NodeStatus['unreachable']
-  /** This is null if the node does not answer, or is of 0.1.0. */
+  /** Null if the node is unresponsive or runs version 0.1.0. */
   readonly isReady: boolean | null
-  /** What keeps the node from being ready since its start. */
+  /** The conditions that have kept the node from becoming ready since it started. */
   readonly waitsFor: readonly string[]
-  /** The copies of logs that the node has set aside. */
+  /** The stray logs that the node has quarantined. */
   readonly strays: NodeStatus['strays']
 }
 export interface PartitionView {
@@ -42,22 +45,22 @@ export interface PartitionView {
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
-  /** The leader reports this; it is null while no leader answers. */
+  /** Null if the leader did not respond. */
   readonly highWatermark: number | null
   readonly logStartOffset: number | null
   readonly logEndOffset: number | null
-  /** Log end of each replica that answers. */
+  /** The log end offset of each replica that responded. */
   readonly logEndOffsets: Readonly<Record<number, number>>
-  /** A write with acks=all needs an ISR of this size. It is 0 while no replica answers. */
+  /** The effective min.insync.replicas, or 0 if no replica responded. */
   readonly minInSyncReplicas: number
   /** This is true if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
   readonly refusesWrites: boolean
-  /** Says why the partition has no leader, and what can be done. It is null if there is a leader. */
+  /** Why the partition has no leader, with suggested fixes. Null if it has a leader. */
   readonly leaderless: LeaderlessReport | null
 }
 export interface ClusterView {
   readonly clusterId: string
-  /** The id is −1 if no active controller answers. */
+  /** −1 if no active controller responded. */
   readonly controller: number
   readonly epoch: number
   readonly quorum: QuorumView
@@ -68,12 +71,12 @@ export interface ClusterView {
     readonly partitions: readonly PartitionView[]
   }[]
   readonly offlinePartitions: number
-  /** Partitions whose leader refuses records with acks=all. */
+  /** The number of partitions that reject writes with acks=all. */
   readonly partitionsThatRefuseWrites: number
   readonly underReplicatedPartitions: number
 }
 
-/** Asks every node. The one with the newest metadata tells the state of the cluster. */
+/** Queries every node, and builds the view from the one with the newest metadata. */
 export async function look(
   cluster: ManagedCluster,
   isAsked: (topic: string) => boolean = () => true,
@@ -85,7 +88,7 @@ export interface ViewWithHealth extends ClusterView {
   readonly health: Health
 }
 
-/** Like `look`, but also fetches recent events and evaluates the health rules. */
+/** Like `fetchView`, but also fetches recent events and evaluates the health rules. */
 export async function lookWithHealth(
   cluster: ManagedCluster,
   isAsked: (topic: string) => boolean,
@@ -134,7 +137,10 @@ export function withTotals(view: Omit<ClusterView, Totals>): ClusterView {
   }
 }
 
-/** Returns false if the leader is down or paused: without a quorum it stays the named leader. */
+/**
+ * Returns false if the leader is down or paused. Without a quorum, the metadata still lists it as
+ * the leader.
+ */
 export function isLed(partition: PartitionView, nodes: readonly NodeView[]): boolean {
   const down = nodes
     .filter(({ state }) => state === 'down' || state === 'paused')

@@ -9,24 +9,27 @@ import {
 
 export const kafkaDefault = 'localhost:9092'
 
-/** Returns the addresses of all nodes of the local cluster, so that it does not matter which is down; null if none runs. */
+/**
+ * Returns the addresses of all nodes of the local cluster, so that clients can connect whichever
+ * node is down. Returns null if no node is running.
+ */
 export function runningBootstrapOf(directory = defaultDirectory): string | null {
   try {
     const nodes = readState(directory)?.nodes ?? []
     const isUp = nodes.some(({ id }) => readPid(directory, id) !== null)
     return isUp ? bootstrapServersOf(nodes) : null
   } catch {
-    // The `cluster` commands say what is wrong with the state file; the others do without it.
+    // Only the `cluster` commands report a corrupt state file. Other commands ignore it.
     return null
   }
 }
 
-/** Returns the file with the administrator's client properties; null if the cluster is not secured. */
+/** Returns the path of the admin client properties, or null if the cluster is not secured. */
 export function clientPropertiesIn(directory = defaultDirectory): string | null {
   const file = clientPropertiesFile(directory)
   return existsSync(file) ? file : null
 }
 
-/** Works like `runningBootstrapOf`, with Kafka's default address if no node runs. */
+/** Like `runningBootstrapOf`, but falls back to Kafka's default address. */
 export const bootstrapOf = (directory?: string): string =>
   runningBootstrapOf(directory) ?? kafkaDefault

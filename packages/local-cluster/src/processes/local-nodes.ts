@@ -24,12 +24,12 @@ import {
 } from './state.ts'
 
 const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const
-/** A node on a busy machine may take so long to answer. */
+/** Allows for a slow response on a busy machine. */
 const slowResponseMs = 3_000
 /** A killed process disappears from the process table within moments. */
 const goneTimeoutMs = 5_000
 
-/** The nodes of `cluster up`, as the other `cluster` commands control them. */
+/** Controls the node processes started by `cluster up`, for the other `cluster` commands. */
 export class LocalNodes implements ManagedCluster {
   readonly directory: string
   readonly state: LocalCluster
@@ -59,7 +59,7 @@ export class LocalNodes implements ManagedCluster {
     return Promise.all(
       this.nodes.map(async node => {
         const { id, port } = node
-        // A node that is paused or gone would not answer.
+        // A paused or stopped node would not respond.
         const runs = processState(this.directory, id) === 'running'
         const status = runs ? await fetchStatus(node, slowResponseMs, path) : null
         const { state, pid } = await this.stateOf(id)
@@ -78,7 +78,10 @@ export class LocalNodes implements ManagedCluster {
     if (action === 'pause') await this.#untilPaused(id)
   }
 
-  /** A process stops only when it next gets a processor. Without /proc that cannot be seen. */
+  /**
+   * SIGSTOP takes effect only when the process is next scheduled. Without /proc this cannot be
+   * observed.
+   */
   async #untilPaused(id: number): Promise<void> {
     const deadlineMs = performance.now() + (existsSync('/proc') ? goneTimeoutMs : 0)
     while (processState(this.directory, id) === 'running' && performance.now() < deadlineMs)
@@ -87,7 +90,7 @@ export class LocalNodes implements ManagedCluster {
 
   async restart(id: number): Promise<void> {
     const { directory, state } = this
-    // Check the settings before the node is stopped: it could not start again with bad ones.
+    // Validate the config first, so that an invalid one does not leave the node stopped.
     await requireUsableConfig(directory, state, id)
     await printIgnored()
     await stopNodes(directory, [id])

@@ -6,13 +6,13 @@ export interface NodeProcessState {
   readonly pid: number | null
 }
 
-/** What can be seen of one node from outside. */
+/** The externally observable state of one node. */
 export interface NodeObservation extends NodeProcessState {
   readonly id: number
   readonly port: number
-  /** The status is null if the node does not answer. */
+  /** Null if the node did not respond. */
   readonly status: NodeStatus | null
-  /** Why the node ended by itself; null if it runs, or was stopped or killed. */
+  /** The fatal error that terminated the node. Null if it is running, or was stopped or killed. */
   readonly lastWords: string | null
 }
 
@@ -20,15 +20,15 @@ export type StatusPath = '/status' | '/status?events'
 
 export type NodeAction = 'kill' | 'stop' | 'pause' | 'resume'
 
-/** A cluster whose nodes the command line can watch, stop and start: processes of `cluster up`, or containers. */
+/** A cluster that the CLI can monitor and control: the processes of `cluster up`, or containers. */
 export interface ManagedCluster {
   readonly clusterId: string
   readonly nodes: readonly Pick<LocalNode, 'id' | 'port'>[]
   readonly bootstrapServers: string
   stateOf(id: number): Promise<NodeProcessState>
   observe(path?: StatusPath): Promise<readonly NodeObservation[]>
-  /** Resolves when it has happened: a node that is killed or stopped is gone by then. */
+  /** Resolves when the action has taken effect, for example when a killed node has exited. */
   act(action: NodeAction, id: number): Promise<void>
-  /** Starts the node, after a clean stop if it runs. Resolves when it serves. */
+  /** Starts the node, stopping it gracefully first if it is running. Resolves when it is ready. */
   restart(id: number): Promise<void>
 }

@@ -8,14 +8,14 @@ import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 
 const configFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'server.properties')
-/** This is a copy of that file as it was written here. What differs from it was changed by the user. */
+/** A copy of the generated server.properties, used to detect the user's edits. */
 const writtenFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
 
 const dataDirectory = (directory: string, id: number): string =>
   resolve(nodeDirectory(directory, id), 'data')
 
-/** Returns what Kafka's own server.properties would say, with the ports of this cluster. */
+/** Returns the generated server.properties entries for a node of this cluster. */
 export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
   const founders = state.nodes.filter(each => each.joined !== true)
   const voters = founders.map(voter => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(',')
@@ -65,7 +65,7 @@ export function writeNodeConfig(
   node: LocalNode,
   overrides: ReadonlyMap<string, string>,
 ): void {
-  // Other users of the machine must not read in the files what the ACLs deny them.
+  // Prevent other local users from bypassing the ACLs by reading the files.
   const mode = state.isSecured === true ? 0o700 : 0o777
   mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
   const data = propertiesText([['log.dirs', dataDirectory(directory, node.id)]])
@@ -82,11 +82,13 @@ const preface = `# Written by trimaran cluster up. A key that you change or add 
 interface EditedCluster {
   readonly state: LocalCluster
   readonly edits: readonly string[]
-  /** One for each edit that is not kept. */
+  /** One warning for each discarded edit. */
   readonly warnings: readonly string[]
 }
 
-/** Returns the cluster with the user's changes to the nodes' files since they were written here. */
+/**
+ * Returns the cluster state with the user's edits to the nodes' server.properties files applied.
+ */
 export async function withEdits(directory: string, state: LocalCluster): Promise<EditedCluster> {
   const edits: string[] = []
   const warnings: string[] = []
@@ -140,7 +142,7 @@ function changeProblem(node: LocalNode, key: string, value: string): string | nu
 
 const isFormatted = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
 
-/** Returns keys that were changed, added or, without a value, taken out. */
+/** Returns the keys that were changed, added or removed. A removed key has an undefined value. */
 async function editsOf(
   directory: string,
   id: number,
@@ -165,7 +167,10 @@ async function editsOf(
     .map(key => [key, after.get(key)])
 }
 
-/** Returns what the node's server.properties says now, as the node reads it. */
+/**
+ * Returns the current contents of the node's server.properties, parsed as the node would parse
+ * them.
+ */
 export async function settingsInFile(
   directory: string,
   id: number,
@@ -174,7 +179,7 @@ export async function settingsInFile(
   return parseProperties(textOf(configFile(directory, id)) ?? '')
 }
 
-/** Throws the error with which the node itself would refuse its file. */
+/** Throws the error that the node would report for its config file, if any. */
 export async function requireUsableConfig(
   directory: string,
   state: LocalCluster,
@@ -190,7 +195,7 @@ export async function requireUsableConfig(
     })
   } catch (error) {
     const what = error instanceof Error ? error.message : String(error)
-    throw new CliError(`${file}: ${what}. The node is left as it is.`)
+    throw new CliError(`${file}: ${what}. The node was not restarted.`)
   }
 }
 

@@ -4,7 +4,7 @@ import type { LocalNode } from './state.ts'
 const { request } = process.getBuiltinModule('node:http')
 const responseTimeoutMs = 5000
 
-/** Sends a node a request that injects or ends a fault. The node accepts it with `test.faults=true`. */
+/** Sends a request that injects or reverts a fault. The node must run with `test.faults=true`. */
 export function postToNode(node: LocalNode, path: string): Promise<void> {
   return new Promise((settle, fail) => {
     const where = `Node ${node.id}, POST ${path}`
@@ -13,10 +13,10 @@ export function postToNode(node: LocalNode, path: string): Promise<void> {
       response => {
         response.resume()
         if (response.statusCode === 200) settle()
-        else fail(new CliError(`${where}: answered ${response.statusCode}.`))
+        else fail(new CliError(`${where}: HTTP status ${response.statusCode}.`))
       },
     )
-    posting.on('timeout', () => posting.destroy(new Error('no answer')))
+    posting.on('timeout', () => posting.destroy(new Error('request timed out')))
     posting.on('error', error => fail(new CliError(`${where}: ${error.message}.`)))
     posting.end()
   })

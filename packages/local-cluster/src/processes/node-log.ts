@@ -1,14 +1,14 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { logFile } from './state.ts'
 
-/** The end of a log that is read: it holds some dozens of lines, a stack trace among them. */
+/** How much of a log's tail to read: enough for a few dozen lines, including a stack trace. */
 const tailBytes = 32 * 1024
 
-/** Returns the last lines, the newest at the end; empty means that there is no log. */
+/** Returns the last lines of the node's log, or an empty string if there is no log. */
 export const lastLogLines = (directory: string, id: number, lines: number): string =>
   endOfLog(directory, id, tailBytes).trimEnd().split('\n').slice(-lines).join('\n')
 
-/** Returns the last bytes of a log, which may begin in the middle of a line. */
+/** Returns the tail of the node's log, which may start in the middle of a line. */
 export function endOfLog(directory: string, id: number, bytesMax: number): string {
   const path = logFile(directory, id)
   return bytesFrom(path, Math.max(0, sizeOf(path) - bytesMax)).toString()
@@ -31,10 +31,13 @@ function bytesFrom(path: string, position: number): Buffer {
   }
 }
 
-/** Resolves with the last lines of a log at the first call, and then with those that are new. */
+/** Resolves with the last lines of a log on the first call, and with new lines on later calls. */
 export type LogReader = () => Promise<readonly string[]>
 
-/** The node copies a full log to `node.log.1` and begins anew, so older and unread lines may be there. */
+/**
+ * Follows a node's log file. The node rotates a full log to `node.log.1`, so earlier or unread
+ * lines may be there.
+ */
 export function fileLog(directory: string, id: number, firstLines: number): LogReader {
   const path = logFile(directory, id)
   let position: number | null = null
@@ -52,7 +55,7 @@ export function fileLog(directory: string, id: number, firstLines: number): LogR
   }
 }
 
-/** Leaves out a last line that is still being written. */
+/** Returns complete lines only, omitting a last line that is still being written. */
 function wholeLines(path: string, position: number): { lines: string[]; end: number } {
   const bytes = bytesFrom(path, position)
   const length = bytes.lastIndexOf('\n') + 1
@@ -66,7 +69,7 @@ function lastLinesOf(path: string, count: number): ReturnType<typeof wholeLines>
   for (let bytes = tailBytes; ; bytes *= 8) {
     const position = Math.max(0, sizeOf(path) - bytes)
     const { lines, end } = wholeLines(path, position)
-    // The first line may lack its beginning.
+    // The first line may be incomplete.
     if (position === 0 || lines.length > count)
       return { lines: lines.slice(Math.max(0, lines.length - count)), end }
   }
@@ -74,14 +77,14 @@ function lastLinesOf(path: string, count: number): ReturnType<typeof wholeLines>
 
 const fatalLevel = 60
 
-/** Returns why a node has ended, or null if it was stopped, or was killed and could say nothing. */
+/** Returns the fatal error that terminated a node, or null if it was stopped or killed. */
 export const lastWords = (directory: string, id: number): string | null =>
   fatalMessage(lastLogLines(directory, id, lastEventLinesMax))
 
-/** In a log of text, the stack of an error follows its event on lines of their own. */
+/** Enough lines to include the last event in a text log, where a stack trace follows the event. */
 export const lastEventLinesMax = 30
 
-/** Returns the message of the last event in the end of a log, JSON or text, if the node has ended with it. */
+/** Returns the message of the last event in a JSON or text log tail, if that event is fatal. */
 export function fatalMessage(endOfItsLog: string): string | null {
   const line = endOfItsLog.split('\n').findLast(each => /^\S/.test(each)) ?? ''
   const [, text] = /^(?:error:|[\d:.]+ FATAL(?: node stops at once:)?) (.*)/.exec(line) ?? []

@@ -1,15 +1,15 @@
 /**
- * Each process of a local cluster begins here. It does what `start --config FILE` does, but saves the time that the
- * parser of the command line takes to load.
+ * The entry point of each node process in a local cluster. It is equivalent to
+ * `start --config FILE`, but starts faster because it does not load the CLI parser.
  */
 import module, { type ResolveFnOutput } from 'node:module'
 import { dirname, join } from 'node:path'
 
 // Bun and Deno each lack one of these functions, so a named import would fail.
 module.enableCompileCache?.()
-// Our relative imports name the file itself, and our packages are the same for all of our files. So this hook skips
-// most look-ups, which shortens the start. Parents are real paths already, so every module keeps its URL. The built
-// package has few modules and needs no hook.
+// Speeds up startup by skipping most module resolution: relative imports name the exact file, and
+// workspace packages resolve identically from every file. Parent URLs are already real paths, so
+// module URLs are unchanged. The built package has few modules and does not need this hook.
 const ownPackages = new Map<string, ResolveFnOutput>()
 if (import.meta.filename.endsWith('.ts')) {
   module.registerHooks?.({

@@ -4,13 +4,13 @@ import type { LocalNode } from './state.ts'
 
 /** `fetch`, or an `import` of node:http, would take longer to load than the rest of a command. */
 const { get } = process.getBuiltinModule('node:http')
-/** The limit is short, so that a node that hangs does not hang the command. */
+/** Short, so that an unresponsive node does not hang the command. */
 const statusTimeoutMs = 500
 
-/** The names of Kafka's own topics, and of those of its tools, begin with two underscores. */
+/** The internal topics of Kafka and its tools start with two underscores. */
 export const isInternal = (topic: string): boolean => topic.startsWith('__')
 
-/** Resolves with null if the node does not answer. */
+/** Resolves with null if the node does not respond. */
 export async function fetchStatus(
   node: Pick<LocalNode, 'httpPort'>,
   timeoutMs = statusTimeoutMs,
@@ -24,7 +24,7 @@ export async function fetchStatus(
   }
 }
 
-/** Resolves with null if the node does not answer. */
+/** Resolves with null if the node does not respond. */
 export function fetchText(
   node: Pick<LocalNode, 'httpPort'>,
   path: StatusPath | '/metrics',

@@ -6,14 +6,17 @@ import { signal } from './processes.ts'
 import { bootstrapServersOf, readPid, type LocalCluster } from './state.ts'
 import type { Obstacle } from './wait-until.ts'
 
-/** The part of a cluster that has to be healthy; by default all of it. */
+/** Restricts a health check to part of the cluster. By default, the whole cluster is checked. */
 export interface HealthScope {
   readonly topics?: readonly string[]
-  /** These nodes need neither answer nor be in an ISR. */
+  /** Nodes that may be unresponsive or out of the ISR. */
   readonly except?: readonly number[]
 }
 
-/** Observes and signals the node processes of a cluster's directory, whichever program has started them. */
+/**
+ * Monitors and signals the node processes in a cluster directory, regardless of which program
+ * started them.
+ */
 export class ProcessCluster {
   readonly directory: string
   state: LocalCluster
@@ -34,10 +37,10 @@ export class ProcessCluster {
     return bootstrapServersOf(this.state.nodes)
   }
 
-  /** Throws if the node does not run. */
+  /** Throws if the node is not running. */
   pid(nodeId: number): number {
     const pid = readPid(this.directory, nodeId)
-    if (pid === null) throw new CliError(`Node ${nodeId} has died by itself; see its node.log.`)
+    if (pid === null) throw new CliError(`Node ${nodeId} exited unexpectedly; see its node.log.`)
     return pid
   }
 
@@ -48,19 +51,19 @@ export class ProcessCluster {
     }
   }
 
-  /** Nodes outlive the program that started them, unless it calls this. */
+  /** Kills the nodes when this process exits. By default they keep running. */
   killOnExit(): void {
     process.on('exit', this.#killAll)
   }
 
-  /** Kills the nodes that still run, and removes the directory. */
+  /** Kills any running nodes and removes the directory. */
   destroy({ keepsFiles = false } = {}): void {
     this.#killAll()
     process.off('exit', this.#killAll)
     if (!keepsFiles) rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
   }
 
-  /** Returns the status of every node that answers, the one with the newest metadata first. */
+  /** Returns the status of every node that responds, newest metadata first. */
   async statuses(): Promise<readonly NodeStatus[]> {
     const asked = this.state.nodes.map(node => fetchStatus(node, this.#statusTimeoutMs))
     return (await Promise.all(asked))
@@ -68,26 +71,29 @@ export class ProcessCluster {
       .toSorted((a, b) => b.metadataOffset - a.metadataOffset)
   }
 
-  /** Says what is wrong. Returns null if all nodes serve and see each other, a controller, leaders and full ISRs. */
+  /**
+   * Describes the first problem found. Returns null if every node is ready and sees a controller,
+   * all other nodes, partition leaders and full ISRs.
+   */
   async problem(scope: HealthScope = {}): Promise<string | null> {
     return (await this.obstacle(scope))?.detail ?? null
   }
 
-  /** Works like `problem`, and also says in a few words what has to happen. */
+  /** Like `problem`, but also returns a short description of the pending condition. */
   async obstacle({ topics, except = [] }: HealthScope = {}): Promise<Obstacle | null> {
     const statuses = new Map((await this.statuses()).map(status => [status.nodeId, status]))
     const nodeIds = this.nodeIds.filter(id => !except.includes(id))
     for (const nodeId of nodeIds) {
       const status = statuses.get(nodeId)
       if (status === undefined)
-        return { awaited: `node ${nodeId} to answer`, detail: `node ${nodeId} does not answer` }
+        return { awaited: `node ${nodeId} to respond`, detail: `node ${nodeId} is not responding` }
       if (status.broker?.state !== 'RUNNING')
         return {
-          awaited: `node ${nodeId} to serve`,
+          awaited: `node ${nodeId} to be ready`,
           detail: `node ${nodeId} is ${status.broker?.state}`,
         }
       if (status.controllerId < 0)
-        return { awaited: 'a controller', detail: `node ${nodeId} knows no controller` }
+        return { awaited: 'a controller', detail: `node ${nodeId} has not found a controller` }
       for (const each of status.partitions) {
         const { topic, partition, leader, isr, replicas } = each
         if (topics !== undefined && !topics.includes(topic)) continue
@@ -103,7 +109,7 @@ export class ProcessCluster {
       const missing = nodeIds.find(id => !live.includes(id))
       if (missing !== undefined)
         return {
-          awaited: `node ${missing} to serve`,
+          awaited: `node ${missing} to be ready`,
           detail: `node ${nodeId} does not see node ${missing} as alive`,
         }
     }
@@ -118,5 +124,5 @@ function progressText(
   const own = status?.partitions.find(
     each => each.topicId === topicId && each.partition === partition,
   )
-  return own?.local ? `is at offset ${own.local.logEndOffset}` : 'has no copy yet'
+  return own?.local ? `is at offset ${own.local.logEndOffset}` : 'has no replica yet'
 }

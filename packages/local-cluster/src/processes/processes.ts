@@ -19,30 +19,38 @@ import {
 
 const nodeProcess = fileURLToPath(beside(import.meta, 'node-process'))
 /**
- * Settings of glibc's malloc for nodes. Their memory is buffers of 64 KiB to 1 MiB, which a garbage collection frees by
- * the hundred. One arena for all threads saves a loaded node a tenth of its CPU, and 10 MB. By default malloc returns
- * free memory to the system after each collection and maps larger buffers one by one, so that the next buffers cost
- * page faults. With these limits it keeps some memory for them, and maps only what is larger than the nodes' messages.
+ * glibc malloc settings for nodes. Most of a node's memory is buffers of 64 KiB to 1 MiB, and each
+ * garbage collection frees hundreds of them. A single arena for all threads saves a loaded node 10%
+ * of its CPU time and 10 MB. By default, malloc returns freed memory to the OS after each
+ * collection and mmaps large buffers individually, so new buffers cause page faults. These
+ * thresholds retain some memory for reuse, and use mmap only for allocations larger than inter-node
+ * messages.
  */
 export const mallocSettings = {
   MALLOC_ARENA_MAX: '1',
   MALLOC_TRIM_THRESHOLD_: String(12 * 1024 * 1024),
   MALLOC_MMAP_THRESHOLD_: String(4 * 1024 * 1024),
 }
-/** Some releases of Node, such as 22.15, use the pool before a program can ask for more threads (server/src/run-node.ts). */
+/**
+ * Some Node releases, such as 22.15, start the thread pool before a program can resize it (see
+ * server/src/run-node.ts).
+ */
 export const threadPoolSettings = { UV_THREADPOOL_SIZE: '16' }
 const nodeEnvironment = {
-  /** Node's default directory. Set in the environment, it serves the very first module, too. */
+  /** Node's default cache directory. Setting it in the environment also caches the entry module. */
   NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'),
   ...mallocSettings,
   ...threadPoolSettings,
 }
-/** A controlled shutdown moves leaderships and flushes. A node that takes longer than this is killed. */
+/**
+ * Allows for leadership transfer and flushing in a controlled shutdown. A node that takes longer is
+ * killed.
+ */
 const stopTimeoutMs = 20_000
 
 /**
- * A founder whose disk is lost must not found the quorum again, even if all others are down. If another node has been
- * in a quorum, this one gets the settings of a node that joins.
+ * An initial voter that has lost its disk must not bootstrap a new quorum, even if all other nodes
+ * are down. If another node has been in the quorum, this one is configured to join instead.
  */
 function joinArguments(directory: string, { nodes }: LocalCluster, id: number): string[] {
   const wasInQuorum = (nodeId: number): boolean =>
@@ -60,7 +68,10 @@ function joinArguments(directory: string, { nodes }: LocalCluster, id: number): 
   ]
 }
 
-/** Starts the node in a process group of its own, so that a terminal's Ctrl-C does not reach it directly. */
+/**
+ * Starts the node in its own process group, so that Ctrl-C in the terminal does not reach it
+ * directly.
+ */
 export function spawnNode(directory: string, state: LocalCluster, id: number): number {
   const own = nodeDirectory(directory, id)
   const log = openSync(logFile(directory, id), 'a')
@@ -86,7 +97,10 @@ export function spawnNode(directory: string, state: LocalCluster, id: number): n
 /** A killed process disappears from the process table within moments. */
 const goneSyncTimeoutMs = 2000
 
-/** Kills the node if it is still there, and spawns it again. It blocks, for a process that is ending. */
+/**
+ * Kills the node if it is still running, and spawns it again. Synchronous, for use in an exit
+ * handler.
+ */
 export function respawnSync(directory: string, state: LocalCluster, id: number): void {
   const pid = readPid(directory, id)
   if (pid !== null) signal(pid, 'SIGKILL')
@@ -109,7 +123,10 @@ export async function waitUntilGone(
   return true
 }
 
-/** Sends SIGTERM, and SIGKILL to nodes that do not stop in time. Returns those that had to be killed. */
+/**
+ * Sends SIGTERM, then SIGKILL to nodes that do not stop in time. Returns the IDs of the killed
+ * nodes.
+ */
 export async function stopNodes(
   directory: string,
   ids: readonly number[],
@@ -117,7 +134,7 @@ export async function stopNodes(
   for (const id of ids) {
     const pid = readPid(directory, id)
     if (pid === null) continue
-    // A paused process sees SIGTERM only after it runs again.
+    // A paused process handles SIGTERM only after it is resumed.
     signal(pid, 'SIGCONT')
     signal(pid, 'SIGTERM')
   }
@@ -140,7 +157,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-/** Returns null if the port is free, or else the code of the error. */
+/** Returns the error code from binding the port, or null if the port is free. */
 export function portTaken(port: number): Promise<string | null> {
   return new Promise(settle => {
     const probe = createServer()

@@ -2,15 +2,18 @@ import type { NodeStatus } from '@trimaran/server'
 import { count } from '@trimaran/common/tool'
 
 export interface QuorumView {
-  /** The id is −1 if no leader answers. */
+  /** −1 if no leader responded. */
   readonly leader: number
   readonly voters: readonly number[]
   readonly answering: readonly number[]
-  /** This is true if a majority of the voters answers, and one of them leads. */
+  /** True if a majority of the voters responded, including the leader. */
   readonly canDecide: boolean
 }
 
-/** Returns the quorum as the nodes that answer report it. A leader that does not answer itself does not count. */
+/**
+ * Returns the quorum state reported by the responding nodes. An unresponsive leader counts as no
+ * leader.
+ */
 export function quorumView(
   nodes: readonly { readonly id: number }[],
   statuses: readonly Pick<NodeStatus, 'nodeId' | 'quorum'>[],
@@ -29,16 +32,16 @@ export function quorumView(
   }
 }
 
-/** Says what is wrong with the quorum and what does not work meanwhile. */
+/** Describes why the quorum is unavailable, and the consequences. */
 export function quorumFault(
   { voters, answering }: QuorumView,
   stateOf: (id: number) => string,
 ): string {
-  const effect = 'No topic, config or leader can change.'
+  const effect = 'Topics, configs and leaders cannot be changed.'
   const silent = voters.filter(id => !answering.includes(id))
   if (voters.length === 0 || answering.length * 2 > voters.length)
-    return `NO CONTROLLER: the voters elect one. ${effect}`
+    return `NO CONTROLLER: an election is in progress. ${effect}`
   const why = silent.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
-  const verb = answering.length === 1 ? 'answers' : 'answer'
+  const verb = answering.length === 1 ? 'is responding' : 'are responding'
   return `NO QUORUM: ${answering.length} of ${count(voters.length, 'voter')} ${verb} (${why}). ${effect}`
 }

@@ -1,4 +1,4 @@
-/** What `cluster up --secure` adds to the directory of a cluster. */
+/** Manages the files that `cluster up --secure` adds to a cluster directory. */
 import { existsSync, lstatSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { CliError, UsageError } from '@trimaran/common/tool'
@@ -15,12 +15,12 @@ const madePaths = (directory: string): string[] => [
   secretsIn(directory),
 ]
 
-/** A new cluster must not take over files of the user, since `cluster down --wipe` would remove them. */
+/** A new cluster must not adopt existing files, because `cluster down --wipe` would delete them. */
 export function requireRoomForSecrets(directory: string): void {
   const taken = madePaths(directory).find(isThere)
   if (taken !== undefined)
     throw new UsageError(
-      `--secure would make ${taken}, which exists. Move it, or give another --dir.`,
+      `--secure needs to create ${taken}, which already exists. Move it, or use a different --dir.`,
     )
 }
 
@@ -28,20 +28,23 @@ export function removeSecrets(directory: string): void {
   for (const path of madePaths(directory)) rmSync(path, { recursive: true, force: true })
 }
 
-/** Returns the keys that secure each node. The first call makes the certificates and the passwords. */
+/**
+ * Returns the security configs for each node. The first call generates the certificates and
+ * passwords.
+ */
 export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map<string, string> {
   const secrets = resolve(secretsIn(directory))
   if (!hasSecrets(secrets)) {
-    // The cluster has recorded its users, and would not take new passwords.
+    // A cluster that has already run has stored its users, and would not accept new passwords.
     const hasRun = nodes.some(({ id }) => existsSync(join(nodeDirectory(directory, id), 'data')))
     if (hasRun || isThere(secrets)) {
       throw new CliError(
-        `${secrets} lacks one of ${Object.values(secretFiles).join(', ')}. Put it back, or give up the cluster's data with: trimaran cluster down --wipe --dir ${directory}`,
+        `${secrets} is missing one of ${Object.values(secretFiles).join(', ')}. Restore the file, or delete the cluster and its data with: trimaran cluster down --wipe --dir ${directory}`,
       )
     }
     makeSecrets(secrets, defaultUserNames)
   }
-  // A link keeps every secret in the one directory that neither other users nor git look into.
+  // Use a symlink so that all secrets stay in one directory, which is private and ignored by git.
   if (!isThere(clientPropertiesFile(directory)))
     symlinkSync(
       join(secretsIn('.'), `${administrator}.properties`),
@@ -57,7 +60,7 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
   ])
 }
 
-/** The default users have only ACLs that allow, for literal names. */
+/** The default users have only ALLOW ACLs with literal patterns. */
 const initialAcls = (): string =>
   Object.entries(defaultUsers)
     .flatMap(([name, user]) => aclsOf(name, user))

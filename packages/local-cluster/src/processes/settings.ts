@@ -15,7 +15,8 @@ export const settingsOf = (state: LocalCluster, node: LocalNode): ReadonlyMap<st
   )
 
 /**
- * Returns the cluster with new `--override` settings for every node: `key=value` sets a key, `key` alone takes it back.
+ * Applies `--override` arguments to every node: `key=value` sets a key, and `key` alone removes its
+ * override.
  */
 export function withOverrides(state: LocalCluster, overrides: readonly string[]): LocalCluster {
   const given = parseOverrides(overrides.filter(text => text.includes('=')))
@@ -40,14 +41,14 @@ function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
   if (known.includes(key)) return
   const there = known.length === 0 ? 'none' : [...new Set(known)].join(', ')
   throw new UsageError(
-    `--override wants key=value, not "${key}". A key alone takes a setting of the cluster back to its default, and the cluster has ${there}.`,
+    `--override expects key=value, got "${key}". A key without a value removes an existing override. Current overrides: ${there}.`,
   )
 }
 
-/** Returns the settings for output, without secret values. */
+/** Returns the settings for display, with secret values hidden. */
 export async function shownSettings(settings: Settings = {}): Promise<Settings> {
   const entries = Object.entries(settings)
-  // Most clusters have none, and need not load the definitions.
+  // Most clusters have no overrides, so avoid loading the config definitions.
   if (entries.length === 0) return {}
   const { isPublic } = await import('@trimaran/config/known-keys')
   return Object.fromEntries(

@@ -1,13 +1,17 @@
 const isOfKafka = (name: string): boolean => name.startsWith('KAFKA_')
 
 /**
- * Returns the shell's environment for a node, without `KAFKA_*`: a node takes these variables for settings that
- * override its file. With the `KAFKA_NODE_ID` of some other Kafka, all nodes would have the same id.
+ * Returns the environment for a node, without `KAFKA_*` variables, which would override its config
+ * file. For example, a `KAFKA_NODE_ID` meant for another Kafka installation would give all nodes
+ * the same ID.
  */
 export const shellEnvironment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfKafka(name)))
 
-/** Returns variables that a node would take for settings. `KAFKA_HOME` and the like mean nothing to it. */
+/**
+ * Returns the variables that map to broker configs. Others, such as `KAFKA_HOME`, have no effect on
+ * a node.
+ */
 async function ignoredNames(): Promise<readonly string[]> {
   const names = Object.keys(process.env).filter(isOfKafka)
   if (names.length === 0) return []
@@ -24,6 +28,6 @@ export async function printIgnored(): Promise<void> {
   const names = await ignoredNames()
   if (names.length === 0) return
   process.stderr.write(
-    `notice: the nodes do not get ${names.join(', ')} of this shell; give them settings with --override key=value.\n`,
+    `notice: ignoring ${names.join(', ')} from the environment; configure the nodes with --override key=value.\n`,
   )
 }

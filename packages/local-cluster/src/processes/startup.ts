@@ -17,7 +17,7 @@ import {
   type LocalNode,
 } from './state.ts'
 
-/** A cluster must take writes within this time after its nodes were spawned. */
+/** How long after spawning the nodes the cluster may take to accept writes. */
 const readyTimeoutMs = 30_000
 const readyPauseMs = 25
 
@@ -33,7 +33,10 @@ export function newCluster(nodes: number, port: number): LocalCluster {
   }
 }
 
-/** Saves the cluster's state and starts the given nodes. Resolves when the whole cluster takes writes. */
+/**
+ * Saves the cluster state and starts the given nodes. Resolves when the whole cluster accepts
+ * writes.
+ */
 export async function startNodes(
   directory: string,
   state: LocalCluster,
@@ -50,7 +53,10 @@ export async function startNodes(
   await waitUntilReady(directory, state)
 }
 
-/** Adds a node on the ports after those of the last one, with its own settings. Resolves when it serves. */
+/**
+ * Adds a node with its own settings, on the next ports after the last node's. Resolves when it is
+ * ready.
+ */
 export async function joinNode(
   directory: string,
   state: LocalCluster,
@@ -85,7 +91,7 @@ async function requirePorts(node: LocalNode): Promise<void> {
     const taken = await portTaken(port)
     if (taken !== null) {
       throw new CliError(
-        `Port ${port} for node ${node.id} cannot be used (${taken}). Choose others with --port, or stop what holds it.`,
+        `Port ${port} for node ${node.id} cannot be used (${taken}). Choose other ports with --port, or stop the process that is using it.`,
       )
     }
   }
@@ -94,7 +100,8 @@ async function requirePorts(node: LocalNode): Promise<void> {
 /** Waits until every node is unfenced and knows the controller. */
 export async function waitUntilReady(directory: string, state: LocalCluster): Promise<void> {
   const deadlineMs = performance.now() + readyTimeoutMs
-  // Ask one node after the other, and not too often: answers take processor time from nodes that start.
+  // Poll the nodes sequentially and with pauses, because status requests take CPU time from
+  // starting nodes.
   for (const node of state.nodes) {
     while (!isReady(await fetchStatus(node))) {
       await failIfDead(directory, state)
@@ -120,6 +127,6 @@ async function failIfDead(directory: string, state: LocalCluster): Promise<void>
     state.nodes.map(node => node.id),
   )
   throw new CliError(
-    `Node ${dead.id} did not start. The end of ${logFile(directory, dead.id)}:\n${said}`,
+    `Node ${dead.id} did not start. Last lines of ${logFile(directory, dead.id)}:\n${said}`,
   )
 }

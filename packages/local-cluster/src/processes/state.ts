@@ -3,13 +3,16 @@ import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
 import { textOfFile } from '@trimaran/common/text-file'
 
-/** `cluster up` saves this state, so that every other `cluster` command finds the nodes again. */
+/** The state that `cluster up` saves so that the other `cluster` commands can find the nodes. */
 export interface LocalCluster {
   readonly clusterId: string
   readonly nodes: readonly LocalNode[]
-  /** `cluster up --secure` has made the cluster. */
+  /** True if the cluster was created with `cluster up --secure`. */
   readonly isSecured?: boolean
-  /** `cluster up --override` gave these to every node. The first build of 0.1.0 did not save them. */
+  /**
+   * Overrides for all nodes, from `cluster up --override`. The first build of 0.1.0 did not save
+   * them.
+   */
   readonly settings?: Readonly<Record<string, string>>
 }
 
@@ -21,13 +24,16 @@ export interface LocalNode {
   readonly nodePort: number
   /** This port serves /healthz, /metrics and /status. */
   readonly httpPort: number
-  /** The node joined an existing cluster, and is an observer of the quorum until somebody adds it as a voter. */
+  /**
+   * True if the node joined an existing cluster. It is a quorum observer until it is added as a
+   * voter.
+   */
   readonly joined?: boolean
-  /** `cluster add --override` gave these to this node alone. */
+  /** Overrides for this node only, from `cluster add --override`. */
   readonly settings?: Readonly<Record<string, string>>
 }
 
-/** A node's ports for other nodes and for HTTP lie this far above its port for clients. */
+/** The offsets of a node's inter-node and HTTP ports from its client port. */
 export const nodePortOffset = 1000
 export const httpPortOffset = 2000
 
@@ -50,7 +56,7 @@ export function readState(directory: string): LocalCluster | null {
   try {
     return JSON.parse(text) as LocalCluster
   } catch (error) {
-    throw new UsageError(`${file} is no JSON: ${(error as Error).message}`)
+    throw new UsageError(`${file} is not valid JSON: ${(error as Error).message}`)
   }
 }
 
@@ -64,7 +70,10 @@ export function requireState(directory: string): LocalCluster {
   return state
 }
 
-/** Keeps the data out of `git add .`. A directory that the user has made may hold other things, and is left alone. */
+/**
+ * Creates the directory with a .gitignore. A directory that the user created may contain other
+ * files, so it gets none.
+ */
 function makeDirectory(directory: string): void {
   const isNew = mkdirSync(directory, { recursive: true }) !== undefined
   const isDefault = resolve(directory) === resolve(defaultDirectory)
@@ -102,7 +111,8 @@ export function writePid(directory: string, id: number, pid: number): void {
 }
 
 /**
- * Returns the node's process, if it lives. A recycled pid is told apart by the node's directory on its command line.
+ * Returns the node's PID if it is running. To detect PID reuse, the process's command line must
+ * contain the node's directory.
  */
 export function readPid(directory: string, id: number): number | null {
   const file = pidFile(directory, id)
@@ -121,15 +131,15 @@ function isNode(pid: number, ownDirectory: string): boolean {
     const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
     return commandLine === '' ? isBeingLoaded(pid) : commandLine.includes(resolve(ownDirectory))
   } catch {
-    // No /proc on this system: the signal has shown that a process of that number is there.
+    // Without /proc, rely on the signal above, which showed that the PID exists.
     return !existsSync('/proc')
   }
 }
 
-/** Linux sets this flag (PF_EXITING) before it takes the command line of a process away. */
+/** Linux sets this flag (PF_EXITING) before it clears the command line of an exiting process. */
 const exitingFlag = 0x4
 
-/** `spawn` may return before the kernel has given the child its command line. */
+/** `spawn` may return before the kernel has set the child's command line. */
 function isBeingLoaded(pid: number): boolean {
   const [, parent, , , , , flags] = processFields(pid)
   return Number(parent) === process.pid && (Number(flags) & exitingFlag) === 0
@@ -146,7 +156,10 @@ export function processState(directory: string, id: number): ProcessState {
   return state === 'T' || state === 't' ? 'paused' : 'running'
 }
 
-/** Returns the fields of /proc/PID/stat from the state on, or none if the process is gone or there is no /proc. */
+/**
+ * Returns the fields of /proc/PID/stat, starting with the state. Empty if the process or /proc does
+ * not exist.
+ */
 export function processFields(pid: number): readonly string[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')

@@ -2,8 +2,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /**
- * This file has the process id of the last `cluster up` that stayed in its terminal, where Ctrl-C stops the cluster.
- * Once `cluster down` has removed the file, or another `up` has replaced it, Ctrl-C there stops nothing.
+ * Holds the PID of the foreground `cluster up` that owns the cluster, in which Ctrl-C stops the
+ * nodes. Once `cluster down` removes the file or another `up` replaces it, Ctrl-C in that process
+ * leaves the nodes running.
  */
 const terminalFile = (directory: string): string => join(directory, 'terminal.pid')
 

@@ -3,7 +3,10 @@ import { CliError } from '@trimaran/common/tool'
 
 type NotYet = false | null | undefined
 
-/** Repeats `attempt` until it has a result, and returns that. `what` completes the error text "… in vain until". */
+/**
+ * Polls `attempt` until it returns a result. `what` completes the timeout message "… waiting
+ * until".
+ */
 export async function until<T>(
   what: string,
   attempt: () => T | NotYet | Promise<T | NotYet>,
@@ -15,25 +18,25 @@ export async function until<T>(
     const result = await attempt()
     if (result !== false && result !== null && result !== undefined) return result
     if (performance.now() > deadlineMs)
-      throw new CliError(`Waited ${timeoutMs / 1000} s in vain until ${what}.`)
+      throw new CliError(`Timed out after ${timeoutMs / 1000} s waiting until ${what}.`)
     await sleep(pauseMs)
   }
 }
 
-/** Something that keeps a cluster from being whole. */
+/** A condition that keeps a cluster from being healthy. */
 export interface Obstacle {
   /** A few words that complete "waiting for". */
   readonly awaited: string
   readonly detail: string
 }
 
-/** Answers about their state take processor time from nodes that recover. */
+/** The poll interval. Status requests take CPU time from recovering nodes. */
 export const statusPauseMs = 50
 
 /**
- * Waits until `problem` returns null. Until then it says what is wrong, which the error quotes if the wait takes
- * too long. That text changes while the cluster makes progress: `timeoutMs` counts from its last change, `longestMs`
- * from the beginning.
+ * Polls `problem` until it returns null. A changing description counts as progress: `timeoutMs` is
+ * measured from the last change, and `longestMs` from the start. The timeout error includes the
+ * last description.
  */
 export async function untilHealed(
   problem: () => Promise<string | null>,
@@ -51,7 +54,7 @@ export async function untilHealed(
     before = why
     if (nowMs - changedMs > timeoutMs || nowMs - startedMs > longestMs) {
       const seconds = Math.round((nowMs - startedMs) / 1000)
-      throw new CliError(`The cluster did not heal within ${seconds} s: ${why}.`)
+      throw new CliError(`The cluster did not recover within ${seconds} s: ${why}.`)
     }
     await sleep(statusPauseMs)
   }

@@ -1,20 +1,29 @@
-/** Says one login in the words of each kind of client. It loads no broker, since the workers of a test run use it. */
+/**
+ * Converts credentials to the config format of each client library. Test workers import this
+ * module, so it must not load the broker.
+ */
 import type { ClientSecurity } from '@trimaran/client'
 import { formatJaasConfig } from '@trimaran/security/jaas'
 
 /** A SASL mechanism of a secured cluster. */
 export type Mechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTHBEARER'
 
-/** What a client needs to get in. A field is absent if the cluster's protocol has no use for it. */
+/**
+ * What a client needs to connect and authenticate. Fields that the cluster's protocol does not use
+ * are absent.
+ */
 export interface Login {
   readonly protocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
   readonly mechanism?: Mechanism
   readonly username?: string
   /** With OAUTHBEARER, this is the token. */
   readonly password?: string
-  /** The certificate of the authority that has signed those of the nodes, as PEM. */
+  /** The CA certificate that signed the nodes' certificates, as PEM. */
   readonly ca?: string
-  /** With the protocol SSL, a user logs in with this certificate and `key`, both as PEM. */
+  /**
+   * With the SSL protocol (mTLS), the user authenticates with this certificate and `key`, both as
+   * PEM.
+   */
   readonly certificate?: string
   readonly key?: string
 }
@@ -23,7 +32,10 @@ type WithPassword<Name> = Name extends string
   ? { mechanism: Name; username: string; password: string }
   : never
 
-/** A login, and the same as settings of the usual clients. The addresses of the brokers are not among them. */
+/**
+ * A user's credentials, with ready-made configs for common clients. Broker addresses are not
+ * included.
+ */
 export interface Credentials extends Login {
   /** For `new Kafka({ brokers, ...kafkajs })`. */
   readonly kafkajs: {
@@ -34,7 +46,7 @@ export interface Credentials extends Login {
   }
   /** For kcat's `-X`, and for the clients that are built on librdkafka. */
   readonly librdkafka: Readonly<Record<string, string>>
-  /** The text of a `client.properties`, for Java's clients and for `--command-config`. */
+  /** The contents of a `client.properties` file, for Java clients and `--command-config`. */
   readonly properties: string
 }
 
@@ -63,7 +75,10 @@ export function forPlatformatic(login: Login): object {
   return present({ tls: forKafkajs(login).ssl, sasl: mechanism && { mechanism, ...secret } })
 }
 
-/** Confluent's client takes certificates only by librdkafka's keys, and those would win over a caller's `kafkaJS`. */
+/**
+ * Confluent's client accepts certificates only as librdkafka keys. Other settings go under
+ * `kafkaJS`, because librdkafka keys would override the caller's `kafkaJS` options.
+ */
 export function forConfluent(login: Login): object {
   const { ssl, sasl } = forKafkajs(login)
   if (sasl?.mechanism === 'oauthbearer') return forLibrdkafka(login)
@@ -88,7 +103,7 @@ export function forLibrdkafka(login: Login): Record<string, string> {
   })
 }
 
-/** The certificates are in the settings themselves, which therefore work from any directory, and in a container. */
+/** Certificates are inlined, so the config works from any directory and in a container. */
 export function forJava(login: Login): Record<string, string> {
   const { protocol, mechanism, username = '', password = '', ca, certificate, key } = login
   const options =
@@ -125,7 +140,7 @@ export function jaasConfig(
 const onOneLine = (text: string): string =>
   text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
 
-/** Java reads such a file as Latin-1, so other letters are escaped. */
+/** Java reads properties files as Latin-1, so non-ASCII characters are escaped. */
 export const propertiesOf = (settings: Readonly<Record<string, string>>): string =>
   Object.entries(settings)
     .map(([key, value]) => `${key}=${onOneLine(value.trim())}\n`)
@@ -137,7 +152,7 @@ function present<Value>(fields: Record<string, Value | undefined>): Record<strin
   return Object.fromEntries(entries) as Record<string, Value>
 }
 
-/** A test may move the cluster's date by years, and the token is to outlast that. */
+/** The token must stay valid when a test moves the cluster's clock by years. */
 const tokenSeconds = 100 * 365 * 24 * 3600
 
 /** Returns the settings for the clients of `trimaran/client`. */

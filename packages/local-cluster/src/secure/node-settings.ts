@@ -2,14 +2,20 @@ import { type SecurityProtocol, usesTls } from '@trimaran/common'
 import type { NameAttribute } from '@trimaran/security/throw-away-certificates'
 import { administrator } from './users.ts'
 
-/** All nodes of a throw-away cluster share one certificate. That of a user has only a common name, so it is no node's. */
+/**
+ * All nodes of a development cluster share one certificate. User certificates have only a common
+ * name, so they cannot match this subject.
+ */
 export const nodeSubject: readonly NameAttribute[] = [
   ['CN', 'node'],
   ['O', 'Trimaran'],
 ]
 export const loopbackHosts: readonly string[] = ['localhost', '127.0.0.1', '::1']
 
-/** Returns the keys that every secured cluster has. Its listener for clients has the name of its protocol. */
+/**
+ * Returns the configs common to all secured clusters. The client listener is named after its
+ * protocol.
+ */
 export const securedSettings = (protocol: SecurityProtocol): Record<string, string> => ({
   'listener.security.protocol.map': `${protocol}:${protocol},CONTROLLER:PLAINTEXT`,
   'inter.broker.listener.name': protocol,
@@ -20,7 +26,10 @@ export const securedSettings = (protocol: SecurityProtocol): Record<string, stri
 
 export const usualLogin = { protocol: 'SASL_SSL', mechanism: 'SCRAM-SHA-512' } as const
 
-/** What the nodes read in a directory of secrets. `users` has the keys of the passwords, and no password. */
+/**
+ * The files that nodes read from a secrets directory. `users` holds derived SCRAM keys, not
+ * passwords.
+ */
 export const secretFiles = {
   authority: 'ca.pem',
   node: 'node.pem',

@@ -1,4 +1,7 @@
-/** The files of a throw-away cluster whose nodes are processes or containers: certificates, users and their logins. */
+/**
+ * Generates the secrets of a development cluster of processes or containers: certificates, users
+ * and client configs.
+ */
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
@@ -7,15 +10,15 @@ import { forJava, forLibrdkafka, propertiesOf } from './credentials.ts'
 import { loopbackHosts, nodeSubject, secretFiles, usualLogin } from './node-settings.ts'
 import { randomPassword } from './users.ts'
 
-/** Nothing renews these certificates, so they outlast any cluster on a laptop. */
+/** The certificates are never renewed, so they must outlast any development cluster. */
 const validityMs = 10 * 365 * 24 * 3_600_000
 
 export const hasSecrets = (directory: string): boolean =>
   Object.values(secretFiles).every(name => existsSync(join(directory, name)))
 
 /**
- * Makes the directory, which only its owner can enter. It appears whole or not at all, and never replaces one that has
- * files. The authority's key is not kept: whoever trusts `ca.pem` trusts these nodes and nothing else.
+ * Creates the directory atomically, accessible only to its owner. A non-empty directory is never
+ * replaced. The CA's private key is discarded, so trusting `ca.pem` trusts only these nodes.
  */
 export function makeSecrets(
   directory: string,
@@ -57,7 +60,7 @@ function secretsOf(users: readonly string[], hosts: readonly string[]): Map<stri
         `${login.username}.properties`,
         propertiesOf(forJava({ ...login, ca: authority.certificate })),
       ],
-      // A value in kcat's file cannot have the line breaks of a certificate.
+      // kcat config values cannot contain line breaks, so the CA certificate is omitted.
       [`${login.username}.kcat`, propertiesOf(forLibrdkafka(login))],
     ]),
   ])

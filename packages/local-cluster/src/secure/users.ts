@@ -1,4 +1,4 @@
-/** The users of a throw-away cluster and their rights, as `startCluster({ security })` and `cluster up --secure` make them. */
+/** The users and ACLs that `startCluster({ security })` and `cluster up --secure` create. */
 import { randomBytes } from 'node:crypto'
 import {
   type Acl,
@@ -9,7 +9,7 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 
-/** An operation of an ACL, by Kafka's name in camel case. */
+/** An ACL operation: Kafka's name in camel case. */
 export type AclOperation =
   | 'all'
   | 'read'
@@ -24,8 +24,9 @@ export type AclOperation =
   | 'idempotentWrite'
 
 /**
- * Allows or denies operations on resources, as one call of `kafka-acls --add` does: `{ allow: 'read', topic: 'orders',
- * group: 'billing' }`. The name `*` is every resource of its kind, and a name that ends in `*` is a prefix.
+ * Allows or denies operations on resources, like one `kafka-acls --add` call: `{ allow: 'read',
+ * topic: 'orders', group: 'billing' }`. The name `*` matches every resource of its type, and a name
+ * that ends in `*` is a prefix.
  */
 export interface AclOptions {
   readonly allow?: AclOperation | readonly AclOperation[]
@@ -36,7 +37,7 @@ export interface AclOptions {
   readonly cluster?: boolean
 }
 
-/** A user's quotas on each broker, by Kafka's keys. */
+/** A user's per-broker quotas, using Kafka's quota keys. */
 export interface QuotaOptions {
   readonly producer_byte_rate?: number
   readonly consumer_byte_rate?: number
@@ -46,9 +47,12 @@ export interface QuotaOptions {
 
 /** A user of a secured cluster. */
 export interface UserOptions {
-  /** By default a random one. */
+  /** Defaults to a random password. */
   readonly password?: string
-  /** All that the user may do; `[]` is nothing. Without it, the user may use every topic, group and transactional id. */
+  /**
+   * The user's ACLs. `[]` denies everything. By default, the user has full access to every topic,
+   * group and transactional ID.
+   */
   readonly acls?: readonly AclOptions[]
   readonly quotas?: QuotaOptions
 }
@@ -69,7 +73,7 @@ const defaultAcls: readonly AclOptions[] = [
 
 export const namedResources = ['topic', 'group', 'transactionalId'] as const
 
-/** Hex needs no quoting in a shell, a JAAS text or a URL. */
+/** Hex needs no quoting in a shell, a JAAS config or a URL. */
 export const randomPassword = (): string => randomBytes(16).toString('hex')
 
 export function aclsOf(user: string, { acls = defaultAcls }: UserOptions): Acl[] {

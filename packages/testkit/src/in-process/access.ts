@@ -23,7 +23,7 @@ export interface Grants {
   readonly quotas: readonly ClientQuota[]
 }
 
-/** Gives a cluster its users, ACLs and quotas, and undoes what tests have changed of them. */
+/** Creates a cluster's users, ACLs and quotas, and reverts changes that tests make to them. */
 export class Access {
   readonly #admin: Admin
   #atStart: Grants = { acls: [], credentials: [], quotas: [] }
@@ -32,7 +32,10 @@ export class Access {
     this.#admin = admin
   }
 
-  /** A cluster on disk may have grants of earlier starts. Those of other users than these stay. */
+  /**
+   * An on-disk cluster may have grants from previous runs. Grants for users not listed in `users`
+   * are kept.
+   */
   async begin(users: readonly string[], own: Grants = this.#atStart): Promise<void> {
     const { acls, credentials, quotas } = grantsOf(this.#admin.members.image)
     const isOther = (user: unknown): boolean => !users.includes(user as string)
@@ -70,7 +73,7 @@ export class Access {
     ])
     await admin.known(
       image => isNone(changesTo(wanted, image)),
-      'not every node heard of the users, ACLs and quotas',
+      'the users, ACLs and quotas did not propagate to all nodes',
     )
   }
 }

@@ -16,7 +16,10 @@ export class Admin {
     this.waits = waits
   }
 
-  /** Sends the request through a node that is connected to the controller, or else through any running node. */
+  /**
+   * Sends the request through a node that is connected to the controller, or else through any
+   * running node.
+   */
   ask<K extends keyof ControllerRequests>(
     kind: K,
     request: ControllerRequests[K]['request'],
@@ -28,11 +31,14 @@ export class Admin {
     const response = first.controllerChannel.request(kind, request, requestTimeoutMs)
     return this.waits.for(
       this.members.of(first).unlessDown(response),
-      `the controller did not answer ${kind}`,
+      `the controller did not respond to ${kind}`,
     )
   }
 
-  /** Resolves when the metadata fulfil the condition on every node that is connected to the controller. */
+  /**
+   * Resolves when the metadata satisfies the condition on every node that is connected to the
+   * controller.
+   */
   async known(fulfils: Parameters<ClusterNode['whenImage']>[0], what: string): Promise<void> {
     await this.waits.for(
       this.members.onEach(this.heard, node => node.whenImage(fulfils)),

@@ -24,7 +24,7 @@ export interface FailingRequest {
   readonly body: Body
 }
 
-/** Returns null if the request cannot be decoded. The broker itself then says what is wrong with it. */
+/** Returns null if the request cannot be decoded, leaving the broker to report the error. */
 export function decode(frame: Uint8Array): FailingRequest | null {
   try {
     const reader = new Reader(frame)
@@ -37,11 +37,13 @@ export function decode(frame: Uint8Array): FailingRequest | null {
   }
 }
 
-/** A request, divided into the part that a rule fails and the rest. */
+/** A request split into the part that a rule fails and the remainder. */
 export interface Split {
-  /** The request with only those topics that fail, or the whole request if its errors are not per topic. */
+  /**
+   * The request with only the failing topics, or the whole request if its errors are not per topic.
+   */
   readonly failing: Body
-  /** The request with all other topics; null if the broker need not be asked at all. */
+  /** The request with the remaining topics, or null if nothing needs to reach the broker. */
   readonly rest: Body | null
   readonly isHit: (item: Body) => boolean
 }
@@ -70,7 +72,7 @@ export function splitOf(
 const allTopics = (metadata: Image): Body[] =>
   [...metadata.topicsByName.keys()].map(name => ({ name, topicId: zeroUuid }))
 
-/** Returns the name of a topic in a request. Some versions of requests have only its id. */
+/** Returns the name of a topic in a request. Some request versions carry only the topic ID. */
 function nameOf(item: Body, metadata: Image): unknown {
   const name = item['name'] ?? item['topic']
   if (name !== undefined && name !== null && name !== '') return name
@@ -86,13 +88,13 @@ const answered = (
     encodeResponse(failing.api, header.apiVersion, header.correlationId, body as never),
   )
 
-/** Answers a request that a rule fails as a whole or in part. */
+/** Builds the response to a request that a `failNext` rule fails in whole or in part. */
 export async function answerOnCommand(options: {
   readonly rule: FailingRule
   readonly request: FailingRequest
   readonly split: Split
   readonly metadata: Image
-  /** Lets the node handle `frame`, or the original request if there is none. */
+  /** Passes `frame` to the node, or the original request if `frame` is omitted. */
   readonly ask: (frame?: Uint8Array) => PendingResponse
   readonly sleep: (delayMs: number) => Promise<void>
 }): PendingResponse {
@@ -102,11 +104,13 @@ export async function answerOnCommand(options: {
   const real = isWhole ? await ask() : await askForRest(rule, request, split, ask)
   if (delayMs > 0) await sleep(delayMs)
   if (errorCode === null) {
-    if (isStored) throw new CloseConnection('answer lost on command')
+    if (isStored) throw new CloseConnection('response dropped by failNext')
     return real
   }
-  // A producer with acks=0 gets no response. As with Kafka, it learns of an error when its connection closes.
-  if (wantsNoResponse(rule, request.body)) throw new CloseConnection('failed on command, acks=0')
+  // A producer with acks=0 gets no response. As in Kafka, an error is signaled by closing the
+  // connection.
+  if (wantsNoResponse(rule, request.body))
+    throw new CloseConnection('acks=0 request failed by failNext')
   const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
   const { topics } = rule.failing
   if (real === null || topics === null) return answered(rule, request, failed)
@@ -120,7 +124,7 @@ export async function answerOnCommand(options: {
   return answered(rule, request, { ...body, [list]: [...served, ...(failed[list] as Body[])] })
 }
 
-/** Asks the node about the part of a request that does not fail. Resolves with null if there is none. */
+/** Passes the non-failing part of a request to the node. Resolves with null if there is none. */
 function askForRest(
   { failing }: FailingRule,
   { header }: FailingRequest,

@@ -1,4 +1,4 @@
-/** The number of arguments that each method of `Cluster` takes. More cause a warning. */
+/** The parameter count of each `Cluster` method. Extra arguments cause a warning. */
 export const argumentCounts = {
   start: 0,
   reset: 0,

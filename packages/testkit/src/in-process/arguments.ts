@@ -2,12 +2,13 @@ import { ClusterError } from '@trimaran/common'
 import { nearestOf } from '@trimaran/config/known-keys'
 import { shown, warn } from '../warnings.ts'
 
-/** A text refuses the call. With a warning it goes on. */
+/** A string is an error that fails the call. A warning lets it continue. */
 export type Problem = string | { readonly warning: string }
 
 /**
- * Returns what is wrong with the value of an option, as in `partitions: '3' is no number of partitions`. Test runners
- * do not check types, so a value may be anything.
+ * Validates the value of an option and returns its problems, such as
+ * `partitions must be a positive integer, got '3'`. Test runners do not check types, so the value
+ * can be anything.
  */
 export type Rule = (value: unknown, name: string) => readonly Problem[]
 
@@ -16,7 +17,7 @@ export type Rules<T> = { readonly [K in keyof Required<T>]: Rule }
 export const is =
   (what: string, holds: (value: unknown) => boolean): Rule =>
   (value, name) =>
-    holds(value) ? [] : [`${name}: ${shown(value)} is no ${what}`]
+    holds(value) ? [] : [`${name} must be ${what}, got ${shown(value)}`]
 
 export const may =
   (rule: Rule): Rule =>
@@ -28,7 +29,7 @@ export const must =
   (value, name) =>
     value === undefined ? [`${name} is missing`] : rule(value, name)
 
-/** Only warns of the wrong values that a release has taken. */
+/** Downgrades errors to warnings for invalid values that an earlier release accepted. */
 export const tolerating =
   (wasTaken: (value: unknown) => boolean, rule: Rule): Rule =>
   (value, name) =>
@@ -40,21 +41,21 @@ export const whole = (what: string, min = 0, max = Infinity): Rule =>
 export const text = (what: string): Rule =>
   is(what, value => typeof value === 'string' && value !== '')
 
-/** Applies `rule` to each key and value of an object. It returns what is wrong, or null. */
+/** Applies `rule` to each entry of an object. `rule` returns the entry's problem, or null. */
 export const each =
   (rule: (key: string, value: unknown) => Problem | null): Rule =>
   (value, name) =>
     isObject(value)
       ? Object.entries(value).flatMap(([key, own]) => rule(key, own) ?? [])
-      : [notAnObject(value, `${name}: ${shown(value)} is no object of keys and values`)]
+      : [notAnObject(value, `${name} must be an object of keys and values, got ${shown(value)}`)]
 
-/** What has no keys has always counted as an empty object. */
+/** Earlier releases treated a value without keys as an empty object, so that is only a warning. */
 const notAnObject = (value: unknown, text: string): Problem =>
   Object.keys(value ?? {}).length === 0 ? { warning: text } : text
 
 /**
- * Reports everything that is wrong with the options of a method; an unknown one is ignored with a warning. `otherNames`
- * maps the names that other libraries use to the names of these options.
+ * Validates a method's options and reports all problems together. Unknown options are ignored with
+ * a warning. `otherNames` maps the option names of other libraries to ours, for suggestions.
  */
 export function check<T extends object>(
   verb: string,
@@ -64,14 +65,14 @@ export function check<T extends object>(
 ): void {
   const names = Object.keys(rules)
   if (!isObject(given)) {
-    throw bad(verb, [`${shown(given)} is no object of options, as in { ${names[0]}: … }`])
+    throw bad(verb, [`expected an options object such as { ${names[0]}: … }, got ${shown(given)}`])
   }
   const values: Readonly<Record<string, unknown>> = given
   const unknown = Object.keys(values).filter(key => !names.includes(key))
   const found = (name: string, rule: Rule): readonly Problem[] => {
     const problems = rule(values[name], name)
     const isMisnamed = values[name] === undefined && unknown.some(key => otherNames[key] === name)
-    // The name that was used instead says enough, and the call is refused all the same.
+    // The unknown-option message already explains this. An empty problem still fails the call.
     return isMisnamed ? problems.map(() => '') : problems
   }
   report(verb, [
@@ -80,7 +81,7 @@ export function check<T extends object>(
   ])
 }
 
-/** Throws BAD_CONFIG with all problems if one of them refuses the call. */
+/** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */
 export function report(verb: string, problems: readonly Problem[]): void {
   const texts = problems.map(textOf).filter(text => text !== '')
   if (problems.some(problem => typeof problem === 'string')) throw bad(verb, texts)
@@ -93,14 +94,15 @@ const textOf = (problem: Problem): string =>
 export const bad = (verb: string, problems: readonly string[]): ClusterError =>
   new ClusterError('BAD_CONFIG', `${verb}: ${problems.join('; ')}`)
 
-/** Says that an option does not exist, and which one was probably meant. */
+/** Describes an unknown option, with the most likely intended name. */
 export function unknownName(
   key: string,
   names: Iterable<string>,
   meant: string | undefined = nearestOf(key, names) ?? undefined,
 ): string {
-  const instead = meant === undefined ? `the names are ${[...names].join(', ')}` : `use '${meant}'`
-  return `there is no '${key}' here, ${instead}`
+  const instead =
+    meant === undefined ? `valid names are ${[...names].join(', ')}` : `use '${meant}'`
+  return `unknown option '${key}', ${instead}`
 }
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -3,8 +3,8 @@ import { systemClock } from '@trimaran/runtime/clock'
 import { SerialQueue } from './serial-queue.ts'
 
 /**
- * Time advances in steps of this length, and after each step the nodes can exchange messages. The step is much shorter
- * than every timeout, so no node counts as dead because its heartbeat had no time to travel.
+ * Time advances in steps of this length, and the nodes exchange messages after each step. A step is
+ * much shorter than any timeout, so heartbeats always arrive before a session expires.
  */
 const stepMsMax = 50
 
@@ -14,15 +14,17 @@ interface Wake {
   cancel: () => void
 }
 
-/** The machine's time plus what tests have added to it; one clock for all nodes of a cluster. */
+/**
+ * The clock shared by all nodes of a cluster: system time plus the offset that tests have added.
+ */
 export class ClusterClock implements Clock {
   #aheadMs = 0
-  /** How far the wall clock alone has jumped. */
+  /** The offset from `jump`, which affects only the wall clock. */
   #jumpedMs = 0
   readonly #waiting = new Set<Wake>()
   readonly #advances = new SerialQueue()
 
-  /** How far the wall clock is ahead of the machine's. */
+  /** How far the wall clock is ahead of system time. */
   get aheadMs(): number {
     return this.#aheadMs + this.#jumpedMs
   }
@@ -49,7 +51,10 @@ export class ClusterClock implements Clock {
     this.#jumpedMs += toWallMs - this.wallMs()
   }
 
-  /** Advances the time step by step, one call after another. `settled` resolves when the effects of a step are over. */
+  /**
+   * Advances time in steps. Concurrent calls are serialized. `settled` resolves when the nodes have
+   * finished processing a step.
+   */
   advance(byMs: number, settled: () => Promise<void>): Promise<void> {
     return this.#advances.run(() => this.#advance(byMs, settled))
   }

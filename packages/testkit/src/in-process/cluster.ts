@@ -50,13 +50,16 @@ import { Maintenance } from './maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { stoppedError, Waits } from './waits.ts'
 
-/** A step of the clock has settled after so many turns of the event loop without a frame or a write under way. */
+/**
+ * A clock step has settled after this many event loop iterations with no frame or write in flight.
+ */
 const quietTurnsMin = 3
-/** A step of the clock waits for frames no longer than this, since some never arrive. */
+/** Bounds the wait for a clock step to settle, because some frames never arrive. */
 const settleMsMax = 100
 
 /**
- * Starts a real cluster in this process, with sockets, quorum and logs for each node. Resolves when it takes records.
+ * Starts a real cluster in this process. Each node has its own sockets, quorum state and logs.
+ * Resolves when the cluster accepts writes.
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
   const cluster = new Cluster(options)
@@ -69,7 +72,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
   }
 }
 
-/** A running cluster for tests: it can be used, made to fail, and examined. */
+/** An in-process cluster for tests, with fault injection and state inspection. */
 export class Cluster implements AsyncDisposable {
   readonly #options: StartClusterOptions
   readonly #logEvent: LogEvent
@@ -89,7 +92,7 @@ export class Cluster implements AsyncDisposable {
   readonly #refusals = new Refusals()
   readonly #events = new EventLog()
   readonly #maintenance = new Maintenance(this.#admin, this.#topics)
-  /** The voters that the quorum began with. */
+  /** The initial voters of the quorum. */
   readonly #founderIds: readonly NodeId[]
   #endWatch: () => void = () => {}
   #starting: Promise<void> | null = null
@@ -138,7 +141,7 @@ export class Cluster implements AsyncDisposable {
     return this.#clusterId
   }
 
-  /** The client id of the cluster's own clients, whose requests `failNext` lets pass. */
+  /** The client ID of the test kit's internal clients, which `failNext` ignores. */
   protected get ownClientId(): string {
     return testkitClientId
   }
@@ -150,7 +153,9 @@ export class Cluster implements AsyncDisposable {
     this.#waits.throwIfStopped()
   }
 
-  /** Nodes may start again after `stop`, but not during it: they would outlive the cluster. */
+  /**
+   * Nodes can be restarted after `stop`, but not during it, because they would outlive the cluster.
+   */
   #prepareToStart(): void {
     if (this.#stopping !== null) throw stoppedError()
     this.#waits.restarted()
@@ -161,38 +166,52 @@ export class Cluster implements AsyncDisposable {
     return this.#events.find(filter)
   }
 
-  /** Client addresses of all nodes, dead ones included, as kafkajs and others want them: `['127.0.0.1:9092', …]`. */
+  /**
+   * The client addresses of all nodes, including stopped ones, in the form that kafkajs expects:
+   * `['127.0.0.1:9092', …]`.
+   */
   get brokers(): string[] {
     return this.#members.all.map(({ address }) => address)
   }
 
-  /** The same addresses in one string, as Kafka's own tools want them. */
+  /** The same addresses as a comma-separated string, for `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.brokers.join(',')
   }
 
-  /** The address of the console on the first node that runs, without a slash at its end. It needs `console: true`. */
+  /**
+   * The console URL of the first running node, without a trailing slash. Requires `console: true`.
+   */
   get consoleUrl(): string {
     return this.#members.consoleOf().url
   }
 
-  /** Returns an address that logs one browser in to a node's console. With `security` it leads to the form. */
+  /**
+   * Returns a URL that logs a browser in to a node's console. With `security`, it opens the login
+   * form.
+   */
   consoleLink(nodeId?: NodeId): string {
     return this.#members.consoleOf(nodeId).link
   }
 
   /**
-   * Returns what a client needs to log in as a user, by default as `admin`, and the same as settings of the usual
-   * clients. They are empty for a cluster without `security`.
+   * Returns a user's credentials (`admin` by default), with ready-made configs for common clients.
+   * The configs are empty for a cluster without `security`.
    */
   credentials(user?: User): Credentials {
     if (this.#security !== null)
       return credentialsOf(this.#security.loginOf(user ?? administrator, this.#clock.wallMs()))
-    if (user !== undefined) warn('nobody logs in to this cluster; start it with { security: true }')
+    if (user !== undefined)
+      warn(
+        'this cluster has no authentication, so the user is ignored; start it with { security: true }',
+      )
     return credentialsOf({ protocol: 'PLAINTEXT' })
   }
 
-  /** Opens the ports of all nodes before it starts them, since each node must know all ports. */
+  /**
+   * Starts the cluster. All ports are bound first, because each node needs the addresses of the
+   * others.
+   */
   async start(): Promise<void> {
     this.#prepareToStart()
     if (this.#members.all.some(({ node }) => node === null))
@@ -201,17 +220,18 @@ export class Cluster implements AsyncDisposable {
   }
 
   async #start(): Promise<void> {
-    // Other threads salt the passwords while the nodes start.
+    // SCRAM keys are derived on the thread pool while the nodes start.
     const grants = this.#security?.grants()
     await timersMove()
     this.throwIfStopped()
     const members = this.#members.all
     const opened = await Promise.allSettled(members.map(member => member.open()))
-    // Wait for all of them first: a member that opens after the cluster was given up would stay open.
+    // Wait for all members before throwing. One that finished opening after cleanup would leak its
+    // ports.
     const failed = opened.find(each => each.status === 'rejected')
     if (failed !== undefined) throw failed.reason
     for (const member of members) member.start(this.#votersFor(member.nodeId))
-    await this.#allUnfenced('the cluster did not come up')
+    await this.#allUnfenced('the cluster did not start')
     this.#settings.remember()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
     this.#forgetEvents()
@@ -234,17 +254,20 @@ export class Cluster implements AsyncDisposable {
     return node
   }
 
-  // The methods below start, stop and pause nodes.
+  // Node lifecycle
 
-  /** Kills a node as `kill -9` does: it says and flushes nothing, and the others notice their broken connections. */
+  /**
+   * Kills a node like `kill -9`: no controlled shutdown and no flush. The other nodes see its
+   * connections break.
+   */
   async kill(nodeId: NodeId): Promise<void> {
     await this.#members.get(nodeId).kill()
   }
 
   /**
-   * Starts a killed or stopped node again, on the same ports and with what its disk kept. A running node is stopped in
-   * order first. Resolves when the cluster has taken the node back. A node with a cut link may not get there, so the
-   * wait ends when it runs.
+   * Restarts a node on the same ports and with its existing data. A running node is shut down
+   * gracefully first. Resolves when the node is unfenced. A node in a network partition may never
+   * be unfenced, so in that case it resolves once the node is running.
    */
   async restart(nodeId: NodeId): Promise<void> {
     const member = this.#members.get(nodeId)
@@ -255,13 +278,13 @@ export class Cluster implements AsyncDisposable {
       member.unlessDown(
         this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
       ),
-      `node ${nodeId} did not come back (${this.#members.downText})`,
+      `node ${nodeId} did not rejoin the cluster (${this.#members.downText})`,
     )
   }
 
   /**
-   * Adds a node: a broker like the others, and an observer of the quorum. It is given the addresses of `contacts` and
-   * finds the rest by itself. Resolves with its id when it serves.
+   * Adds a node as a broker and quorum observer. It discovers the cluster through the nodes in
+   * `contacts`. Resolves with its ID when it is ready.
    */
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
@@ -279,29 +302,40 @@ export class Cluster implements AsyncDisposable {
     return nodeId
   }
 
-  /** Makes a node a voter of the quorum (KIP-853). Resolves when that is committed. */
+  /** Adds a node to the quorum's voters (KIP-853). Resolves when the change is committed. */
   async addVoter(nodeId: NodeId): Promise<void> {
     await addVoter(this.#admin, nodeId)
   }
 
-  /** Takes a voter out of the quorum, dead or alive; a running one goes on as an observer. */
+  /**
+   * Removes a voter from the quorum, whether or not it is running. A running node becomes an
+   * observer.
+   */
   async removeVoter(nodeId: NodeId): Promise<void> {
     await removeVoter(this.#admin, nodeId)
   }
 
-  /** Pauses a node as SIGSTOP does: its sockets stay open and silent, and its timers do not fire. Time goes on. */
+  /**
+   * Pauses a node like SIGSTOP: its sockets stay open but unresponsive, and its timers do not fire.
+   * The clock keeps running.
+   */
   pause(nodeId: NodeId): void {
     const member = this.#members.get(nodeId)
     if (member.node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is down`)
     member.pause()
   }
 
-  /** Resumes a node as SIGCONT does: it goes on where it was, with everything that was sent to it meanwhile. */
+  /**
+   * Resumes a node like SIGCONT. It then processes everything that was sent to it during the pause.
+   */
   resume(nodeId: NodeId): void {
     this.#members.get(nodeId).resume()
   }
 
-  /** Stops a node as SIGTERM does: it hands over its leaderships and leaves. Without an id, stops the whole cluster. */
+  /**
+   * Stops a node like SIGTERM, with a controlled shutdown that transfers leadership. Without an ID,
+   * stops the whole cluster.
+   */
   async stop(nodeId?: NodeId): Promise<void> {
     if (nodeId !== undefined) return this.#members.get(nodeId).shutdown()
     await (this.#stopping ??= this.#stopAll().finally(() => (this.#stopping = null)))
@@ -323,9 +357,10 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Makes the cluster as new for the next test. It heals links, resumes paused nodes, starts those that are down,
-   * undoes `failNext`, `clock.jump` and changes of settings, ACLs, users and quotas, aborts open transactions, and
-   * removes all topics and groups. If nothing was broken it takes a few milliseconds.
+   * Restores the cluster to a clean state for the next test. It heals network partitions, resumes
+   * paused nodes and starts stopped ones. It reverts `failNext`, `clock.jump` and changes to
+   * configs, ACLs, users and quotas. It aborts open transactions, and deletes all topics and
+   * groups. On a healthy cluster this takes a few milliseconds.
    */
   async reset(): Promise<void> {
     this.#prepareToStart()
@@ -337,7 +372,7 @@ export class Cluster implements AsyncDisposable {
     for (const member of this.#members.all) member.resume()
     const down = this.#members.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
-    await this.#allUnfenced('not every node took its place again')
+    await this.#allUnfenced('not all nodes rejoined the cluster')
     await this.#settings.restore()
     await this.#access.restore()
     await endTransactions(this.#members, this.#waits)
@@ -355,11 +390,12 @@ export class Cluster implements AsyncDisposable {
     await this.stop()
   }
 
-  // The methods below cut and heal links.
+  // Network faults
 
   /**
-   * Cuts the links between nodes of different groups, or between a single group and all other nodes. What is sent there
-   * is lost silently. Clients reach every node as before. Earlier cuts stay until `heal`.
+   * Creates a network partition between the given groups of nodes, or between a single group and
+   * all other nodes. Traffic across it is silently dropped. Clients can still reach every node.
+   * Partitions accumulate until `heal`.
    */
   partition(...groups: readonly (readonly NodeId[])[]): void {
     checkGroupsOfNodes(groups)
@@ -367,14 +403,16 @@ export class Cluster implements AsyncDisposable {
     for (const nodeId of named) this.#members.get(nodeId)
     const twice = named.find((nodeId, at) => named.indexOf(nodeId) !== at)
     if (twice !== undefined)
-      throw new ClusterError('BAD_CONFIG', `node ${twice} is named twice in the partition`)
+      throw new ClusterError('BAD_CONFIG', `node ${twice} is listed twice in the partition`)
     const rest = this.nodeIds.filter(nodeId => !named.includes(nodeId))
     const sides = groups.length === 1 ? [...groups, rest] : groups
     for (const from of sides)
       for (const to of sides) if (from !== to) this.partitionOneWay({ from, to })
   }
 
-  /** Cuts one direction: what `from` sends does not arrive at `to`. The other direction still works. */
+  /**
+   * Drops traffic from the nodes in `from` to the nodes in `to`. The other direction still works.
+   */
   partitionOneWay(cut: OneWayCut): void {
     checkCut(cut)
     const { from, to } = cut
@@ -382,17 +420,18 @@ export class Cluster implements AsyncDisposable {
     for (const sender of from) for (const receiver of to) this.#links.cut(sender, receiver)
   }
 
-  /** Makes every link work again. Nodes repeat lost requests at once. */
+  /** Removes all network partitions. Nodes retry lost requests immediately. */
   heal(): void {
     this.#links.heal()
   }
 
-  // The method below fails requests.
+  // Request faults
 
   /**
-   * Answers the next requests of an api with an error, and does not carry them out. The response is the one that Kafka
-   * would give, with an error per topic and partition if the api has it there. With `after: 'stored'` the requests are
-   * carried out and their responses are lost. With `delayMs` the responses come late.
+   * Fails the next requests of an API with an error, without executing them. The response matches
+   * Kafka's, with errors per topic and partition where the API has them. With `after: 'stored'`,
+   * the requests are executed and their responses are dropped. With `delayMs`, the responses are
+   * delayed.
    */
   failNext(options: FailNextOptions): Failure {
     const rule = failingRule(options)
@@ -400,26 +439,30 @@ export class Cluster implements AsyncDisposable {
     return this.#requests.failNext(rule)
   }
 
-  // The member below controls time.
+  // Time
 
   /**
-   * The time of all nodes. It moves in small steps, between which the nodes exchange messages. So the sessions of
-   * silent nodes expire, and those of the others do not.
+   * The clock shared by all nodes. `advance` moves it in small steps and lets the nodes exchange
+   * messages in between, so only the sessions of unresponsive nodes expire.
    */
   readonly clock = {
     advance: (byMs: number): Promise<void> => {
       if (!Number.isFinite(byMs) || byMs < 0)
-        throw new ClusterError('BAD_CONFIG', `clock.advance: ${byMs} is no time to go forward`)
+        throw new ClusterError(
+          'BAD_CONFIG',
+          `clock.advance: expected a non-negative number of milliseconds, got ${byMs}`,
+        )
       return this.#waits.for(
         this.#clock.advance(byMs, () => this.#settled()),
-        'the clock did not get there',
+        'the clock did not advance',
         Infinity,
       )
     },
     /**
-     * Sets the date of all nodes, forward or back by any distance. Retention sees it at once. Sessions and timeouts do
-     * not, since they measure elapsed time: use `advance` for them. Producers keep their own date, and as with Kafka,
-     * records that are an hour ahead of the cluster's date are refused.
+     * Sets the wall clock of all nodes, forward or backward. Retention applies immediately.
+     * Sessions and timeouts are unaffected because they measure elapsed time; use `advance` for
+     * those. Producers keep their own clocks, and as in Kafka, records with timestamps more than an
+     * hour ahead of the cluster's clock are rejected.
      */
     jump: async (to: Date | number): Promise<void> => {
       this.#clock.jump(checkDate('clock.jump', to))
@@ -428,10 +471,11 @@ export class Cluster implements AsyncDisposable {
     nowMs: (): number => this.#clock.wallMs(),
   }
 
-  // The methods below report the cluster's state.
+  // State inspection
 
   /**
-   * Returns the leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down.
+   * Returns a partition's leader according to the node with the newest metadata, or null if there
+   * is no leader or it is down.
    */
   leaderOf(topic: string, partition: number): NodeId | null {
     checkLeaderOf(topic, partition)
@@ -439,14 +483,17 @@ export class Cluster implements AsyncDisposable {
     return this.#members.liveNode(leader) === null ? null : leader
   }
 
-  /** Returns the active controller, or null. If several nodes claim the role, the newest epoch wins. */
+  /**
+   * Returns the active controller, or null. If several nodes claim the role, the newest epoch wins.
+   */
   controller(): NodeId | null {
     return this.#members.controller
   }
 
   /**
-   * Describes the cluster: which nodes lead, are down, paused or cut off, which replicas are in sync, which
-   * transactions are open, and what has led to that. The result is an object for tests, and a text for people.
+   * Describes the cluster: leaders, node states, network partitions, ISRs, open transactions and
+   * recent events. Use the result's fields in assertions, or convert it to a string for a readable
+   * report.
    */
   explain(): ClusterReport {
     return explain({
@@ -461,78 +508,88 @@ export class Cluster implements AsyncDisposable {
     })
   }
 
-  // The methods below manage topics and groups.
+  // Topics and groups
 
-  /** Creates a topic. Resolves when every node that is connected to the controller knows it. */
+  /**
+   * Creates a topic. Resolves when the topic has propagated to every node that is connected to the
+   * controller.
+   */
   async createTopic(options: NewTopicOptions): Promise<void> {
     checkNewTopic(options)
     await this.#topics.create(options)
   }
 
-  /** Deletes a topic. Resolves when every node that is connected to the controller has forgotten it. */
+  /**
+   * Deletes a topic. Resolves when the deletion has propagated to every node that is connected to
+   * the controller.
+   */
   async deleteTopic(name: string): Promise<void> {
     checkName('deleteTopic', 'topic', name)
     await this.#topics.delete(name)
   }
 
   /**
-   * Compacts every replica of a topic now, its newest records included. Resolves when consumers read only the last
-   * value of each key in it.
+   * Compacts every replica of a topic now, including the active segment. Resolves when consumers
+   * see only the latest value of each key.
    */
   async compact(topic: string): Promise<void> {
     checkName('compact', 'topic', topic)
     await this.#maintenance.compact(topic)
   }
 
-  /** Removes every single record that `retention.ms` and `retention.bytes` do not keep, by the cluster's clock. */
+  /**
+   * Deletes every record outside `retention.ms` and `retention.bytes`, using the cluster's clock.
+   * Unlike normal retention, it is not limited to whole segments.
+   */
   async expire(topic: string): Promise<void> {
     checkName('expire', 'topic', topic)
     await this.#maintenance.expire(topic)
   }
 
-  /** Returns all topics but Kafka's internal ones, in order. */
+  /** Returns the sorted names of all topics except internal ones. */
   topicNames(): string[] {
     return this.#topics.names
   }
 
-  /** Returns all groups that have members or committed offsets, in order. */
+  /** Returns the sorted IDs of all groups that have members or committed offsets. */
   groupIds(): string[] {
     return this.#groups.ids
   }
 
   /**
-   * Returns the node that coordinates a group, or would do so. Null while it is down, and before the first group
-   * exists. A transactional id that no group shares gets the answer of `transactionCoordinatorOf`, and a warning.
+   * Returns the coordinator of a group, which need not exist yet. Returns null if that node is
+   * down, or before any group exists. Given a transactional ID that is not also a group ID, it
+   * warns and returns `transactionCoordinatorOf`.
    */
   coordinatorOf(group: string): NodeId | null {
     checkName('coordinatorOf', 'group', group)
     if (!isTransactionalId(this.#members, group) || !this.#groups.isUnknown(group))
       return this.#groups.coordinatorOf(group)
     warn(
-      `coordinatorOf: '${group}' is no group but a transactional id, use transactionCoordinatorOf`,
+      `coordinatorOf: '${group}' is a transactional ID, not a group; use transactionCoordinatorOf`,
     )
     return this.transactionCoordinatorOf(group)
   }
 
   /**
-   * Returns the node that coordinates the transactions of a transactional id, or would do so. Null while it is down, and
-   * before the first transactional producer exists.
+   * Returns the coordinator of a transactional ID, which need not exist yet. Returns null if that
+   * node is down, or before any transactional producer exists.
    */
   transactionCoordinatorOf(transactionalId: string): NodeId | null {
     checkName('transactionCoordinatorOf', 'transaction', transactionalId)
     return transactionCoordinatorOf(this.#members, transactionalId)
   }
 
-  /** Returns how many members the group's coordinator reports. */
+  /** Returns the group's member count, as reported by its coordinator. */
   membersOf(group: string): number {
     checkName('membersOf', 'group', group)
     return this.#groups.membersOf(group)
   }
 
   /**
-   * Returns how many records the group has yet to commit or acknowledge, in one topic or in all that it reads. `Infinity`
-   * while that is unknown: the group's coordinator or a leader is down, the topic does not exist, or the group has neither
-   * offsets nor subscriptions yet.
+   * Returns the number of records that the group has not yet committed or acknowledged, in one
+   * topic or in all of its topics. Returns `Infinity` if the lag is unknown: the coordinator or a
+   * leader is down, the topic does not exist, or the group has no offsets or subscriptions yet.
    */
   lagOf(group: string, topic?: string): number {
     checkName('lagOf', 'group', group)
@@ -540,20 +597,23 @@ export class Cluster implements AsyncDisposable {
     return this.#groups.lagOf(group, topic)
   }
 
-  /** Sets keys of a consumer group or a share group, which need not exist yet. Resolves when the nodes know them. */
+  /**
+   * Sets configs of a consumer group or share group, which need not exist yet. Resolves when they
+   * have propagated to the nodes.
+   */
   configureGroup(group: string, settings: ConfigValues): Promise<void> {
     return this.#settings.configureGroup(group, settings)
   }
 
-  /** Removes a group with its offsets. Its members are removed first. */
+  /** Deletes a group and its offsets, removing its members first. */
   async deleteGroup(group: string): Promise<void> {
     checkName('deleteGroup', 'group', group)
     await this.#groups.delete(group)
   }
 
   /**
-   * Returns the voters in a node's configuration. A node that came later has none there, and finds the others by
-   * address.
+   * Returns the static voter list for a node. A node added later has none, and uses bootstrap
+   * servers instead.
    */
   #votersFor(id: NodeId): VoterAddress[] {
     if (!this.#founderIds.includes(id)) return []
@@ -564,7 +624,7 @@ export class Cluster implements AsyncDisposable {
     }))
   }
 
-  /** Takes a node down that has halted itself, and tells everything that waits for the cluster. */
+  /** Kills a node that hit a fatal error, and rejects all pending waits. */
   #failed(nodeId: NodeId, error: unknown): void {
     this.#logEvent('error', 'node failed', { nodeId, err: error })
     void this.kill(nodeId)

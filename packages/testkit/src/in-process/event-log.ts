@@ -4,10 +4,10 @@ import { concerns } from '@trimaran/journal/partition-ranges'
 import { isKind } from '@trimaran/diagnostics/sentences'
 import { check, is, isObject, may, text, whole } from './arguments.ts'
 
-/** Selects events of the journal. An event must fit all that is given. */
+/** Selects journal events. An event must match every field that is set. */
 export interface EventFilter<Kind extends EventKind = EventKind> {
   readonly kind?: Kind
-  /** A node that the event is about. */
+  /** A node that the event concerns. */
   readonly node?: NodeId
   readonly topic?: string
   /** A partition of `topic`. */
@@ -17,30 +17,30 @@ export interface EventFilter<Kind extends EventKind = EventKind> {
   readonly after?: { readonly id: EventId }
 }
 
-/** Some 5 MB. A cluster that runs for long keeps the newest events. */
+/** About 5 MB. A long-running cluster keeps the newest events. */
 const eventsMax = 10_000
 
-/** Returns the filter that a caller means; a kind alone stands for `{ kind }`. */
+/** Validates a filter. A bare kind is shorthand for `{ kind }`. */
 export function filterOf(verb: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
   const rules = {
-    kind: may(is('kind of event; docs/reference/events.md lists them', isKind)),
-    node: may(whole('node id')),
-    topic: may(text('name of a topic')),
+    kind: may(is('an event kind listed in docs/reference/events.md', isKind)),
+    node: may(whole('a node ID')),
+    topic: may(text('a topic name')),
     partition: may(
       is(
-        'partition of a topic that is named too',
+        'a partition number, given together with topic',
         value => Number.isInteger(value) && filter.topic !== undefined,
       ),
     ),
-    group: may(text('group id')),
-    after: may(is('event', value => isObject(value) && typeof value['id'] === 'string')),
+    group: may(text('a group ID')),
+    after: may(is('an event', value => isObject(value) && typeof value['id'] === 'string')),
   }
   check(verb, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
   return filter
 }
 
-/** The events of all nodes, each once, in the order in which the first node has told it. */
+/** The events of all nodes, deduplicated, in the order in which they were first reported. */
 export class EventLog {
   readonly #events = new Map<EventId, ClusterEvent>()
   #clearedOffset: Offset = 0
@@ -51,7 +51,10 @@ export class EventLog {
     if (this.#events.size > eventsMax) this.#events.delete(this.#events.keys().next().value ?? '')
   }
 
-  /** Forgets all events, also those below this offset of the metadata that a slower node has yet to tell. */
+  /**
+   * Discards all events, and ignores later reports of metadata events below this offset from
+   * lagging nodes.
+   */
   clear(endOffset: Offset): void {
     this.#events.clear()
     this.#clearedOffset = endOffset

@@ -24,10 +24,15 @@ import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, transactionsOf } from './transactions.ts'
 import type { OpenTransactionReport, TransactionReport } from './transactions.ts'
 
-/** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
+/**
+ * The state of a cluster, for assertions. `toString` formats it as a readable report. IDs are −1
+ * where there is none.
+ */
 export interface ClusterReport {
   readonly clusterId: string
-  /** The verdict of `trimaran why`. It is healthy only if nothing is `unchecked`. */
+  /**
+   * The health result, as in `trimaran why`. The status is `healthy` only if `unchecked` is empty.
+   */
   readonly health: {
     readonly status: 'healthy' | 'unhealthy' | 'unknown'
     /** The first health rule that applies, or `well`. */
@@ -38,34 +43,36 @@ export interface ClusterReport {
   }
   readonly controller: NodeId | null
   readonly nodes: readonly NodeReport[]
-  /** These are the partitions as the node with the newest metadata knows them. */
+  /** All partitions, according to the node with the newest metadata. */
   readonly partitions: readonly PartitionReport[]
-  /** These transactions have begun and are not over, as the running coordinators know them. */
+  /** The open transactions, according to the running coordinators. */
   readonly transactions: readonly TransactionReport[]
   readonly cuts: readonly Cut[]
-  /** Requests that `failNext` will still fail. */
+  /** The pending `failNext` rules. */
   readonly failing: readonly FailingReport[]
-  /** The latest operations that ACLs have denied and logins that have failed, since the start or the last `reset`. */
+  /**
+   * The most recent ACL denials and authentication failures since the start or the last `reset`.
+   */
   readonly refusals: readonly Refusal[]
   /** The last 100 events of the journal since the start or the last `reset`. */
   readonly events: readonly ClusterEvent[]
-  /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
+  /** How far the cluster's wall clock is ahead of system time. Negative if it is behind. */
   readonly clockAheadMs: number
   toString(): string
 }
 
-/** One node in `explain()`: its state, its address and what it says of itself. */
+/** One node in `explain()`: its state, address and self-reported status. */
 export interface NodeReport {
   readonly nodeId: NodeId
   readonly state: MemberState
   readonly address: string
-  /** This many connections of clients are open. */
+  /** The number of open client connections. */
   readonly clients: number
-  /** This is null while the node is down. A paused node shows the state in which it was paused. */
+  /** Null while the node is down. A paused node shows its status at the time of the pause. */
   readonly status: NodeStatus | null
 }
 
-/** One partition in `explain()`: its leader, its epoch, and how far each replica is. */
+/** One partition in `explain()`: its leader, leader epoch and replica offsets. */
 export interface PartitionReport {
   readonly topic: string
   readonly partition: number
@@ -73,24 +80,24 @@ export interface PartitionReport {
   readonly leaderEpoch: number
   readonly replicas: readonly NodeId[]
   readonly isr: readonly NodeId[]
-  /** The leader's high watermark; null while no leader runs. */
+  /** The leader's high watermark, or null if no leader is running. */
   readonly highWatermark: Offset | null
-  /** Consumers with read_committed get only the records below this offset; null while no leader runs. */
+  /** read_committed consumers see only records below this offset. Null if no leader is running. */
   readonly lastStableOffset: Offset | null
-  /** The first of these holds the last stable offset back. */
+  /** The first of these transactions determines the last stable offset. */
   readonly openTransactions: readonly OpenTransactionReport[]
-  /** The log end offset of every replica that runs. */
+  /** The log end offset of every running replica. */
   readonly logEndOffsets: readonly { readonly nodeId: NodeId; readonly logEndOffset: Offset }[]
-  /** Nodes that believe they lead this partition. There may be several during a network partition. */
+  /** The nodes that act as leader. There may be several during a network partition. */
   readonly leading: readonly NodeId[]
-  /** Why the partition has no leader, and what can be done; null if it has one. */
+  /** Why the partition has no leader, with suggested fixes. Null if it has a leader. */
   readonly leaderless: LeaderlessReport | null
 }
 
-/** Requests that `failNext` will still fail, in `explain()`. */
+/** A pending `failNext` rule in `explain()`. */
 export interface FailingReport {
   readonly api: string
-  /** Kafka's name of the error, and what else happens to the request. */
+  /** The Kafka error name, and any other effect on the request. */
   readonly error: string
   readonly left: number
   readonly nodeId: NodeId | null
@@ -98,7 +105,7 @@ export interface FailingReport {
 }
 
 const eventsMax = 100
-/** A failing test's message has room for so many causes with their effects. */
+/** Limits the incidents (a cause with its effects) in a failing test's message. */
 const incidentsMax = 6
 
 export function explain(sources: {
@@ -157,7 +164,7 @@ export function explain(sources: {
 
 function storyText(story: Story): string {
   const text = incidentsText(story, { incidentsMax })
-  return text === '' ? '' : `\n\nWhat happened last (UTC):\n${text}`
+  return text === '' ? '' : `\n\nRecent events (UTC):\n${text}`
 }
 
 const healthLines = ({ status, sentence, why }: ClusterReport['health']): string[] =>
@@ -217,7 +224,7 @@ function partitionsOf(
   })
 }
 
-// The functions below write the report as text.
+// Text formatting
 
 function textOf(report: Omit<ClusterReport, 'toString'>): string {
   const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = report
@@ -255,7 +262,7 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
     ...(cuts.length + failing.length === 0 && clockAheadMs === 0 ? [] : ['']),
     ...(cuts.length === 0
       ? []
-      : [`Cut: ${cuts.map(({ from, to }) => `${from} → ${to}`).join(', ')}.`]),
+      : [`Blocked links: ${cuts.map(({ from, to }) => `${from} → ${to}`).join(', ')}.`]),
     ...failing.map(failingText),
     ...(clockAheadMs === 0
       ? []
@@ -265,12 +272,12 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
 
 function strayLines(reports: readonly NodeReport[]): string[] {
   const nodes = reports.map(({ nodeId, status }) => ({ id: nodeId, strays: status?.strays ?? [] }))
-  // No command reaches a disk in memory.
+  // The restore command cannot access in-memory disks, whose paths are not absolute.
   const directories = nodes.flatMap(node => directoryOfLosses(node) ?? []).filter(isAbsolute)
   const command = `trimaran strays restore ${directories.join(' ')} -b ${bootstrapServersOf(reports)}`
   return [
     ...lossLines(nodes),
-    ...(directories.length === 0 ? [] : [`  To take them back: ${command}`]),
+    ...(directories.length === 0 ? [] : [`  To restore them: ${command}`]),
     ...otherStrayLines(nodes),
   ]
 }
@@ -316,7 +323,7 @@ function remarks(
     ...(leader < 0 ? ['no leader'] : []),
     ...(state !== undefined && state !== 'running' ? [`its leader is ${state}`] : []),
     ...(isr.length < replicas.length ? [`${replicas.length - isr.length} not in sync`] : []),
-    ...pretenders.map(nodeId => `node ${nodeId} still believes to lead it`),
+    ...pretenders.map(nodeId => `node ${nodeId} is a stale leader`),
   ]
 }
 
@@ -350,7 +357,7 @@ function heldBackText(one: PartitionReport): string {
 function holderText(holder: OpenTransactionReport | undefined): string {
   if (holder === undefined) return 'a marker that is not replicated yet'
   if (holder.transactionalId !== null) return `transaction ${printable(holder.transactionalId)}`
-  return `a transaction of producer ${holder.producerId} that no running coordinator knows`
+  return `a transaction of producer ${holder.producerId} that is unknown to the running coordinators`
 }
 
 function failingText({ api, error, left, nodeId, topic }: FailingReport): string {

@@ -5,29 +5,35 @@ import { bad, check, is, may, must, text, whole } from './arguments.ts'
 import { failingApi, type FailingApi } from './failing-api.ts'
 
 /**
- * What `failNext` does to requests: answer with an `error`, lose the response `after` they were carried out, delay it
- * by `delayMs`, or several of these.
+ * The effect of `failNext`: respond with an `error`, drop the response `after` the request is
+ * executed, delay it by `delayMs`, or a combination.
  */
 export interface FailNextOptions {
-  /** The name of the api, e.g. `produce`, or its key. */
+  /** The API name, such as `produce`, or its numeric key. */
   readonly api: ApiName | number
-  /** Kafka's error, e.g. `NOT_LEADER_OR_FOLLOWER`, or its number. The request is carried out only with `after`. */
+  /**
+   * A Kafka error name, such as `NOT_LEADER_OR_FOLLOWER`, or its code. The request is executed only
+   * if `after` is set.
+   */
   readonly error?: ErrorName | number
-  /** The request is carried out, and the connection closes without a response. With `error`, that is the response. */
+  /**
+   * Executes the request, then closes the connection without a response. If `error` is set,
+   * responds with that error instead.
+   */
   readonly after?: 'stored'
-  /** The response comes that much later, by the cluster's clock. */
+  /** Delays the response, measured by the cluster's clock. */
   readonly delayMs?: number
-  /** How many requests fail; 1 by default. */
+  /** The number of requests to fail. Defaults to 1. */
   readonly times?: number
   /** Only requests to this node fail. */
   readonly nodeId?: NodeId
-  /** Fails only this topic. The rest of a request is carried out. */
+  /** Fails only this topic. The rest of the request is executed. */
   readonly topic?: string
 }
 
 export interface FailingRule {
   readonly failing: FailingApi
-  /** The code is null if the rule leaves the content of the response as it is. */
+  /** Null if the rule does not change the response body. */
   readonly errorCode: number | null
   readonly isStored: boolean
   readonly delayMs: number
@@ -36,7 +42,7 @@ export interface FailingRule {
   readonly topic: string | undefined
 }
 
-const noEffect = "what shall happen? Give an error, after: 'stored', or delayMs"
+const noEffect = "no effect specified; set error, after: 'stored', or delayMs"
 
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
 
@@ -51,20 +57,22 @@ export function failingRule(options: FailNextOptions): FailingRule {
   check<FailNextOptions>(
     'failNext',
     {
-      api: must(is('api', value => typeof value === 'string' || typeof value === 'number')),
+      api: must(
+        is('an API name or key', value => typeof value === 'string' || typeof value === 'number'),
+      ),
       error: (error, name) => {
         if (error === undefined)
           return options.after === undefined && !options.delayMs ? [noEffect] : []
-        const advice = "is none of Kafka's: give a name, e.g. NOT_LEADER_OR_FOLLOWER"
+        const advice = 'is not a Kafka error; use a name such as NOT_LEADER_OR_FOLLOWER'
         return errorCodeOf(error) === undefined
           ? [`${name}: ${String(error as string)} ${advice}`]
           : []
       },
-      after: may(is("moment; there is 'stored'", value => value === 'stored')),
-      delayMs: may(is('number of milliseconds', isDuration)),
-      times: may(whole('number of requests', 1)),
-      nodeId: may(whole('node id')),
-      topic: may(text('name of a topic')),
+      after: may(is("'stored'", value => value === 'stored')),
+      delayMs: may(is('a number of milliseconds', isDuration)),
+      times: may(whole('a positive integer', 1)),
+      nodeId: may(whole('a node ID')),
+      topic: may(text('a topic name')),
     },
     options,
     { errorCode: 'error', node: 'nodeId', count: 'times', delay: 'delayMs' },
@@ -73,24 +81,24 @@ export function failingRule(options: FailNextOptions): FailingRule {
   const definition = typeof api === 'number' ? apiByKey(api) : apis[api]
   if (definition === undefined) {
     const names = Object.keys(apis).join(', ')
-    throw bad('failNext', [`there is no api ${api}; the apis are ${names}`])
+    throw bad('failNext', [`unknown API ${api}; the APIs are ${names}`])
   }
   const failing = failingApi(definition)
   if (failing === undefined)
-    throw bad('failNext', [`requests of ${definition.name} cannot be failed`])
+    throw bad('failNext', [`${definition.name} requests are not supported`])
   if (topic !== undefined && failing.topics === null) {
-    const why = `${definition.name} fails as a whole, not by topic: leave out the topic`
+    const why = `${definition.name} has no per-topic errors; omit topic`
     throw bad('failNext', [why])
   }
   const errorCode = errorCodeOf(error) ?? null
   return { failing, errorCode, isStored: after === 'stored', delayMs, times, nodeId, topic }
 }
 
-/** Returns what a rule does to a request: `REQUEST_TIMED_OUT, after it was stored`. */
+/** Describes a rule's effect, such as `REQUEST_TIMED_OUT, after it was stored`. */
 export function effectOf({ errorCode, isStored, delayMs }: FailingRule): string {
   const response = errorCode === null ? [] : [errorInfo(errorCode).name]
   const stored = isStored
-    ? [errorCode === null ? 'stored, and no answer' : 'after it was stored']
+    ? [errorCode === null ? 'stored, response dropped' : 'after it was stored']
     : []
-  return [...response, ...stored, ...(delayMs > 0 ? [`${delayMs} ms late`] : [])].join(', ')
+  return [...response, ...stored, ...(delayMs > 0 ? [`delayed by ${delayMs} ms`] : [])].join(', ')
 }

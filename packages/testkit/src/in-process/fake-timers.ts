@@ -2,12 +2,12 @@ import { ClusterError } from '@trimaran/common'
 
 /** The real timer, in case a test replaces it later. */
 const realSetTimeout = setTimeout
-/** Fake timers that advance by themselves do so every 20 ms, which shows within this time. */
+/** Auto-advancing fake timers tick every 20 ms, so they fire well within this time. */
 const patienceMs = 200
 
 /**
- * Rejects if the test has frozen the timers of this process. The nodes run in the same process and would be frozen as
- * well, so a wait for the cluster would never end. Fake timers that advance by themselves do no harm.
+ * Rejects if the test has frozen this process's timers. The nodes run in the same process and would
+ * freeze too, so any wait would hang. Auto-advancing fake timers are fine.
  */
 export async function timersMove(): Promise<void> {
   if (!('clock' in setTimeout)) return
@@ -20,7 +20,7 @@ export async function timersMove(): Promise<void> {
   }
   if (isMoving) return
   const text =
-    'the test has frozen the timers of this process, and its cluster with them: fake the date alone, ' +
+    'fake timers have frozen the cluster, which runs in this process; fake only the date, ' +
     "with vi.useFakeTimers({ toFake: ['Date'] })"
   throw new ClusterError('BAD_CONFIG', text)
 }

@@ -3,14 +3,14 @@ import { warn } from '../warnings.ts'
 
 const checkEveryMs = 2_500
 /**
- * The warning comes after this many checks in a row have found only the cluster. A test that waits for its cluster does
- * other things in between.
+ * The warning needs this many consecutive idle checks. A test that is waiting for its cluster shows
+ * other activity in between.
  */
 const idleChecksMax = 4
 
 /**
- * Resources that a cluster, its clients and a terminal keep open. A program that still works has others as well, such
- * as files or processes.
+ * The resource types held by a cluster, its clients and a terminal. A program that is still working
+ * also holds others, such as files or child processes.
  */
 const clusterResources: ReadonlySet<string> = new Set([
   'TCPServerWrap',
@@ -22,11 +22,12 @@ const clusterResources: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Warns about a cluster that keeps its process alive because it was never stopped. That is right if the process exists
- * only for the cluster, but a script that forgot to stop it would hang without a word. The result ends the watch.
+ * Warns if a cluster that was never stopped keeps the process alive. That can be intended, but a
+ * script that forgot to stop the cluster would otherwise hang silently. Returns a function that
+ * cancels the check.
  */
 export function watchForgotten(brokers: readonly string[], lookMs = checkEveryMs): () => void {
-  // A test runner ends its workers, whatever they have left open.
+  // Test runners terminate their workers regardless of open handles.
   if (!isMainThread || process.connected) return () => {}
   let looks = 0
   const timer = setInterval(() => {
@@ -35,8 +36,8 @@ export function watchForgotten(brokers: readonly string[], lookMs = checkEveryMs
     if (looks < idleChecksMax) return
     clearInterval(timer)
     warn(
-      `The Kafka cluster at ${brokers.join(',')} keeps this process alive. If its work is done, ` +
-        'end it with `await cluster.stop()`, or begin it with `await using cluster = …`.',
+      `The Kafka cluster at ${brokers.join(',')} keeps this process alive. If you are done with it, ` +
+        'call `await cluster.stop()`, or declare it with `await using cluster = …`.',
     )
   }, lookMs)
   timer.unref()

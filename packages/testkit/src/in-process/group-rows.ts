@@ -1,12 +1,12 @@
 import type { Holding } from '@trimaran/coordinator'
 import type { Members } from './members.ts'
 
-export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'GIVES UP', 'WAITS FOR']
+export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'REVOKING', 'PENDING']
 
-/** A failing test's message has room for so many members. */
+/** Limits the members listed in a failing test's message. */
 const rowsMax = 30
 
-/** Returns a row of `explain()` for each member of a group. */
+/** Returns one `explain()` row per group member. */
 export function groupRows(members: Members): string[][] {
   const rows: string[][] = []
   for (const { node } of members.all) {
@@ -24,7 +24,7 @@ export function groupRows(members: Members): string[][] {
   return rows
 }
 
-/** Writes the partitions as `orders:0,1;payments:3`. */
+/** Formats the partitions that are not in `except`, as `orders:0,1;payments:3`. */
 function textOf(topics: Holding['assigned'], except: Holding['assigned']): string {
   const texts = topics.flatMap(({ topicName, partitions }) => {
     const excepted = new Set(except.find(each => each.topicName === topicName)?.partitions)

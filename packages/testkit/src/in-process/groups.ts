@@ -9,7 +9,7 @@ import { committedLag, mayHaveBegun, queueLag } from './lag.ts'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 
-/** The groups of a cluster, of all types, as their coordinators report them to clients. */
+/** Inspects and deletes groups of all types through their coordinators. */
 export class Groups {
   readonly #members: Members
   readonly #waits: Waits
@@ -23,7 +23,7 @@ export class Groups {
     const all = { statesFilter: [], typesFilter: [] }
     const ids = this.#members.all.flatMap(({ nodeId, node }) => {
       const { groups = [] } = node?.broker?.groups.listGroups(all) ?? {}
-      // A former coordinator that does not know of its successor yet may still list groups that are gone.
+      // A deposed coordinator that has not yet seen its successor may still list deleted groups.
       return groups.filter(({ groupId }) => this.coordinatorOf(groupId) === nodeId)
     })
     return ids.map(({ groupId }) => groupId).sort()
@@ -36,7 +36,7 @@ export class Groups {
     return this.#members.liveNode(leader) === null ? null : leader
   }
 
-  /** Returns false if the group exists, or if its coordinator is away. */
+  /** Returns false if the group exists or its coordinator is unavailable. */
   isUnknown(groupId: string): boolean {
     if (this.#offsetsTopic === undefined) return true
     return this.#coordinator(groupId) !== null && !this.ids.includes(groupId)
@@ -48,7 +48,7 @@ export class Groups {
 
   lagOf(groupId: string, topic?: string): number {
     const coordinator = this.#coordinator(groupId)
-    // Before the first group exists, there is no topic for offsets and no committed offset.
+    // Until the first group is created, the offsets topic does not exist and nothing is committed.
     if (coordinator === null && this.#offsetsTopic !== undefined) return Infinity
     const names = topic === undefined ? this.#topicsOf(coordinator, groupId) : [topic]
     if (names.length === 0) return Infinity
@@ -63,13 +63,16 @@ export class Groups {
     mustSucceed(`group ${groupId}`, { errorCode, errorMessage })
   }
 
-  /** Ignores groups that disappear by themselves meanwhile. */
+  /** Ignores groups that are deleted concurrently. */
   async deleteAll(): Promise<void> {
     await this.#waits.until(() => this.#areKnown || null, 'the groups were not loaded')
     await Promise.all(this.ids.map(groupId => this.#end(groupId)))
   }
 
-  /** Removes the members first, and again if they rejoin at once, because only an empty group can be deleted. */
+  /**
+   * Only an empty group can be deleted, so this removes the members first, and retries if they
+   * rejoin.
+   */
   #end(groupId: string): Promise<number> {
     return this.#waits.until(async () => {
       const coordinator = this.#coordinator(groupId)
@@ -82,7 +85,7 @@ export class Groups {
     }, `group ${groupId} was not deleted`)
   }
 
-  /** Returns false while a coordinator is missing or still loads its groups. */
+  /** False while any coordinator is unavailable or still loading its groups. */
   get #areKnown(): boolean {
     const leaders = (this.#offsetsTopic?.partitions ?? []).map(({ leader }) => leader)
     return leaders.every(leader => {
@@ -92,12 +95,12 @@ export class Groups {
     })
   }
 
-  /** The topic of committed offsets; undefined before the first group exists. */
+  /** The offsets topic, or undefined until the first group is created. */
   get #offsetsTopic(): TopicImage | undefined {
     return this.#members.image?.topicsByName.get(consumerOffsetsTopic)
   }
 
-  /** Returns null while the coordinator is down or still loads the group. */
+  /** Returns null while the coordinator is down or still loading the group. */
   #coordinator(groupId: string): GroupCoordinator | null {
     const nodeId = this.coordinatorOf(groupId)
     const groups = this.#members.liveNode(nodeId ?? -1)?.broker?.groups
@@ -135,7 +138,10 @@ export class Groups {
 const isQueue = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
   coordinator?.summaryOf(groupId)?.type === 'share'
 
-/** LeaveGroup removes members of both consumer protocols. One of a share group can leave only by its own heartbeat. */
+/**
+ * LeaveGroup removes members of classic and consumer groups. A share group member can leave only
+ * through a heartbeat.
+ */
 async function removeMembers(coordinator: GroupCoordinator, groupId: string): Promise<void> {
   const memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])]
   if (isQueue(coordinator, groupId)) {
@@ -147,12 +153,12 @@ async function removeMembers(coordinator: GroupCoordinator, groupId: string): Pr
       ),
     )
   } else if (memberIds.length > 0) {
-    const reason = 'the group is deleted'
+    const reason = 'the group is being deleted'
     const members = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
     await coordinator.leaveGroup({ groupId, members })
   }
 }
 
-/** Returns true if a retry helps: a member has joined again, or another node has become the coordinator. */
+/** Returns true if a retry can succeed: a member has rejoined, or the coordinator has moved. */
 const isOwned = (errorCode: number): boolean =>
   errorCode === errorCodes.NON_EMPTY_GROUP || errorInfo(errorCode).retriable

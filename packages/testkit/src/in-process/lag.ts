@@ -1,4 +1,6 @@
-/** Counts what groups have yet to read, from the logs and the coordinators' state and without a request. */
+/**
+ * Computes group lag directly from the logs and the coordinators' state, without client requests.
+ */
 import type { Broker } from '@trimaran/broker'
 import { skippedOffsets } from '@trimaran/client/fetched-records'
 import { consumerLag } from '@trimaran/common'
@@ -7,24 +9,27 @@ import { groupSettingsOf, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Members } from './members.ts'
 
-/** The timestamps with which Kafka's ListOffsets names the two ends of a partition. */
+/** The special ListOffsets timestamps for the end and the start of a partition. */
 const latestTimestamp = -1
 const earliestTimestamp = -2
-/** A log is searched for markers in pieces of this size. */
+/** The chunk size for scanning a log for transaction markers. */
 const pieceBytes = 1024 * 1024
-/** The two settings that count here are a group's alone, and no broker has a key for them. */
+/** The two configs used here exist only at group level, so no broker properties are needed. */
 const noProperties: ReadonlyMap<string, string> = new Map()
 
 type Place = Omit<SharePartitionKey, 'groupId'>
 
-/** A partition at its leader. */
+/** A partition's log on its leader. */
 interface Log extends Place {
   readonly broker: Broker
   readonly start: number
   readonly end: number
 }
 
-/** Returns the records behind the committed offsets, which are given by partition; Infinity while a leader is away. */
+/**
+ * Returns the number of records after the committed offsets, or Infinity if a leader is
+ * unavailable.
+ */
 export const committedLag = (
   members: Members,
   topic: TopicImage,
@@ -32,7 +37,10 @@ export const committedLag = (
 ): number =>
   sumOver(members, topic, log => recordsFrom(log, committed.get(log.partition) ?? -1, true))
 
-/** Returns the records that a share group has neither acknowledged nor archived; Infinity while that is unknown. */
+/**
+ * Returns the number of records that a share group has neither acknowledged nor archived, or
+ * Infinity if unknown.
+ */
 export function queueLag(members: Members, groupId: string, topic: TopicImage): number {
   const { image } = members
   if (!image) return Infinity
@@ -40,10 +48,11 @@ export function queueLag(members: Members, groupId: string, topic: TopicImage): 
   return sumOver(members, topic, log => {
     const { topicId, partition } = log
     const progress = progressOf(members, { groupId, topicId, partition })
-    // Other policies than `earliest` fix the start only with the first fetch.
+    // With a reset policy other than `earliest`, the start offset is unknown until the first fetch.
     if (progress === null || (progress.startOffset < 0 && autoOffsetReset.kind !== 'earliest'))
       return Infinity
-    // The stored state is rewound only when a member fetches.
+    // After a log truncation, the stored state is rewound only on the next fetch, so account for it
+    // here.
     const partitions = [{ topicId, partition, checkpoint: progress.checkpoint ?? null }]
     const [compared] = log.broker.shareState.endOffsets({ partitions }).logs
     const validEnd = compared?.truncation?.offset ?? Infinity
@@ -58,14 +67,14 @@ export function queueLag(members: Members, groupId: string, topic: TopicImage): 
   })
 }
 
-/** Returns false only if it is known that no leader has delivered from the topic to the share group. */
+/** Returns false only if the share group has definitely received nothing from the topic. */
 export const mayHaveBegun = (members: Members, groupId: string, topic: TopicImage): boolean =>
   topic.partitions.some(
     ({ partition }) =>
       progressOf(members, { groupId, topicId: topic.id, partition })?.startOffset !== -1,
   )
 
-/** Returns null while the share partition's coordinator is away. */
+/** Returns null while the share partition's coordinator is unavailable. */
 function progressOf(members: Members, key: SharePartitionKey): ShareProgress | null {
   const nodeId = members.live[0]?.broker?.shareState.coordinatorOf(key)
   if (nodeId === null) return { startOffset: -1, stateBatches: [] }
@@ -81,7 +90,7 @@ const sumOver = (members: Members, topic: TopicImage, lagOf: (log: Log) => numbe
     return start === null || end === null ? Infinity : sum + lagOf({ ...at, broker, start, end })
   }, 0)
 
-/** Returns null if the leader cannot answer at the moment. */
+/** Returns null if the leader cannot currently serve the request. */
 function endOf(broker: Broker, at: Place, timestamp: number): number | null {
   const isolation = 'readUncommitted'
   const found = broker.replicas.reads.listOffset({
@@ -99,7 +108,10 @@ function recordsFrom(log: Log, offset: number, skipsAborted: boolean): number {
   return Math.max(0, unread - skippedFrom(log, log.end - unread, skipsAborted))
 }
 
-/** Counts markers and aborted records. Consumers are not given them, so most never commit past the last ones. */
+/**
+ * Counts transaction markers and aborted records. Consumers never receive them, so most do not
+ * commit past trailing ones.
+ */
 function skippedFrom(
   { broker, topicId, partition }: Log,
   from: number,

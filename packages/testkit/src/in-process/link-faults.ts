@@ -10,10 +10,13 @@ import type {
 } from '@trimaran/transport/rpc/peer-links'
 import type { PauseGate } from './pause-gate.ts'
 
-/** Up to this many bytes of frames wait for a paused node, as in the kernels' buffers. Further frames are dropped. */
+/**
+ * How many bytes are buffered for a paused node, like kernel socket buffers. Further frames are
+ * dropped.
+ */
 const heldBytesMax = 64 * 1024 * 1024
 
-/** One direction between two nodes that delivers nothing. */
+/** A blocked direction of the link between two nodes. */
 export interface Cut {
   readonly from: NodeId
   readonly to: NodeId
@@ -22,8 +25,9 @@ export interface Cut {
 const keyOf = (from: NodeId, to: NodeId): string => `${from}→${to}`
 
 /**
- * The links between the nodes that are cut on command. The nodes notice only silence: a frame into a cut is taken and
- * lost, no link breaks, and what happens at the other end stays unknown until the links are healed.
+ * Simulates network partitions between nodes. Frames sent across a partition are accepted and
+ * dropped. Connections do not break, and a node gets no connection events from the other side until
+ * the partition heals.
  */
 export class LinkFaults {
   readonly #cuts = new Map<string, Cut>()
@@ -66,12 +70,12 @@ export class LinkFaults {
     for (const { from, to } of pairs.values()) this.#ends.get(to)?.healed(from)
   }
 
-  /** A paused node answers again, so nodes that connected to it meanwhile learn that it is reachable. */
+  /** Notifies the nodes that connected to this node during its pause that it is now reachable. */
   resumed(nodeId: NodeId): void {
     for (const end of this.#ends.values()) end.tell(nodeId)
   }
 
-  /** Frames on the way from or to a killed node are lost. */
+  /** Frames in flight from or to a killed node are lost. */
   killed(nodeId: NodeId): void {
     this.#ends.delete(nodeId)
     for (const other of this.#ends.keys()) this.lost(nodeId, other)
@@ -99,14 +103,14 @@ export class LinkFaults {
   }
 }
 
-/** The links of one node, which can fail on command. Only startCluster uses them. */
+/** Wraps one node's links with fault injection. Used only by in-process clusters. */
 class FaultyLinks implements PeerLinks {
   readonly #nodeId: NodeId
   readonly #links: PeerLinks
   readonly #gate: PauseGate
   readonly #faults: LinkFaults
   readonly #linked = new Set<NodeId>()
-  /** Holds the changes of peers that the node cannot have noticed yet. */
+  /** Peer connection changes that a fault still hides from this node. */
   readonly #untold = new Map<NodeId, 'gone' | 'reachable'>()
   #receiver: PeerReceiver | null = null
   #heldBytes = 0
@@ -143,7 +147,7 @@ class FaultyLinks implements PeerLinks {
   }
 
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {
-    // Work that was under way when the node was paused may still end. What it sends then waits.
+    // Work that was in progress at the time of the pause may still complete. Hold what it sends.
     if (this.#gate.isPaused) return this.#hold(totalLength(frame), () => this.send(to, frame, lane))
     if (this.#faults.isCut(this.#nodeId, to)) return true
     const isSent = this.#links.send(to, frame, lane)
@@ -170,15 +174,19 @@ class FaultyLinks implements PeerLinks {
     })
   }
 
-  /** The peer can be heard again. `reachable` says that earlier requests without an answer are lost. */
+  /**
+   * Called when the link from the peer heals. A `reachable` event signals that earlier unanswered
+   * requests were lost.
+   */
   healed(peer: NodeId): void {
     if (!this.#untold.has(peer) && this.#linked.has(peer)) this.#untold.set(peer, 'reachable')
     this.tell(peer)
   }
 
   /**
-   * Tells the node what happened to a peer, if it can know. A broken stream is noticed if the peer's frames arrive. A
-   * new connection also needs an answer, and so both directions.
+   * Delivers a pending connection event if the node could observe it. Detecting a broken stream
+   * needs only the inbound direction. A new connection needs a handshake, and therefore both
+   * directions.
    */
   tell(peer: NodeId): void {
     const news = this.#untold.get(peer)
@@ -186,7 +194,8 @@ class FaultyLinks implements PeerLinks {
     const isSilent = this.#faults.isCut(this.#nodeId, peer) || this.#faults.isPaused(peer)
     if (news === 'reachable' && isSilent) return
     this.#untold.delete(peer)
-    // A cut and a pause are silent, so a link breaks only when its node has ended.
+    // Partitions and pauses do not break connections, so a broken link means that the peer has
+    // exited.
     this.#gate.run(() => this.#receiver?.[news](peer, true))
   }
 

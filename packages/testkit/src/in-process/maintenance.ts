@@ -5,10 +5,10 @@ import type { Admin } from './admin.ts'
 import { SerialQueue } from './serial-queue.ts'
 import type { Topics } from './topics.ts'
 
-/** How long a leader waits until its followers have moved their log starts as well. */
+/** How long a leader waits for its followers to advance their log start offsets. */
 const requestTimeoutMs = 10_000
 
-/** Runs compaction and retention at once, instead of after some time. */
+/** Runs compaction and retention on demand. */
 export class Maintenance {
   readonly #admin: Admin
   readonly #topics: Topics
@@ -52,7 +52,7 @@ export class Maintenance {
     }
   }
 
-  /** Retention looks at all logs now instead of in a few minutes. */
+  /** Runs the retention check on all logs now, without waiting for its interval. */
   retainAll(): void {
     for (const { broker } of this.#admin.members.running) broker?.replicas.retain()
   }

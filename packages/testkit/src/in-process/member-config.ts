@@ -11,7 +11,7 @@ export interface MemberPorts {
   readonly node: number
 }
 
-/** Returns where a node of a cluster on disk has its data. */
+/** Returns a node's data directory in an on-disk cluster. */
 export const dataDirectoryOf = (directory: string, nodeId: NodeId): string =>
   join(directory, `node-${nodeId}`)
 
@@ -37,16 +37,19 @@ export function memberConfig(
       'share.coordinator.state.topic.min.isr': options.nodes >= 3 ? '2' : '1',
       'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
-      // Members of the newer groups learn of a change by their next heartbeat, which Kafka has them send every 5 s.
+      // Consumer and share group members receive changes with their next heartbeat, which defaults
+      // to every 5 s in Kafka.
       'group.consumer.heartbeat.interval.ms': '200',
       'group.consumer.assignment.interval.ms': '100',
       'group.share.heartbeat.interval.ms': '200',
       'group.share.assignment.interval.ms': '100',
-      // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits until all are created.
+      // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits
+      // until all are created.
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.num.partitions': '3',
       'share.coordinator.state.topic.num.partitions': '3',
-      // Here a node is silent only on command, and tests count on the time that Kafka's time-outs leave them.
+      // Nodes here become unresponsive only through injected faults, and tests rely on Kafka's
+      // timeouts applying.
       'silence.detection.enable': 'false',
       ...secured?.settings,
       ...given,

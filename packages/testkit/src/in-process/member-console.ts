@@ -7,7 +7,7 @@ import type { HttpServer } from '@trimaran/server/http/http-server'
 import type { NodeHost } from '@trimaran/server/node-host'
 import { loopbackHost } from './member-config.ts'
 
-/** The HTTP port of one node, with its console. The port and the key outlive the node's restarts. */
+/** One node's HTTP listener and console. The port and the access key persist across restarts. */
 export class MemberConsole {
   readonly #key = newSecret()
   #hasKey = false

@@ -23,11 +23,11 @@ export interface MemberContext {
   readonly onEvent: (event: ClusterEvent) => void
   readonly links: LinkFaults
   readonly requests: RequestFaults
-  /** The node has halted itself. */
+  /** Called when the node halts on a fatal error. */
   failed(nodeId: NodeId, error: unknown): void
 }
 
-/** One node of the cluster. Its ports and the data on its disk outlive its restarts. */
+/** One node of the cluster. Its ports and data persist across restarts. */
 export class Member {
   readonly nodeId: NodeId
   readonly console: MemberConsole | null
@@ -40,7 +40,9 @@ export class Member {
   #state: MemberState = 'stopped'
   /** A host that is shutting down, and that `kill` can still interrupt. */
   #draining: { readonly host: NodeHost; readonly interrupt: () => void } | null = null
-  /** Resolves when every earlier open, shutdown and kill has finished with the ports and the disk. */
+  /**
+   * Resolves when every earlier open, shutdown and kill has finished with the ports and the disk.
+   */
   #idle: Promise<unknown> = Promise.resolve()
   #restarting: Promise<void> | null = null
   #stopCount = 0
@@ -60,7 +62,7 @@ export class Member {
     return this.#host !== null && this.#gate.isPaused ? 'paused' : this.#state
   }
 
-  /** Kafka's broker keys, as the node was started with them. */
+  /** The broker configs that the node was started with. */
   get properties(): ReadonlyMap<string, string> {
     return this.#config.properties
   }
@@ -77,7 +79,10 @@ export class Member {
     return this.#host?.listener.connectionCount ?? 0
   }
 
-  /** Unfinished writes to the quorum's log; 0 for a dead node, because nothing waits for its last writes. */
+  /**
+   * The number of in-flight writes to the quorum log. 0 for a stopped node, whose last writes are
+   * not awaited.
+   */
   get writesUnderWay(): number {
     return this.#host === null ? 0 : this.#gate.writesUnderWay
   }
@@ -87,7 +92,9 @@ export class Member {
     return this.#host?.node ?? null
   }
 
-  /** Settles like `work`, or with the result of `onDown` if the node stops first and abandons it. */
+  /**
+   * Settles like `work`, or with the result of `onDown` if the node stops first and abandons it.
+   */
   async unlessDown<T>(work: Promise<T>, onDown: () => T = this.#throwStopped): Promise<T> {
     const { promise: down, resolve } = Promise.withResolvers<void>()
     this.#onDown.add(resolve)
@@ -193,7 +200,7 @@ export class Member {
 
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     if (this.#gate.isPaused) {
-      const text = `node ${this.nodeId} is paused and cannot stop in order: resume it first, or kill it`
+      const text = `node ${this.nodeId} is paused and cannot shut down gracefully: resume it first, or kill it`
       throw new ClusterError('STOPPING', text)
     }
     const host = this.#takeHost()
@@ -210,7 +217,7 @@ export class Member {
     if (this.#draining === null) return
     this.#draining = null
     await host.shutdown(options)
-    // Until here the node needed its links, to hand over its leaderships.
+    // The links had to stay up until now for the leadership transfer.
     this.#context.links.killed(this.nodeId)
   }
 

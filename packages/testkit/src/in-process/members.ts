@@ -45,7 +45,10 @@ export class Members {
     return this.all.filter(({ state }) => state === 'running').flatMap(({ node }) => node ?? [])
   }
 
-  /** Returns the running nodes that have a two-way link with this one, itself included, or none if it does not run. */
+  /**
+   * Returns this node and the running nodes with a two-way link to it. Empty if the node is not
+   * running.
+   */
   connectedTo(nodeId: NodeId): readonly ClusterNode[] {
     const hears = (member: Member): boolean =>
       member.state === 'running' &&
@@ -64,17 +67,20 @@ export class Members {
     return newest?.nodeId ?? null
   }
 
-  /** The node that has applied most of the metadata. */
+  /** The node with the newest metadata. */
   get newest(): ClusterNode | undefined {
     return this.live.toSorted((a, b) => b.image.endOffset - a.image.endOffset)[0]
   }
 
-  /** The metadata as the most up-to-date node has them; undefined while all are down. */
+  /** The newest metadata image, or undefined if all nodes are down. */
   get image(): Image | undefined {
     return this.newest?.image
   }
 
-  /** Returns the node with this id, or null if it is down: the metadata may name such a leader, or −1 for none. */
+  /**
+   * Returns the node, or null if it is down or the ID is unknown. The metadata may list a dead
+   * leader, or −1 for none.
+   */
   liveNode(nodeId: NodeId): ClusterNode | null {
     return this.#byId.get(nodeId)?.node ?? null
   }
@@ -105,7 +111,7 @@ export class Members {
 
   get downText(): string {
     const down = this.all.filter(({ state }) => state !== 'running')
-    if (down.length === 0) return 'all nodes run'
+    if (down.length === 0) return 'all nodes are running'
     return down.map(({ nodeId, state }) => `node ${nodeId} is ${state}`).join(', ')
   }
 }
@@ -113,9 +119,9 @@ export class Members {
 function whyNoNode(given: unknown): string {
   if (typeof given === 'number') return `there is no node ${given}`
   if (given === null)
-    return 'null is no node: leaderOf, coordinatorOf and controller return it for a wrong name, and while no running node has the role'
-  if (types.isPromise(given)) return 'a promise is no node: await it'
-  return `${shown(given)} is no node: its id is a number`
+    return 'expected a node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name, or if no running node has the role)'
+  if (types.isPromise(given)) return 'expected a node ID, got a promise (is an await missing?)'
+  return `expected a numeric node ID, got ${shown(given)}`
 }
 
 const epochOf = ({ node }: Member): number => node?.raft.status.epoch ?? -1

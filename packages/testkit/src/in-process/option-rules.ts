@@ -37,18 +37,19 @@ const isValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
 const brokerConfig = each((key, value) => {
-  if (!isValue(value)) return { warning: `${key}: ${shown(value)} is no value` }
+  if (!isValue(value))
+    return { warning: `${key} must be a string, number or boolean, got ${shown(value)}` }
   if (kindOfKey(key) !== 'unknown') return null
   const nearest = nearestKey(key)
   return {
-    warning: `there is no broker key '${key}'${nearest === null ? '' : `, use '${nearest}'`}`,
+    warning: `unknown broker config '${key}'${nearest === null ? '' : `, use '${nearest}'`}`,
   }
 })
 
 const topicConfig = each((key, value) => {
   const def = topicConfigs.get(key)
   if (def === undefined) return unknownName(key, topicConfigs.keys())
-  if (!isValue(value)) return `${key}: ${shown(value)} is no value`
+  if (!isValue(value)) return `${key} must be a string, number or boolean, got ${shown(value)}`
   const parsed = parseConfigValue(def, String(value))
   if (parsed.ok) return null
   return def.validText === '' ? parsed.error : `${parsed.error} (valid: ${def.validText})`
@@ -57,7 +58,7 @@ const topicConfig = each((key, value) => {
 const always = (): boolean => true
 const isDigits = (value: unknown): boolean => typeof value === 'string' && /^[1-9]\d*$/.test(value)
 
-/** −1 is Kafka's way to ask for the default. */
+/** As in Kafka, −1 selects the default. */
 const countOrDefault = (what: string): Rule =>
   tolerating(
     value => value === null || isDigits(value),
@@ -65,32 +66,32 @@ const countOrDefault = (what: string): Rule =>
   )
 
 const nodeIds = is(
-  'list of node ids',
+  'an array of node IDs',
   value => Array.isArray(value) && value.every(id => Number.isInteger(id)),
 )
 
 export function checkStart(options: StartClusterOptions): void {
   const given: unknown = options
   if (given !== null && !isObject(given)) {
-    warn(`startCluster: ${shown(options)} is no object of options, as in { nodes: … }`)
+    warn(`startCluster: expected an options object such as { nodes: … }, got ${shown(options)}`)
     return
   }
   check<StartClusterOptions>(
     'startCluster',
     {
-      nodes: may(whole('number of nodes', 1)),
+      nodes: may(whole('a positive integer', 1)),
       inMemory: may(
         tolerating(
           always,
           is('true or false', value => typeof value === 'boolean'),
         ),
       ),
-      directory: may(tolerating(value => value === '', text('path of a directory'))),
+      directory: may(tolerating(value => value === '', text('a directory path'))),
       ports: may(
         tolerating(
           always,
           is(
-            'list of ports',
+            'an array of ports',
             value =>
               Array.isArray(value) &&
               value.every(port => Number.isInteger(port) && port >= 0 && port < 65_536),
@@ -103,7 +104,7 @@ export function checkStart(options: StartClusterOptions): void {
       logLevel: may(
         tolerating(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
-          is('log level', isLogLevel),
+          is('a log level', isLogLevel),
         ),
       ),
     },
@@ -120,25 +121,23 @@ export function checkStart(options: StartClusterOptions): void {
   )
   const { nodes = 3, inMemory = true, directory, ports } = options
   if (!inMemory && directory === undefined) {
-    throw bad('startCluster', [
-      'directory: where shall a cluster that is not in memory keep its data?',
-    ])
+    throw bad('startCluster', ['directory is required with inMemory: false'])
   }
   if (inMemory && directory !== undefined)
-    warn(
-      'startCluster: directory: a cluster in memory keeps nothing there; give inMemory: false, too',
-    )
+    warn('startCluster: directory is ignored unless inMemory is false')
   if (Array.isArray(ports) && ports.length < nodes)
-    warn(`startCluster: ports: ${ports.length} for ${nodes} nodes; the others take free ones`)
+    warn(
+      `startCluster: ports lists ${ports.length} for ${nodes} nodes; the other nodes use free ports`,
+    )
 }
 
 export function checkNewTopic(options: NewTopicOptions): void {
   check<NewTopicOptions>(
     'createTopic',
     {
-      name: must(text('name of a topic')),
-      partitions: may(countOrDefault('number of partitions')),
-      replicationFactor: may(countOrDefault('number of replicas')),
+      name: must(text('a topic name')),
+      partitions: may(countOrDefault('a positive integer')),
+      replicationFactor: may(countOrDefault('a positive integer')),
       configs: may(topicConfig),
     },
     options,
@@ -163,9 +162,11 @@ export function checkContacts(contacts: readonly number[]): void {
 
 export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void {
   if (groups.length === 0)
-    warn('partition: no link is cut; name nodes, as in partition([1], [2, 3])')
-  const problems = groups.flatMap(group => nodeIds(group, 'a group of nodes'))
-  if (problems.length > 0) report('partition', [...problems, 'as in partition([1], [2, 3])'])
+    warn(
+      'partition: no nodes given, so the call has no effect; for example, use partition([1], [2, 3])',
+    )
+  const problems = groups.flatMap(group => nodeIds(group, 'each argument'))
+  if (problems.length > 0) report('partition', [...problems, 'for example, partition([1], [2, 3])'])
 }
 
 export function checkName(
@@ -173,40 +174,44 @@ export function checkName(
   what: 'topic' | 'group' | 'transaction',
   name: string,
 ): void {
-  report(verb, must(text(`name of a ${what}`))(name, what))
+  report(verb, must(text(`a ${what} name`))(name, what))
 }
 
-/** The controller checks the values, since their bounds are settings of the cluster. */
+/** The controller validates the values, because their bounds depend on the cluster's config. */
 export function checkGroupSettings(group: string, settings: unknown): void {
   checkName('configureGroup', 'group', group)
   const known = each((key, value) => {
     if (!groupConfigs.has(key)) return unknownName(key, groupConfigs.keys())
-    return isValue(value) ? null : `${key}: ${shown(value)} is no value`
+    return isValue(value) ? null : `${key} must be a string, number or boolean, got ${shown(value)}`
   })
   report('configureGroup', must(known)(settings, 'settings'))
 }
 
-/** A number that means an earlier date is most likely a duration. */
+/** A timestamp earlier than this is most likely a duration passed by mistake. */
 const earliestMs = Date.UTC(2000, 0)
 
 /** Returns the date in milliseconds since 1970. */
 export function checkDate(verb: string, to: Date | number): number {
   const ms = types.isDate(to) ? to.getTime() : to
-  if (!Number.isFinite(ms)) throw bad(verb, [`${shown(to)} is no date`])
+  if (!Number.isFinite(ms))
+    throw bad(verb, [`expected a Date or a timestamp in milliseconds, got ${shown(to)}`])
   if (typeof to === 'number' && ms < earliestMs) {
     const when = new Date(ms).toISOString()
-    throw bad(verb, [`${to} is ${when}; for a distance add it to clock.nowMs()`])
+    throw bad(verb, [`${to} is ${when}; to jump by a duration, add it to clock.nowMs()`])
   }
   return ms
 }
 
-const partitionRules = { topic: must(text('name of a topic')), partition: must(whole('partition')) }
+const partitionRules = {
+  topic: must(text('a topic name')),
+  partition: must(whole('a partition number')),
+}
 
 export function checkPartition(verb: string, topic: string, partition: number): void {
   check(verb, partitionRules, { topic, partition })
 }
 
-/** `leaderOf` answers null for whatever is no partition. */
+/** Only warns, because `leaderOf` returns null for anything that is not a partition. */
 export function checkLeaderOf(topic: string, partition: number): void {
   report('leaderOf', [
     ...tolerating(always, partitionRules.topic)(topic, 'topic'),

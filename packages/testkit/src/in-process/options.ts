@@ -2,10 +2,10 @@ import type { LogLevel, NodeId } from '@trimaran/common'
 import type { Mechanism } from '@trimaran/local-cluster/secure/credentials'
 import type { UserOptions } from '@trimaran/local-cluster/secure/users'
 
-/** Kafka's keys with their values, which may be strings, numbers or booleans. */
+/** Kafka config keys with string, number or boolean values. */
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>
 
-/** Returns the values as Kafka writes them. A key without a value is left out. */
+/** Converts the values to strings, omitting null and undefined ones. */
 export const asText = (configs?: ConfigValues): Record<string, string> =>
   Object.fromEntries(
     Object.entries(configs ?? {})
@@ -13,34 +13,34 @@ export const asText = (configs?: ConfigValues): Record<string, string> =>
       .map(([key, value]) => [key, String(value)]),
   )
 
-/** The options of `startCluster`, each with a default. */
+/** The options of `startCluster`. All are optional. */
 export interface StartClusterOptions {
-  /** Number of nodes, each broker and controller; 3 by default. */
+  /** The number of nodes, each of which is both broker and controller. Defaults to 3. */
   readonly nodes?: number
-  /** With true, the default, nothing is written to a disk, and everything is gone after `stop`. */
+  /** If true (the default), nothing is written to disk and all data is discarded on `stop`. */
   readonly inMemory?: boolean
-  /** Where the data are with `inMemory: false`. Each node has a directory of its own in it. */
+  /** The data directory, required with `inMemory: false`. Each node gets a subdirectory. */
   readonly directory?: string
-  /** Ports for clients, one per node; by default any free ones. */
+  /** The client ports, one per node. Defaults to free ports. */
   readonly ports?: readonly number[]
-  /** Kafka's broker keys, for every node. */
+  /** Broker configs for every node. */
   readonly config?: ConfigValues
   readonly logLevel?: LogLevel | 'silent'
-  /** Makes clients log in, and checks their rights. `true` takes the defaults of all `SecurityOptions`. */
+  /** Enables authentication and ACL authorization. `true` uses the default `SecurityOptions`. */
   readonly security?: boolean | SecurityOptions
-  /** Makes each node serve the console on a free port of loopback; see `consoleUrl`. */
+  /** Serves the console on a free loopback port of each node. See `consoleUrl`. */
   readonly console?: boolean
 }
 
-/** How clients log in to a cluster for tests, and as whom. Its certificates are made at its start. */
+/** The authentication method and users of a test cluster. Certificates are generated at startup. */
 export interface SecurityOptions {
-  /** The default is SASL_SSL. With SSL, each user has a certificate. */
+  /** Defaults to SASL_SSL. With SSL, each user authenticates with a client certificate (mTLS). */
   readonly protocol?: 'SASL_SSL' | 'SASL_PLAINTEXT' | 'SSL'
   /** The default is SCRAM-SHA-512. */
   readonly mechanism?: Mechanism
   /**
-   * The users by name, beside the super user `admin`. By default they are `alice`, who may use every topic, and `bob`,
-   * who may only read.
+   * The users by name, in addition to the super user `admin`. The defaults are `alice`, with full
+   * access to every topic, and `bob`, with read-only access.
    */
   readonly users?: Readonly<Record<string, UserOptions>>
 }
@@ -52,11 +52,11 @@ export interface NewTopicOptions {
   readonly partitions?: number
   /** The default is 3, or the number of nodes if that is less. */
   readonly replicationFactor?: number
-  /** Kafka's topic keys, such as `retention.ms`. */
+  /** Topic configs, such as `retention.ms`. */
   readonly configs?: ConfigValues
 }
 
-/** One direction to cut: what `from` sends does not arrive at `to`. */
+/** A one-way network partition: traffic from `from` to `to` is dropped. */
 export interface OneWayCut {
   readonly from: readonly NodeId[]
   readonly to: readonly NodeId[]

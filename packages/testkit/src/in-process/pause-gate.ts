@@ -2,8 +2,9 @@ import type { Clock } from '@trimaran/common'
 import type { QuorumStore } from '@trimaran/raft'
 
 /**
- * Everything that enters a node passes this gate. While the gate is shut the node does nothing, like a process between
- * SIGSTOP and SIGCONT. What arrives meanwhile waits, and enters in its order when the gate opens.
+ * Every input to a node passes through this gate. While it is closed, the node does nothing, like a
+ * process between SIGSTOP and SIGCONT. Inputs are queued and delivered in order when the gate
+ * opens.
  */
 export class PauseGate {
   #held: (() => void)[] = []
@@ -37,7 +38,7 @@ export class PauseGate {
     this.#isDraining = false
   }
 
-  /** Drops everything that waits, because the node is killed. */
+  /** Discards all queued inputs when the node is killed. */
   discard(): void {
     this.#isPaused = false
     this.#held = []
@@ -48,14 +49,14 @@ export class PauseGate {
     else action()
   }
 
-  /** Passes on a result. The responses of a paused node wait until the gate opens. */
+  /** Forwards a result. If the node is paused, its response is held until the gate opens. */
   async passOut<T>(result: Promise<T>): Promise<T> {
     const value = await result
     if (this.#isPaused) await new Promise<void>(resolve => this.run(resolve))
     return value
   }
 
-  /** Returns a clock that goes on while the node is paused, but wakes it only when the gate is open. */
+  /** Returns a clock that keeps running during a pause, but defers timers until the gate opens. */
   clock(clock: Clock): Clock {
     return {
       monotonicMs: () => clock.monotonicMs(),
@@ -76,7 +77,8 @@ export class PauseGate {
   }
 
   /**
-   * Returns a store that finishes writes during a pause, as the kernel does. The node learns of it when the gate opens.
+   * Returns a store that completes writes during a pause, as the kernel would, but defers their
+   * callbacks until the gate opens.
    */
   store(store: QuorumStore): QuorumStore {
     return {

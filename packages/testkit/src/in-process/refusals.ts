@@ -1,25 +1,25 @@
 import type { LogEvent } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 
-/** Something that the brokers have refused a client, in `explain()`: an operation, or the way in. */
+/** An ACL denial or an authentication failure, as listed in `explain()`. */
 export type Refusal =
   | {
       readonly kind: 'denied'
-      /** As in `User:alice`. */
+      /** For example, `User:alice`. */
       readonly principal: string
-      /** Kafka's names, as in `WRITE` and `TOPIC`. */
+      /** The operation and resource type use Kafka's names, such as `WRITE` and `TOPIC`. */
       readonly operation: string
       readonly resourceType: string
       readonly resourceName: string
-      /** The ACL that denies it, or why none allows it. */
+      /** The ACL that denied the operation, or why no ACL allowed it. */
       readonly reason: string
     }
   | { readonly kind: 'login'; readonly reason: string }
 
-/** Clients choose the names, so only the latest are kept. */
+/** Clients control the names in these entries, so the list must be bounded. */
 const refusalsMax = 20
 
-/** The reason of these events says all. */
+/** For these log messages, the `reason` field is a complete description. */
 const loginPhrases = new Set([
   'authentication failed',
   'connection closed before authentication completed',
@@ -31,11 +31,14 @@ const tlsPhrases = new Set([
   'no principal mapping rule matches the client certificate',
 ])
 
-/** Gathers denials and failed logins from what the nodes log, whatever the level of the log is. */
+/**
+ * Collects ACL denials and authentication failures from the nodes' log events, regardless of the
+ * log level.
+ */
 export class Refusals {
   readonly #seen = new Map<string, Refusal>()
 
-  /** Each is listed once, the latest last. */
+  /** Deduplicated, with the most recent last. */
   get all(): Refusal[] {
     return [...this.#seen.values()]
   }
@@ -85,6 +88,6 @@ function refusalOf(phrase: string, fields: Readonly<Record<string, unknown>>): R
 export const refusalText = (refusal: Refusal): string =>
   printable(
     refusal.kind === 'login'
-      ? `A login has failed: ${refusal.reason}.`
+      ? `Authentication failed: ${refusal.reason}.`
       : `Denied: ${refusal.principal} may not ${refusal.operation} ${refusal.resourceType} ${refusal.resourceName} (${refusal.reason}).`,
   )

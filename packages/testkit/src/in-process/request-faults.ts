@@ -8,7 +8,8 @@ import type { FailingRule } from './failing-rule.ts'
 import type { PauseGate } from './pause-gate.ts'
 
 /**
- * Client id of the test kit, which fills and reads topics. `failNext` lets its requests pass: they are not under test.
+ * The client ID that the test kit uses to produce and read records. `failNext` ignores these
+ * requests, because they are not under test.
  */
 export const testkitClientId = 'trimaran-testkit'
 
@@ -16,12 +17,15 @@ const loginKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].
   ({ key }) => key,
 )
 
-/** A `failNext` that is under way. */
+/** The handle returned by `failNext`. */
 export interface Failure {
   readonly left: number
-  /** Resolves when the last of its requests has been answered; rejects if it is cancelled before. */
+  /**
+   * Resolves when the last affected request has been handled. Rejects if the failure is cancelled
+   * first.
+   */
   readonly happened: Promise<void>
-  /** Ends the failure: no further request fails. */
+  /** Cancels the failure, so that no further requests fail. */
   cancel(): void
 }
 
@@ -36,12 +40,12 @@ export interface Passing {
 
 interface Rule extends FailingRule {
   left: number
-  /** Requests whose response is done. */
+  /** The number of affected requests that have completed. */
   answered: number
   readonly happened: PromiseWithResolvers<void>
 }
 
-/** Makes requests fail, by one rule after the other, and lets requests to a paused node wait. */
+/** Applies `failNext` rules in order, and holds requests to a paused node. */
 export class RequestFaults {
   readonly #clock: Clock
   #rules: Rule[] = []
@@ -75,7 +79,7 @@ export class RequestFaults {
 
   #cancel(rule: Rule): void {
     if (rule.left === 0) return
-    const text = `failNext: cancelled when ${rule.left} of its requests had not come yet`
+    const text = `failNext: cancelled while still waiting for ${rule.left} of its requests`
     rule.left = 0
     rule.happened.reject(new ClusterError('STOPPING', text))
     this.#rules = this.#rules.filter(other => other !== rule)
@@ -98,7 +102,7 @@ export class RequestFaults {
   #failed({ nodeId, connection, frame, node, image }: Passing): PendingResponse | null {
     if (this.#rules.length === 0 || frame.length < 2) return null
     const apiKey = new Reader(frame).int16()
-    // Before its login a client gets no other answer, not even a made-up one.
+    // An unauthenticated client must not get a response to any other API, even an injected one.
     if (connection.principal === null && !loginKeys.includes(apiKey)) return null
     const rules = this.#rules.filter(
       rule => rule.failing.api.key === apiKey && (rule.nodeId ?? nodeId) === nodeId,

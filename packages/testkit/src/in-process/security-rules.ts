@@ -11,14 +11,14 @@ import { is, isObject, may, type Rule, type Rules, unknownName, whole } from './
 import type { SecurityOptions } from './options.ts'
 
 /**
- * An unknown name refuses the call: a test that misspells `acls` would pass with rights that it did not mean to give.
- * A value of the wrong shape is not shown, since it may hold a password.
+ * Unknown fields are errors, because a test that misspells `acls` would pass with unintended
+ * permissions. A malformed value is not printed, because it may contain a password.
  */
 const fields =
   <T>(rules: Rules<T>, otherNames: Readonly<Record<string, keyof T & string>> = {}): Rule =>
   (value, name) => {
     const names = Object.keys(rules)
-    if (!isObject(value)) return [`${name} is no object of ${names.join(', ')}`]
+    if (!isObject(value)) return [`${name} must be an object with the fields ${names.join(', ')}`]
     return [
       ...Object.keys(value)
         .filter(key => !names.includes(key))
@@ -34,7 +34,7 @@ const oneOf =
   (value, name) =>
     choices.includes(value as string)
       ? []
-      : [`${name}: ${shown(value)} is none of ${choices.join(', ')}`]
+      : [`${name} must be one of ${choices.join(', ')}, got ${shown(value)}`]
 
 const oneOrMore =
   (rule: Rule): Rule =>
@@ -45,7 +45,9 @@ const notOperations = ['any', 'createTokens', 'describeTokens', 'twoPhaseCommit'
 const operations = oneOrMore(
   oneOf(Object.keys(aclOperations).filter(name => !notOperations.includes(name))),
 )
-const names = oneOrMore(is('name', value => typeof value === 'string' && value !== ''))
+const names = oneOrMore(
+  is('a non-empty string', value => typeof value === 'string' && value !== ''),
+)
 
 const aclFields = fields<AclOptions>(
   {
@@ -70,21 +72,21 @@ const acl: Rule = (value, name) => {
     : [`${name} needs ${namedResources.join(', ')} or cluster`]
 }
 
-const rate = is('number above 0', value => Number.isFinite(value) && Number(value) > 0)
+const rate = is('a positive number', value => Number.isFinite(value) && Number(value) > 0)
 
 const user = fields<UserOptions>(
   {
     password: (value, name) =>
       typeof value === 'string' && value !== '' && !value.includes('\0')
         ? []
-        : [`${name} must be a text that is not empty and has no NUL`],
+        : [`${name} must be a non-empty string without NUL characters`],
     acls: (value, name) =>
       Array.isArray(value)
         ? value.flatMap((each, at) => acl(each, `${name}[${at}]`))
-        : [`${name} is no list, as in [{ allow: 'write', topic: 'orders' }]`],
+        : [`${name} must be an array, such as [{ allow: 'write', topic: 'orders' }]`],
     quotas: fields<QuotaOptions>({
-      producer_byte_rate: whole('number of bytes above 0', 1),
-      consumer_byte_rate: whole('number of bytes above 0', 1),
+      producer_byte_rate: whole('a positive integer', 1),
+      consumer_byte_rate: whole('a positive integer', 1),
       request_percentage: rate,
       controller_mutation_rate: rate,
     }),
@@ -99,7 +101,9 @@ const securityFields = fields<SecurityOptions>(
     users: (value, name) =>
       isObject(value)
         ? Object.entries(value).flatMap(([key, own]) => user(own, `${name}.${key}`))
-        : [`${name} is no object of users, as in { alice: {}, bob: { password: '…' } }`],
+        : [
+            `${name} must be an object keyed by user name, such as { alice: {}, bob: { password: '…' } }`,
+          ],
   },
   { sasl: 'mechanism', ssl: 'protocol', tls: 'protocol', acls: 'users', quotas: 'users' },
 )
@@ -110,7 +114,7 @@ export const security: Rule = (value, name) => {
   return problems.length > 0 ? problems : withoutEffect(value as SecurityOptions, name)
 }
 
-/** Returns the options that are well formed, and cannot do what they say. */
+/** Reports options that are well formed but cannot take effect. */
 function withoutEffect(
   { protocol, mechanism, users = {} }: SecurityOptions,
   name: string,
@@ -118,16 +122,18 @@ function withoutEffect(
   const problems: string[] = []
   const isByCertificate = protocol === 'SSL'
   if (isByCertificate && mechanism !== undefined)
-    problems.push(`${name}.mechanism: with SSL users log in by certificate; use SASL_SSL`)
+    problems.push(`${name}.mechanism: with SSL, users authenticate by certificate; use SASL_SSL`)
   if (users[administrator]?.acls !== undefined)
-    problems.push(`${name}.users.${administrator}.acls: no ACL binds the super user`)
-  // A distinguished name escapes these characters, so the principal would have another name than the user.
+    problems.push(`${name}.users.${administrator}.acls: ACLs do not apply to the super user`)
+  // A distinguished name escapes these characters, so the principal would not match the user name.
   const unfit = isByCertificate ? /^[ #]| $|[\p{Cc},+"\\<>;=]/u : /\p{Cc}/u
   for (const [key, { password }] of Object.entries(users)) {
     if (key === '' || key === '*' || unfit.test(key))
-      problems.push(`${name}.users: ${shown(key)} cannot be the name of a user here`)
+      problems.push(`${name}.users: ${shown(key)} is not a valid user name`)
     if (password !== undefined && (isByCertificate || mechanism === 'OAUTHBEARER'))
-      problems.push(`${name}.users.${key}.password: ${mechanism ?? protocol} has no passwords`)
+      problems.push(
+        `${name}.users.${key}.password: ${mechanism ?? protocol} does not use passwords`,
+      )
   }
   return problems
 }

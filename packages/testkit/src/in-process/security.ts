@@ -29,16 +29,16 @@ import type { Grants, UserCredential } from './access.ts'
 import { bad, isObject } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 
-/** A user by its name, or a name with a password that the cluster need not know. */
+/** The name of one of the cluster's users, or an arbitrary username and password. */
 export type User = string | { readonly username: string; readonly password: string }
 
 /** Clients set a timer for the end of their session, and Node's timers overflow at 24.8 days. */
 const tokenSeconds = 20 * 24 * 3600
 
-/** The certificates, users and passwords of one secured cluster. They are in memory only. */
+/** The certificates, users and passwords of one secured cluster, held in memory only. */
 export class ClusterSecurity {
   readonly protocol: NonNullable<SecurityOptions['protocol']>
-  /** The broker keys that secure each node. */
+  /** The security configs for each node. */
   readonly settings: Readonly<Record<string, string>>
   readonly #mechanism: Mechanism | null
   readonly #authority: CertifiedKey | null
@@ -62,7 +62,8 @@ export class ClusterSecurity {
     )
     this.settings = {
       ...securedSettings(protocol),
-      // No client can tell, and the handshakes of six links take longer than the whole start of a plain cluster.
+      // Inter-node security is invisible to clients, and six link handshakes take longer than
+      // starting a plaintext cluster.
       'node.link.security': 'none',
       ...this.#tlsSettings(),
       ...this.#saslSettings(),
@@ -112,9 +113,11 @@ export class ClusterSecurity {
   #withPassword(user: unknown): Login {
     const { username, password } = isObject(user) ? user : {}
     if (typeof username !== 'string' || typeof password !== 'string')
-      throw bad('login', ['a user is a name, or { username, password }'])
+      throw bad('login', ['expected a user name or { username, password }'])
     if (this.#mechanism === null)
-      throw bad('login', ['SSL has no passwords; name a user, who logs in by certificate'])
+      throw bad('login', [
+        'SSL does not use passwords; pass a user name to authenticate by certificate',
+      ])
     const trust = this.#authority && { ca: this.#authority.certificate }
     return { protocol: this.protocol, mechanism: this.#mechanism, username, password, ...trust }
   }

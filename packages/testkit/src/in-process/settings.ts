@@ -10,10 +10,13 @@ import { checkGroupSettings } from './option-rules.ts'
 import { asText, type ConfigValues } from './options.ts'
 import { SerialQueue } from './serial-queue.ts'
 
-/** A group has a dozen keys, and one request may write 10,000 records. */
+/** A group has about a dozen configs, and one request can write at most 10,000 metadata records. */
 const resourcesPerRequest = 500
 
-/** Sets the settings of groups, and undoes what was changed while the cluster ran: the settings of brokers and groups, and the levels of features. */
+/**
+ * Sets group configs, and reverts runtime changes to broker configs, group configs and feature
+ * levels.
+ */
 export class Settings {
   readonly #admin: Admin
   #atStart: Image | undefined
@@ -44,7 +47,7 @@ export class Settings {
     const key = configKey('group', groupId)
     await this.#admin.known(
       ({ configs }) => [...wanted].every(([name, value]) => configs.get(key)?.get(name) === value),
-      `not every node learned the settings of group ${groupId}`,
+      `the configs of group ${groupId} did not propagate to all nodes`,
     )
   }
 
@@ -75,13 +78,13 @@ export class Settings {
           const key = configKey(resourceType, resourceName)
           return changes(configs.get(key), before.configs.get(key)).length === 0
         }),
-      'not every node learned the settings',
+      'the restored configs did not propagate to all nodes',
     )
   }
 
   async #restoreFeatures(now: Image, before: Image): Promise<void> {
     const updates = switchedFeatures
-      // The cluster may have been remembered a moment before its features came on.
+      // The startup image may have been captured just before the features were enabled.
       .map(name => ({ name, level: before.featureLevels.get(name) ?? 1, allowsDowngrade: true }))
       .filter(
         ({ name, level }) => now.featureLevels.has(name) && featureLevelOf(now, name) !== level,
@@ -93,7 +96,7 @@ export class Settings {
     )
     await this.#admin.known(
       image => updates.every(({ name, level }) => featureLevelOf(image, name) === level),
-      'not every node learned the levels of the features',
+      'the feature levels did not propagate to all nodes',
     )
   }
 }

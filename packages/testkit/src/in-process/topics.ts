@@ -17,7 +17,7 @@ export class Topics {
     return [...(image?.topicsByName.keys() ?? [])].filter(name => !internalTopics.has(name)).sort()
   }
 
-  /** Throws if the topic does not exist, and names those that do. */
+  /** Throws if the topic does not exist. The error lists the existing topics. */
   named(verb: string, name: string): TopicImage {
     const topic = this.#admin.members.image?.topicsByName.get(name)
     if (topic !== undefined) return topic
@@ -48,7 +48,7 @@ export class Topics {
     mustSucceed(`topic ${name}`, topics[0])
     await this.#admin.known(
       image => image.topicsByName.has(name),
-      `not every node heard of topic ${name}`,
+      `topic ${name} did not propagate to all nodes`,
     )
   }
 
@@ -62,7 +62,7 @@ export class Topics {
     await this.#forgotten(topics.map(({ topicId }) => topicId))
   }
 
-  /** Ignores topics that disappear by themselves meanwhile. */
+  /** Ignores topics that are deleted concurrently. */
   async deleteAll(): Promise<void> {
     const names = this.names
     if (names.length === 0) return
@@ -80,7 +80,7 @@ export class Topics {
   #forgotten(topicIds: readonly string[]): Promise<void> {
     return this.#admin.known(
       image => topicIds.every(id => !image.topicsById.has(id)),
-      'not every node forgot the topic',
+      'the topic deletion did not propagate to all nodes',
     )
   }
 }

@@ -6,15 +6,15 @@ import type { PartitionStatus } from '@trimaran/server/node/node-status'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 
-/** A transaction that is not over, as its coordinator knows it, in `explain()`. */
+/** An open transaction in `explain()`, as reported by its coordinator. */
 export interface TransactionReport {
   readonly transactionalId: string
-  /** This is `Ongoing`, or `PrepareCommit` or `PrepareAbort` while the markers are written. */
+  /** `Ongoing`, or `PrepareCommit` or `PrepareAbort` while the markers are being written. */
   readonly state: string
   readonly coordinator: NodeId
   readonly producerId: number
   readonly producerEpoch: number
-  /** When the transaction began, by the cluster's clock. */
+  /** The start time, by the cluster's clock. */
   readonly startedMs: number
   readonly timeoutMs: number
   /** The partitions of the transaction that do not have its marker yet. */
@@ -23,7 +23,10 @@ export interface TransactionReport {
 
 /** A transaction that has records and no marker in a partition, in `explain()`. */
 export interface OpenTransactionReport {
-  /** This is null if no running coordinator knows the transaction: its coordinator is down, or it hangs. */
+  /**
+   * Null if no running coordinator has the transaction: its coordinator is down, or it is a hanging
+   * transaction.
+   */
   readonly transactionalId: string | null
   readonly producerId: number
   readonly producerEpoch: number
@@ -35,7 +38,8 @@ export function transactionsOf({ all, image }: Members): TransactionReport[] {
   const reports = all.flatMap(({ nodeId, node }) => {
     const coordinator = node?.broker?.transactions.coordinator
     if (coordinator === undefined) return []
-    // A former coordinator that does not know of its successor may still have transactions that are over.
+    // A deposed coordinator that has not yet seen its successor may still list completed
+    // transactions.
     const isOwn = (id: string): boolean =>
       partitions[coordinator.partitionFor(id)]?.leader === nodeId
     return coordinator
@@ -70,7 +74,9 @@ export function isTransactionalId(members: Members, name: string): boolean {
   return node?.broker?.transactions.coordinator.describe(name).errorCode === errorCodes.NONE
 }
 
-/** Returns the transactions that are open in the log of a partition's leader, the earliest first. */
+/**
+ * Returns the transactions that are open in the log of a partition's leader, the earliest first.
+ */
 export function openTransactionsIn(
   members: Members,
   { topic, topicId, partition, leader }: PartitionStatus,
@@ -90,7 +96,9 @@ export function openTransactionsIn(
   )
 }
 
-/** Fences the producers of all open transactions, and resolves when these are over. */
+/**
+ * Fences the producers of all open transactions, and resolves when the transactions have completed.
+ */
 export async function endTransactions(members: Members, waits: Waits): Promise<void> {
   if (members.image?.topicsByName.has(transactionStateTopic) !== true) return
   const anything = {
@@ -103,7 +111,7 @@ export async function endTransactions(members: Members, waits: Waits): Promise<v
     const coordinators = members.live.flatMap(
       ({ broker }) => broker?.transactions.coordinator ?? [],
     )
-    // A coordinator that still loads its transactions refuses to list them.
+    // A coordinator that is still loading returns an error here.
     const lists = await Promise.all(coordinators.map(each => each.list(anything)))
     const open = transactionsOf(members)
     for (const { coordinator, transactionalId, timeoutMs: transactionTimeoutMs } of open) {

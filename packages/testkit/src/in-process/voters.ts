@@ -19,7 +19,7 @@ export async function removeVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   await change(admin, 'removeRaftVoter', { clusterId: null, nodeId, directoryId })
 }
 
-/** Repeats the request until it is done. It may have to wait, for example until a new voter has caught up. */
+/** Retries the request until it completes, for example while a new voter catches up. */
 async function change<K extends 'addRaftVoter' | 'removeRaftVoter'>(
   admin: Admin,
   kind: K,

@@ -9,11 +9,16 @@ const retryMs = 5
 export const stoppedError = (): ClusterError =>
   new ClusterError('STOPPING', 'the cluster was stopped while this call waited for it')
 
-/** Waits for the cluster. Each wait ends with its result, with a timeout, or when a node crashes or all stop. */
+/**
+ * Manages waits on the cluster. A wait rejects on timeout, when a node crashes, or when the cluster
+ * stops.
+ */
 export class Waits {
   readonly #explain: () => string
   readonly #waiting = new Set<(error: ClusterError) => void>()
-  /** The error of the last node that crashed, which is nearly always the reason why a wait fails. */
+  /**
+   * The error of the last node that crashed, which is nearly always the reason why a wait fails.
+   */
   #crash: unknown
   #isStopped = false
 
@@ -22,8 +27,8 @@ export class Waits {
   }
 
   /**
-   * Rejects after the timeout with an error that begins with `what`, as in 'node 2 did not come back'. Rejects at once
-   * when a node crashes or when the test has frozen the time.
+   * Rejects after the timeout with an error that starts with `what`, such as 'the cluster did not
+   * start'. Rejects immediately if a node crashes or the test has frozen the timers.
    */
   for<T>(done: Promise<T>, what: string, timeoutMs: number = defaultTimeoutMs): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
@@ -66,7 +71,7 @@ export class Waits {
     for (const reject of this.#waiting) reject(error)
   }
 
-  /** Nothing that is waited for can come from a cluster that has stopped. */
+  /** Rejects all pending and future waits, which a stopped cluster cannot satisfy. */
   stopped(): void {
     this.#isStopped = true
     for (const reject of this.#waiting) reject(stoppedError())
@@ -80,7 +85,9 @@ export class Waits {
     if (this.#isStopped) throw stoppedError()
   }
 
-  /** Returns an error with the state of the cluster in its message, and the last crash as its cause. */
+  /**
+   * Returns an error with the state of the cluster in its message, and the last crash as its cause.
+   */
   error(code: 'RPC_TIMEOUT' | 'RPC_UNAVAILABLE', text: string): ClusterError {
     return new ClusterError(code, `${text}\n\n${this.#explain()}`, { cause: this.#crash })
   }

@@ -1,7 +1,9 @@
 import { Kafka } from 'kafkajs'
 import type { TestCluster } from 'trimaran'
 
-/** Resolves with the error that a handler of group `billing` has thrown for a record in `orders`. */
+/**
+ * Resolves with the error that a handler of group `billing` has thrown for a record in `orders`.
+ */
 export async function startFailingConsumer(cluster: TestCluster): Promise<Error> {
   const consumer = cluster.connect(Kafka).consumer({ groupId: 'billing', retry: { retries: 0 } })
   const crashed = new Promise(resolve => consumer.on(consumer.events.CRASH, resolve))

@@ -4,7 +4,7 @@ import type { Cluster } from '../../src/index.ts'
 import { clientOf } from './clusters.ts'
 import type { KafkaClient } from '../../../server/test/support/kafka-client.ts'
 
-/** A consumer that has joined its group and reads nothing, for tests of what a cluster tells about groups. */
+/** A consumer that has joined its group but reads nothing, for tests of group inspection. */
 export interface GroupMember {
   commit(topic: string, offsets: Readonly<Record<number, number>>): Promise<void>
   /** Resolves with the error code, which is 0 while the coordinator knows the member. */
@@ -59,7 +59,7 @@ export async function joinGroup(
   }
 }
 
-/** Asks again while there is no coordinator yet, as clients do. */
+/** Retries until there is a coordinator, as clients do. */
 async function coordinatorClient(cluster: Cluster, key: string): Promise<KafkaClient> {
   for (;;) {
     const response = await clientOf(cluster, 1).request(apis.findCoordinator, 3, {

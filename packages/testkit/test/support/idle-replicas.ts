@@ -1,4 +1,4 @@
-/** Prints all heap bytes that a replica takes if it never had a record. It needs --expose-gc. */
+/** Prints the heap usage of an empty replica. Requires --expose-gc. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,7 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from '../../src/index.ts'
 
 const partitions = 10
-/** Topics that are created before the measurement, so that code is compiled and maps have some size. */
+/**
+ * Topics that are created before the measurement, so that code is compiled and maps have some size.
+ */
 const warmUpTopics = 100
 const topics = 300
 /** Time for followers to fetch, and for garbage to appear before it is collected. */

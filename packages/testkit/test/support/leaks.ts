@@ -1,6 +1,6 @@
 /**
- * This program needs --expose-gc. It starts clusters, one after the other, fails them in every way and stops them;
- * prints what the process has in use after the first ones and after all of them, as JSON.
+ * Starts clusters sequentially, injects every kind of fault and stops them. Prints the process's
+ * resource usage as JSON, after the warm-up and at the end. Requires --expose-gc.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis } from '@trimaran/protocol'
@@ -13,10 +13,10 @@ export interface Usage {
   readonly heapBytes: number
 }
 
-/** Clusters that are started before the measurement, so that code is compiled and caches have their size. */
+/** Clusters started before the measurement, so that code is compiled and caches are warm. */
 const warmUpCount = 20
 const count = Number(process.argv[2] ?? 100)
-/** Sockets close some turns of the event loop after they were told to. */
+/** Sockets close a few event loop iterations after the call. */
 const closedWithinMs = 2_000
 
 async function once(round: number): Promise<void> {
@@ -25,7 +25,8 @@ async function once(round: number): Promise<void> {
   const leader = cluster.leaderOf('orders', 0) ?? 0
   const client = new KafkaClient(Number(cluster.bootstrapServers.split(/[:,]/)[2 * leader - 1]))
   await client.produce('orders', 0, `round ${round}`)
-  // Every stop finds something unfinished: a fault, a parked request, a connection, a paused node, a dead one.
+  // Every stop finds something unfinished: a fault, a parked request, a connection, a paused node,
+  // a dead one.
   const [one = 0, other = 0] = [1, 2, 3].filter(nodeId => nodeId !== leader)
   cluster.failNext({ api: 'produce', error: 'REQUEST_TIMED_OUT', times: 10 })
   if (round % 4 === 0) await cluster.kill(one)

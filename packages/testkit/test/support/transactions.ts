@@ -2,7 +2,10 @@ import { TransactionalProducer, type ClusterClient } from '@trimaran/client'
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect } from 'vitest'
 
-/** Without verification, a partition takes a transactional batch that no coordinator knows of. */
+/**
+ * Without verification, a partition accepts a transactional batch that is unknown to any
+ * coordinator.
+ */
 export const allowsHanging = { 'transaction.partition.verification.enable': 'false' }
 export const hangingProducerId = 4711
 
