@@ -1,4 +1,5 @@
 import { ClusterError } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
 import type { ControllerRequests, Outcome } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterNode } from '@trimaran/server/node'
@@ -44,6 +45,16 @@ export class Admin {
       this.members.onEach(this.heard, node => node.whenImage(fulfils)),
       what,
     )
+  }
+
+  /** Resolves when every live node sees all brokers as unfenced. */
+  allUnfenced(what: string): Promise<unknown> {
+    const { members } = this
+    const brokerCount = members.ids.length
+    const isComplete = (image: Image): boolean =>
+      [...image.brokers.values()].filter(({ fenced }) => !fenced).length >= brokerCount
+    const waits = members.live.map(node => members.of(node).unlessDown(node.whenImage(isComplete)))
+    return this.waits.for(Promise.all(waits), what)
   }
 
   /** The nodes whose links with the controller work in both directions. */

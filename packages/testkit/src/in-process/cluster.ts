@@ -5,7 +5,6 @@ import {
   type NodeId,
   randomUuid,
 } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
 import { storedClusterId } from '@trimaran/config/data-directory'
 import type { VoterAddress } from '@trimaran/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
@@ -27,35 +26,30 @@ import { watchForgotten } from './forgotten.ts'
 import { Groups } from './groups.ts'
 import { LinkFaults } from './link-faults.ts'
 import { Member, type MemberContext } from './member.ts'
-import { dataDirectoryOf, loopbackHost, memberConfig } from './member-config.ts'
+import { dataDirectoryOf, memberConfig } from './member-config.ts'
 import { Members } from './members.ts'
 import {
+  checkAdvance,
   checkContacts,
   checkCut,
   checkDate,
-  checkGroupsOfNodes,
   checkLeaderOf,
   checkName,
   checkNewTopic,
   checkStart,
 } from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
+import { partitionSides } from './partition-sides.ts'
 import { Refusals } from './refusals.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { ClusterSecurity, type User } from './security.ts'
 import { Settings } from './settings.ts'
+import { settled } from './settled.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
 import { Maintenance } from './maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { stoppedError, Waits } from './waits.ts'
-
-/**
- * A clock step has settled after this many event loop iterations with no frame or write in flight.
- */
-const quietTurnsMin = 3
-/** Bounds the wait for a clock step to settle, because some frames never arrive. */
-const settleMsMax = 100
 
 /**
  * Starts a real cluster in this process. Each node has its own sockets, quorum state and logs.
@@ -231,20 +225,12 @@ export class Cluster implements AsyncDisposable {
     const failed = opened.find(each => each.status === 'rejected')
     if (failed !== undefined) throw failed.reason
     for (const member of members) member.start(this.#votersFor(member.nodeId))
-    await this.#allUnfenced('the cluster did not start')
+    await this.#admin.allUnfenced('the cluster did not start')
     this.#settings.remember()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
     this.#forgetEvents()
     this.throwIfStopped()
     this.#endWatch = watchForgotten(this.brokers)
-  }
-
-  #allUnfenced(what: string): Promise<unknown> {
-    const brokerCount = this.nodeIds.length
-    const isComplete = (image: Image): boolean => unfencedCount(image) >= brokerCount
-    const members = this.#members
-    const waits = members.live.map(node => members.of(node).unlessDown(node.whenImage(isComplete)))
-    return this.#waits.for(Promise.all(waits), what)
   }
 
   /** Returns the running node. Throws if it is down or does not exist. */
@@ -289,11 +275,7 @@ export class Cluster implements AsyncDisposable {
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
-    const others = contacts
-      // A node that a concurrent call is adding has no port yet.
-      .filter(id => this.#members.get(id).ports.node !== 0)
-      .map(id => `${loopbackHost}:${this.#members.get(id).ports.node}`)
-      .join(',')
+    const others = this.#members.bootstrapServersOf(contacts)
     const options = { ...this.#options, nodes: this.#founderIds.length, secured: this.#security }
     const config = memberConfig(nodeId, options, this.#logEvent, others)
     const isInMemory = this.#options.inMemory ?? true
@@ -372,7 +354,7 @@ export class Cluster implements AsyncDisposable {
     for (const member of this.#members.all) member.resume()
     const down = this.#members.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
-    await this.#allUnfenced('not all nodes rejoined the cluster')
+    await this.#admin.allUnfenced('not all nodes rejoined the cluster')
     await this.#settings.restore()
     await this.#access.restore()
     await endTransactions(this.#members, this.#waits)
@@ -398,14 +380,7 @@ export class Cluster implements AsyncDisposable {
    * Partitions accumulate until `heal`.
    */
   partition(...groups: readonly (readonly NodeId[])[]): void {
-    checkGroupsOfNodes(groups)
-    const named = groups.flat()
-    for (const nodeId of named) this.#members.get(nodeId)
-    const twice = named.find((nodeId, at) => named.indexOf(nodeId) !== at)
-    if (twice !== undefined)
-      throw new ClusterError('BAD_CONFIG', `node ${twice} is listed twice in the partition`)
-    const rest = this.nodeIds.filter(nodeId => !named.includes(nodeId))
-    const sides = groups.length === 1 ? [...groups, rest] : groups
+    const sides = partitionSides(this.#members, groups)
     for (const from of sides)
       for (const to of sides) if (from !== to) this.partitionOneWay({ from, to })
   }
@@ -447,13 +422,12 @@ export class Cluster implements AsyncDisposable {
    */
   readonly clock = {
     advance: (byMs: number): Promise<void> => {
-      if (!Number.isFinite(byMs) || byMs < 0)
-        throw new ClusterError(
-          'BAD_CONFIG',
-          `clock.advance: expected a non-negative number of milliseconds, got ${byMs}`,
-        )
+      checkAdvance(byMs)
       return this.#waits.for(
-        this.#clock.advance(byMs, () => this.#settled()),
+        this.#clock.advance(byMs, async () => {
+          this.throwIfStopped()
+          await settled(this.#members, this.#links)
+        }),
         'the clock did not advance',
         Infinity,
       )
@@ -616,12 +590,7 @@ export class Cluster implements AsyncDisposable {
    * servers instead.
    */
   #votersFor(id: NodeId): VoterAddress[] {
-    if (!this.#founderIds.includes(id)) return []
-    return this.#founderIds.map(nodeId => ({
-      nodeId,
-      host: loopbackHost,
-      port: this.#members.get(nodeId).ports.node,
-    }))
+    return this.#founderIds.includes(id) ? this.#members.voterAddressesOf(this.#founderIds) : []
   }
 
   /** Kills a node that hit a fatal error, and rejects all pending waits. */
@@ -630,19 +599,4 @@ export class Cluster implements AsyncDisposable {
     void this.kill(nodeId)
     this.#waits.crashed(nodeId, error)
   }
-
-  async #settled(): Promise<void> {
-    this.throwIfStopped()
-    const untilMs = systemClock.monotonicMs() + settleMsMax
-    for (let quiet = 0; quiet < quietTurnsMin && systemClock.monotonicMs() < untilMs;) {
-      await new Promise(resolve => setImmediate(resolve))
-      const members = this.#members.all
-      const isQuiet =
-        this.#links.framesUnderWay === 0 && members.every(one => one.writesUnderWay === 0)
-      quiet = isQuiet ? quiet + 1 : 0
-    }
-  }
 }
-
-const unfencedCount = (image: Image): number =>
-  [...image.brokers.values()].filter(({ fenced }) => !fenced).length

@@ -1,10 +1,12 @@
 import { types } from 'node:util'
 import { ClusterError, must, type NodeId } from '@trimaran/common'
+import type { VoterAddress } from '@trimaran/config/listeners'
 import type { Image } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import { shown } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { Member } from './member.ts'
+import { loopbackHost } from './member-config.ts'
 import type { MemberConsole } from './member-console.ts'
 
 export class Members {
@@ -97,6 +99,21 @@ export class Members {
       this.all.find(member => member.node === node),
       'a live node has a member',
     )
+  }
+
+  /** Returns the inter-node addresses of the nodes, for `controller.quorum.bootstrap.servers`. */
+  bootstrapServersOf(nodeIds: readonly NodeId[]): string {
+    // A node that a concurrent call is adding has no port yet.
+    const bound = this.voterAddressesOf(nodeIds).filter(({ port }) => port !== 0)
+    return bound.map(({ host, port }) => `${host}:${port}`).join(',')
+  }
+
+  voterAddressesOf(nodeIds: readonly NodeId[]): VoterAddress[] {
+    return nodeIds.map(nodeId => ({
+      nodeId,
+      host: loopbackHost,
+      port: this.get(nodeId).ports.node,
+    }))
   }
 
   consoleOf(nodeId?: NodeId): MemberConsole {

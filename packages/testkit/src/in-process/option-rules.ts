@@ -187,6 +187,11 @@ export function checkGroupSettings(group: string, settings: unknown): void {
   report('configureGroup', must(known)(settings, 'settings'))
 }
 
+export function checkAdvance(byMs: number): void {
+  if (!Number.isFinite(byMs) || byMs < 0)
+    throw bad('clock.advance', [`expected a non-negative number of milliseconds, got ${byMs}`])
+}
+
 /** A timestamp earlier than this is most likely a duration passed by mistake. */
 const earliestMs = Date.UTC(2000, 0)
 

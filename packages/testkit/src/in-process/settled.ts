@@ -1,0 +1,18 @@
+import { systemClock } from '@trimaran/runtime/clock'
+import type { LinkFaults } from './link-faults.ts'
+import type { Members } from './members.ts'
+
+/** The nodes are idle after this many event loop iterations with no frame or write in flight. */
+const idleIterationsMin = 3
+/** Bounds the wait, because some frames never arrive. */
+const settleMsMax = 100
+
+/** Resolves when the nodes have finished processing a step of the clock. */
+export async function settled(members: Members, links: LinkFaults): Promise<void> {
+  const untilMs = systemClock.monotonicMs() + settleMsMax
+  for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < untilMs;) {
+    await new Promise(resolve => setImmediate(resolve))
+    const isIdle = links.framesUnderWay === 0 && members.all.every(one => one.writesUnderWay === 0)
+    idle = isIdle ? idle + 1 : 0
+  }
+}
