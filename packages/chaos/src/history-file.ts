@@ -84,8 +84,8 @@ export class HistoryFile {
   }
 
   acknowledged(op: number, offset: number): void {
-    const told = offset < 0 ? {} : { offset }
-    this.#write({ f: 'send', type: 'ok', op, time: this.now, ...told })
+    const offsetField = offset < 0 ? {} : { offset }
+    this.#write({ f: 'send', type: 'ok', op, time: this.now, ...offsetField })
   }
 
   unknown(op: number, error: string): void {

@@ -75,11 +75,11 @@ export class Nemesis {
   }
 
   #elected(what: string, pick: (view: Leaders) => number | undefined): Promise<number> {
-    const look = async (): Promise<number | null> => {
+    const poll = async (): Promise<number | null> => {
       const node = pick(await this.view()) ?? -1
       return node < 0 ? null : node
     }
-    return until(what, look, this.#target.electionTimeoutMs, statusPauseMs)
+    return until(what, poll, this.#target.electionTimeoutMs, statusPauseMs)
   }
 
   /** Resolves when every node is serving requests and every replica is in sync. */

@@ -11,7 +11,7 @@ export interface Screen {
 }
 
 /** What the load has done so far. */
-export interface Figures {
+export interface ProgressCounters {
   readonly acknowledged: number
   /** Partitions of the first topic without a recent acknowledgement. */
   readonly stalled: number
@@ -21,7 +21,7 @@ export interface Figures {
 /** The clock and counters of the running workload. Times are history times. */
 interface Measured {
   readonly nowMs: () => number
-  readonly figures: () => Figures
+  readonly figures: () => ProgressCounters
 }
 
 export const columnsMax = 80

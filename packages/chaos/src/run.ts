@@ -9,8 +9,8 @@ import { isFault, remedyOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
 
-/** `isStruckDown` is true if a fault has terminated the node's process, or is about to. */
-export type Rescue = (node: number, isStruckDown: boolean) => void
+/** `isTerminated` is true if a fault has terminated the node's process, or is about to. */
+export type Rescue = (node: number, isTerminated: boolean) => void
 
 export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly scenario: Scenario
@@ -31,7 +31,7 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
 }
 
 /** How long the workload runs without faults, before the first fault and after the last. */
-const calmMs = 1000
+const quietPeriodMs = 1000
 /** Faults start after this time even if nothing was acknowledged. The verdict then reports that. */
 const firstAckWaitMaxMs = 10_000
 /** The range of the random pause after each round. */
@@ -39,7 +39,7 @@ const restMsMin = 300
 const restMsMax = 1500
 const viewEveryMs = 1000
 /** A partition that has acknowledged nothing for this long is reported as stalled. */
-const silentMs = 1000
+const stalledAfterMs = 1000
 
 /**
  * Runs the workload, the faults and the final read. Returns the problems that make the run
@@ -47,9 +47,9 @@ const silentMs = 1000
  */
 export async function runChaos(options: RunOptions): Promise<readonly string[]> {
   const { file, progress } = options
-  let struck = false
+  let hasInjected = false
   const nemesis = new Nemesis(progress.watch(options.target), (what, node) => {
-    struck = true
+    hasInjected = true
     file.fault(what, node, isFault(what))
     progress.action(what, node)
     options.onAction?.(what, node)
@@ -61,7 +61,9 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     figures: () => ({
       acknowledged: counters.acknowledgedCount,
       partitions: options.partitions,
-      stalled: load.isWriting ? counters.silent(silentMs, options.topics[0]?.name ?? '') : 0,
+      stalled: load.isWriting
+        ? counters.stalledCount(stalledAfterMs, options.topics[0]?.name ?? '')
+        : 0,
     }),
   })
   const rescueAll = (): void => {
@@ -69,13 +71,13 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
       options.rescue?.(node, [...faults].map(remedyOf).includes('start'))
   }
   process.once('exit', rescueAll)
-  const stopViewing = keepViewing(nemesis)
+  const stopViewing = pollLeaders(nemesis)
   const doubts: string[] = []
   try {
     load.start()
     await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
-    doubts.push(...(await playRounds(options, nemesis)))
-    if (!struck) doubts.push('no fault was injected')
+    doubts.push(...(await runRounds(options, nemesis)))
+    if (!hasInjected) doubts.push('no fault was injected')
     progress.event('starting the final read of all partitions')
     doubts.push(
       ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),
@@ -102,7 +104,7 @@ async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Pr
 /**
  * Runs rounds until the duration has elapsed, then reverts all faults. Returns the error messages.
  */
-async function playRounds(
+async function runRounds(
   { scenario, seed, durationMs, roundsMin, partitions, signal, progress }: RunOptions,
   nemesis: Nemesis,
 ): Promise<readonly string[]> {
@@ -118,7 +120,7 @@ async function playRounds(
     progress.waitFor(awaited, () => pause(ms))
   const inRound = (ms: number): Promise<void> => rest(nextStepOf(nemesis), ms)
   try {
-    await rest('the first fault', calmMs)
+    await rest('the first fault', quietPeriodMs)
     const deadlineMs = performance.now() + durationMs
     const isDue = (round: number, inMs = 0): boolean =>
       round <= roundsMin || performance.now() + inMs < deadlineMs
@@ -127,7 +129,7 @@ async function playRounds(
       // Faults and pauses show their own progress text; any other wait in a round is for an
       // election.
       await progress.waitFor('a leader election', () =>
-        playRound(scenario, nemesis, random.fork(1), partitions, inRound),
+        runRound(scenario, nemesis, random.fork(1), partitions, inRound),
       )
       await nemesis.healed()
       progress.healed()
@@ -140,7 +142,7 @@ async function playRounds(
   try {
     await nemesis.bringBack()
     await nemesis.healed()
-    await rest('the run to end', calmMs)
+    await rest('the run to end', quietPeriodMs)
   } catch (error) {
     doubt(error)
   }
@@ -155,7 +157,7 @@ function nextStepOf({ troubles }: Nemesis): string {
 }
 
 /** Runs one round of the scenario, then reverts any faults that are still active. */
-export async function playRound(
+export async function runRound(
   scenario: Scenario,
   nemesis: Nemesis,
   random: Prng,
@@ -175,12 +177,12 @@ export async function playRound(
 /**
  * Polls the leaders once a second for the progress output. Returns a function that stops polling.
  */
-function keepViewing(nemesis: Nemesis): () => void {
-  let isAsking = false
+function pollLeaders(nemesis: Nemesis): () => void {
+  let isPolling = false
   const timer = setInterval(() => {
-    if (isAsking) return
-    isAsking = true
-    void nemesis.view().finally(() => (isAsking = false))
+    if (isPolling) return
+    isPolling = true
+    void nemesis.view().finally(() => (isPolling = false))
   }, viewEveryMs)
   return () => clearInterval(timer)
 }

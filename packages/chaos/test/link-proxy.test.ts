@@ -93,8 +93,8 @@ test('data, FIN and RST pass in both directions', async () => {
 
 test('a partition blocks data, FIN and RST, and delivers them when it heals', async () => {
   const { dial, accepted, proxy, told, there } = await joined()
-  proxy.there.isOpen = false
-  proxy.back.isOpen = false
+  proxy.forward.isOpen = false
+  proxy.backward.isOpen = false
   told.socket.write('bcd')
   const late = await dial()
   accepted[0]?.write('news')
@@ -106,8 +106,8 @@ test('a partition blocks data, FIN and RST, and delivers them when it heals', as
   // The target does not see a connection that was opened during the partition.
   expect(accepted).toHaveLength(1)
   expect(late.events).toEqual([])
-  proxy.there.isOpen = true
-  proxy.back.isOpen = true
+  proxy.forward.isOpen = true
+  proxy.backward.isOpen = true
   await expect.poll(told.bytes).toBe(4)
   await expect.poll(there.bytes).toBe(4)
   await expect.poll(() => told.events).toEqual(['end'])
@@ -116,7 +116,7 @@ test('a partition blocks data, FIN and RST, and delivers them when it heals', as
 
 test('a connection opened during a partition is closed with the proxy, and may be reset earlier', async () => {
   const { dial, proxy } = await ends()
-  proxy.there.isOpen = false
+  proxy.forward.isOpen = false
   const reset = await dial()
   const waiting = await dial()
   reset.socket.write('a')
@@ -132,17 +132,17 @@ test('a process exit during a partition is detected only when the link heals', a
   const told = await dial()
   told.socket.write('a')
   await expect.poll(told.bytes).toBe(1)
-  proxy.back.isOpen = false
+  proxy.backward.isOpen = false
   accepted[0]?.resetAndDestroy()
   await sleep(moment)
   expect(told.events).toEqual([])
-  proxy.back.isOpen = true
+  proxy.backward.isOpen = true
   await expect.poll(() => told.events).toContain('close')
 })
 
 test('a single direction can be blocked', async () => {
   const { accepted, proxy, told, there } = await joined()
-  proxy.back.isOpen = false
+  proxy.backward.isOpen = false
   told.socket.write('b')
   accepted[0]?.write('c')
   await expect.poll(there.bytes).toBe(2)
@@ -155,7 +155,7 @@ test('a partition applies backpressure to the sender instead of buffering in mem
   const told = await dial()
   told.socket.write('a')
   await expect.poll(told.bytes).toBe(1)
-  proxy.there.isOpen = false
+  proxy.forward.isOpen = false
   const before = process.memoryUsage().arrayBuffers
   const chunk = Buffer.alloc(1024 * 1024)
   for (let sent = 0; sent < 64; sent++) told.socket.write(chunk)
@@ -163,7 +163,7 @@ test('a partition applies backpressure to the sender instead of buffering in mem
   // The kernel's buffers have taken some of the data. Most of it still waits at the sender.
   expect(told.socket.writableLength).toBeGreaterThan(32 * 1024 * 1024)
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16 * 1024 * 1024)
-  proxy.there.isOpen = true
+  proxy.forward.isOpen = true
   await expect.poll(told.bytes, { timeout: 10_000 }).toBe(64 * chunk.length + 1)
 })
 

@@ -1,6 +1,6 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { playRound } from '../src/run.ts'
+import { runRound } from '../src/run.ts'
 import { scenarios } from '../src/scenarios/index.ts'
 import type { Scenario } from '../src/scenarios/scenario.ts'
 import { SimulatedTarget } from './simulated-target.ts'
@@ -20,7 +20,7 @@ async function played(
   )
   const random = new Prng(seed)
   for (let round = 0; round < rounds; round++) {
-    await playRound(scenario, nemesis, random.fork(1), 6, async ms => void events.push(`${ms} ms`))
+    await runRound(scenario, nemesis, random.fork(1), 6, async ms => void events.push(`${ms} ms`))
     await nemesis.healed()
     expect(nemesis.troubles.size).toBe(0)
   }

@@ -14,13 +14,13 @@ import { silentLog } from './kafkajs-log.ts'
 const { setTimeout, clearTimeout } = globalThis
 
 /** The options that `connect` supplies to every client, under the names that its library uses. */
-interface Given {
+interface CommonOptions {
   readonly clientId: string
   readonly bootstrapBrokers: string[]
 }
 
 /** Selects the user that a client authenticates as on a secured cluster. Defaults to `admin`. */
-interface As {
+interface AuthenticateAs {
   /** The name of one of the cluster's users, or an explicit username and password. */
   readonly as?: string | { readonly username: string; readonly password: string }
 }
@@ -33,22 +33,22 @@ export interface Connect {
     Options extends { readonly bootstrapServers: string },
   >(
     Class: new (options: Options) => Client,
-    more: Omit<Options, 'bootstrapServers'> & As,
+    more: Omit<Options, 'bootstrapServers'> & AuthenticateAs,
   ): Client
   /** Overload for `Producer`, `Consumer` and `Admin` from `@platformatic/kafka`. */
   <Client, Options extends object>(
-    Class: new (options: Options & Given) => Client,
-    more?: Options & As,
+    Class: new (options: Options & CommonOptions) => Client,
+    more?: Options & AuthenticateAs,
   ): Client
   /** Overload for `Kafka` from kafkajs or Confluent's client. */
   <Client, Options extends object>(
     Class: new (options: Options) => Client,
-    more?: Partial<Options> & As,
+    more?: Partial<Options> & AuthenticateAs,
   ): Client
 }
 
 type Fields = Record<string, unknown>
-type Closing = () => Promise<unknown>
+type CloseFunction = () => Promise<unknown>
 
 /** kafkajs log levels. */
 const logNothing = 0
@@ -86,19 +86,19 @@ const platformatic = {
   maxWaitTime: 50,
 }
 
-interface Reachable {
+interface ClusterEndpoint {
   readonly brokers: string[]
-  credentials(user?: As['as']): Credentials
+  credentials(user?: AuthenticateAs['as']): Credentials
 }
 
 /** Creates clients with test-friendly settings, and closes them together. */
 export class Clients {
   readonly errors = new ConsumerErrors()
-  readonly #cluster: Reachable
-  #closings: Closing[] = []
+  readonly #cluster: ClusterEndpoint
+  #closers: CloseFunction[] = []
   #closed: Promise<void> = Promise.resolve()
 
-  constructor(cluster: Reachable) {
+  constructor(cluster: ClusterEndpoint) {
     this.#cluster = cluster
     warnOfExtraArguments<Clients>(this, { connect: 2 })
   }
@@ -110,7 +110,7 @@ export class Clients {
     if (typeof Class !== 'function')
       throw new ClusterError('BAD_CONFIG', `connect: ${String(Class)} is not a class; ${examples}`)
     const methods = Class.prototype as Fields
-    const { as: user, ...more }: As = given ?? {}
+    const { as: user, ...more }: AuthenticateAs = given ?? {}
     const { brokers } = this.#cluster
     const login = this.#cluster.credentials(user)
     const clientId = 'test'
@@ -125,7 +125,7 @@ export class Clients {
             merged({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(login)),
             more,
           )
-      return this.#watch(new Class(options as never), isKafkajs, options)
+      return this.#trackClients(new Class(options as never), isKafkajs, options)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
       const secured = merged(forPlatformatic(login), more)
@@ -133,14 +133,14 @@ export class Clients {
       const client = new Class(options as never)
       // A client with open streams closes only with `force`. The other clients have no such
       // parameter.
-      const isForced = (methods['close'] as Closing).length > 1
-      this.#closings.push(() => call(client, 'close', ...(isForced ? [true] : [])))
+      const isForced = (methods['close'] as CloseFunction).length > 1
+      this.#closers.push(() => call(client, 'close', ...(isForced ? [true] : [])))
       return client
     }
     if (hasAll(methods, ['poll', 'acknowledge', 'close'])) {
       const own = { clientId, bootstrapServers: brokers.join(), security: forOwnClient(login) }
       const client = new Class({ ...own, maxWaitMs: 50, ...more } as never)
-      this.#closings.push(() => call(client, 'close'))
+      this.#closers.push(() => call(client, 'close'))
       return client
     }
     throw new ClusterError(
@@ -156,12 +156,12 @@ export class Clients {
   }
 
   async #closeOpenClients(): Promise<void> {
-    const closings = this.#closings
-    this.#closings = []
-    if (closings.length === 0) return
+    const closers = this.#closers
+    this.#closers = []
+    if (closers.length === 0) return
     const { promise: late, resolve } = Promise.withResolvers<void>()
     const timer = setTimeout(resolve, closeMsMax)
-    await Promise.race([Promise.allSettled(closings.map(close => close())), late])
+    await Promise.race([Promise.allSettled(closers.map(close => close())), late])
     clearTimeout(timer)
     this.errors.clear()
   }
@@ -170,16 +170,16 @@ export class Clients {
    * `Kafka` has no connections of its own, so track the clients that it creates in order to close
    * them.
    */
-  #watch<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
+  #trackClients<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
     const consumerDefaults = (options: object): object =>
       isKafkajs ? consumerOfKafkajs : confluentConsumerDefaults(merged(common, options))
-    const made = kafka as Fields
+    const factories = kafka as Fields
     for (const kind of ['producer', 'consumer', 'admin']) {
-      const make = made[kind] as (options?: object) => unknown
-      made[kind] = (options?: object) => {
+      const make = factories[kind] as (options?: object) => unknown
+      factories[kind] = (options?: object) => {
         const defaults = kind === 'consumer' ? consumerDefaults(options ?? {}) : {}
         const client = make.call(kafka, merged(defaults, options ?? {}))
-        this.#closings.push(() => call(client, 'disconnect'))
+        this.#closers.push(() => call(client, 'disconnect'))
         if (kind === 'consumer') this.errors.watch(client, groupOf(options), isKafkajs)
         return client
       }

@@ -56,7 +56,7 @@ export function clusterTests(
   afterAll(() => provider.close())
   const testWith = (options: StartClusterOptions): ClusterTest => {
     provider.announce(options)
-    const lending =
+    const withCluster =
       (run: Run): RunWithCluster =>
       (name, body, timeoutMs) => {
         run(
@@ -65,7 +65,10 @@ export function clusterTests(
           timeoutMs,
         )
       }
-    return Object.assign(lending(test), { only: lending(test.only), skip: lending(test.skip) })
+    return Object.assign(withCluster(test), {
+      only: withCluster(test.only),
+      skip: withCluster(test.skip),
+    })
   }
   return { test: testWith({}), testWith }
 }
@@ -82,13 +85,13 @@ async function runWith(
   { provider, options, testMs }: LeaseRequest,
   body: (fixtures: Fixtures) => unknown,
 ): Promise<void> {
-  const askedMs = performance.now()
+  const requestedMs = performance.now()
   const lease = await provider.acquire(options)
   let hasFailed = true
   try {
     await body({
       cluster: lease.begin(
-        Math.max(0, waitWithin(testMs) - Math.round(performance.now() - askedMs)),
+        Math.max(0, waitWithin(testMs) - Math.round(performance.now() - requestedMs)),
       ),
     })
     hasFailed = false
@@ -102,9 +105,9 @@ async function runWith(
  * test's own error.
  */
 export async function endLease(lease: Lease, hasFailed: boolean): Promise<void> {
-  const untold = await lease.end(hasFailed)
-  if (untold.length === 0) return
-  const error = new Error(untold.join('\n\n'))
+  const unreported = await lease.end(hasFailed)
+  if (unreported.length === 0) return
+  const error = new Error(unreported.join('\n\n'))
   // Omit the stack frames, which point into this package.
   error.stack = `Error: ${error.message}`
   throw error

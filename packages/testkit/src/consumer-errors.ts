@@ -14,7 +14,7 @@ interface Consumer {
   ): unknown
 }
 
-interface Thrown {
+interface RecordedError {
   readonly text: string
   readonly error: unknown
 }
@@ -24,18 +24,18 @@ interface Thrown {
  * logger, which is disabled in tests.
  */
 export class ConsumerErrors {
-  readonly #ofHandlers = new Map<string, Thrown>()
-  readonly #crashes = new Map<string, Thrown>()
-  #isQuoted = false
+  readonly #handlerErrors = new Map<string, RecordedError>()
+  readonly #crashes = new Map<string, RecordedError>()
+  #isReported = false
 
-  watch(made: unknown, group: string, isKafkajs: boolean): void {
-    const consumer = made as Consumer | undefined
+  watch(client: unknown, group: string, isKafkajs: boolean): void {
+    const consumer = client as Consumer | undefined
     const run = consumer?.run
     if (consumer === undefined || run === undefined) return
     consumer.run = config => {
       const handlers = Object.entries(config ?? {}).flatMap(([name, handler]) =>
         (name === 'eachMessage' || name === 'eachBatch') && typeof handler === 'function'
-          ? [[name, this.#noting(group, name, handler as Handler)]]
+          ? [[name, this.#recordingErrors(group, name, handler as Handler)]]
           : [],
       )
       return run.call(consumer, config && { ...config, ...Object.fromEntries(handlers) })
@@ -44,44 +44,44 @@ export class ConsumerErrors {
     if (crash === undefined) return
     consumer.on(crash, ({ payload: { error } }) => {
       this.#crashes.set(group, {
-        text: `A consumer of group ${group} crashed with ${quoted(error)}`,
+        text: `A consumer of group ${group} crashed with ${formatError(error)}`,
         error,
       })
     })
   }
 
   /** Adds the consumers' errors to a timeout error, in its message and as its cause. */
-  quoteIn<T>(error: T): T {
+  attachTo<T>(error: T): T {
     const last = this.#all.at(-1)
     if (last === undefined || !(error instanceof ClusterError) || error.code !== 'RPC_TIMEOUT')
       return error
-    this.#isQuoted = true
+    this.#isReported = true
     error.cause ??= last.error
     amend(error, this.#all.map(({ text }) => text).join('\n'))
     return error
   }
 
   /** The errors that no failed wait has reported yet. */
-  get untold(): string[] {
-    return this.#isQuoted ? [] : this.#all.map(({ text }) => text)
+  get unreported(): string[] {
+    return this.#isReported ? [] : this.#all.map(({ text }) => text)
   }
 
   clear(): void {
-    this.#ofHandlers.clear()
+    this.#handlerErrors.clear()
     this.#crashes.clear()
-    this.#isQuoted = false
+    this.#isReported = false
   }
 
   /** A handler error takes precedence over the crash that it causes. */
-  get #all(): Thrown[] {
-    return [...new Map([...this.#crashes, ...this.#ofHandlers]).values()]
+  get #all(): RecordedError[] {
+    return [...new Map([...this.#crashes, ...this.#handlerErrors]).values()]
   }
 
-  #noting(group: string, name: string, handler: Handler): Handler {
-    const note = (error: unknown): void => {
-      this.#isQuoted = false
-      this.#ofHandlers.set(group, {
-        text: `${name} of group ${group} threw ${quoted(error)}`,
+  #recordingErrors(group: string, name: string, handler: Handler): Handler {
+    const record = (error: unknown): void => {
+      this.#isReported = false
+      this.#handlerErrors.set(group, {
+        text: `${name} of group ${group} threw ${formatError(error)}`,
         error,
       })
     }
@@ -89,7 +89,7 @@ export class ConsumerErrors {
       try {
         return await handler.apply(this, args)
       } catch (error) {
-        note(error)
+        record(error)
         throw error
       }
     }
@@ -100,7 +100,7 @@ export class ConsumerErrors {
  * Formats an error with its source location. A line starting with "at" is avoided, because runners
  * would parse it as a stack frame.
  */
-function quoted(error: unknown): string {
+function formatError(error: unknown): string {
   if (!types.isNativeError(error)) return inspect(error)
   const [, place] = /^\s+at (.*)$/m.exec(error.stack ?? '') ?? []
   return `${error.name}: ${error.message}${place === undefined ? '' : `, in ${place}`}`

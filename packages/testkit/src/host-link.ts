@@ -15,7 +15,7 @@ const blockingMsMax = 30_000
 /** The function that a test has called. */
 export type Caller = (...args: never[]) => unknown
 
-interface Asked {
+interface PendingRequest {
   readonly settle: (response: HostResponse) => void
   readonly fail: (error: Error) => void
 }
@@ -24,7 +24,7 @@ interface Asked {
 export class HostLink {
   readonly #port: MessagePort
   readonly #signal = new Int32Array(new SharedArrayBuffer(4))
-  readonly #asked = new Map<number, Asked>()
+  readonly #pending = new Map<number, PendingRequest>()
   #lastId = 0
   #isOpen = true
 
@@ -45,7 +45,7 @@ export class HostLink {
     })
     thread.unref()
     this.#port = port1
-    this.#port.on('message', (message: Uint8Array | null) => this.#hear(message))
+    this.#port.on('message', (message: Uint8Array | null) => this.#onMessage(message))
     this.#port.unref()
   }
 
@@ -53,39 +53,41 @@ export class HostLink {
    * Keeps this process alive until the response arrives. Error stacks start at the call to
    * `caller`.
    */
-  async ask(
+  async request(
     cluster: number,
-    verb: string,
+    method: string,
     args: readonly unknown[],
-    caller: Caller = this.ask,
+    caller: Caller = this.request,
   ): Promise<unknown> {
     const calledAt = stackOf(caller)
     const { promise, resolve, reject } = Promise.withResolvers<HostResponse>()
-    this.#send({ cluster, verb, args }, { settle: resolve, fail: reject })
+    this.#send({ cluster, method, args }, { settle: resolve, fail: reject })
     this.#port.ref()
     return valueOf(await promise, calledAt)
   }
 
   /** Blocks this thread until the response arrives. */
-  askNow(
+  requestSync(
     cluster: number,
-    verb: string,
+    method: string,
     args: readonly unknown[],
-    caller: Caller = this.askNow,
+    caller: Caller = this.requestSync,
   ): unknown {
     const calledAt = stackOf(caller)
     const outcomes: (HostResponse | Error)[] = []
     const put = (outcome: HostResponse | Error): void => void outcomes.push(outcome)
-    this.#send({ cluster, verb, args }, { settle: put, fail: put })
+    this.#send({ cluster, method, args }, { settle: put, fail: put })
     const untilMs = performance.now() + blockingMsMax
     while (outcomes.length === 0) {
-      const heard = Atomics.load(this.#signal, 0)
+      const signalValue = Atomics.load(this.#signal, 0)
       const received = receiveMessageOnPort(this.#port)
-      if (received !== undefined) this.#hear(received.message as Uint8Array | null)
-      else if (Atomics.wait(this.#signal, 0, heard, untilMs - performance.now()) === 'timed-out')
+      if (received !== undefined) this.#onMessage(received.message as Uint8Array | null)
+      else if (
+        Atomics.wait(this.#signal, 0, signalValue, untilMs - performance.now()) === 'timed-out'
+      )
         throw new ClusterError(
           'RPC_TIMEOUT',
-          `${verb}: the cluster host process did not respond within ${blockingMsMax} ms`,
+          `${method}: the cluster host process did not respond within ${blockingMsMax} ms`,
         )
     }
     const [outcome] = outcomes
@@ -99,31 +101,31 @@ export class HostLink {
   }
 
   #send(
-    question: {
+    call: {
       readonly cluster: number
-      readonly verb: string
+      readonly method: string
       readonly args: readonly unknown[]
     },
-    asked: Asked,
+    pending: PendingRequest,
   ): void {
-    if (!this.#isOpen) throw ended()
+    if (!this.#isOpen) throw hostExited()
     this.#lastId++
-    const message = pack({ id: this.#lastId, ...question })
-    this.#asked.set(this.#lastId, asked)
+    const message = pack({ id: this.#lastId, ...call })
+    this.#pending.set(this.#lastId, pending)
     this.#port.postMessage(message)
   }
 
-  #hear(message: Uint8Array | null): void {
+  #onMessage(message: Uint8Array | null): void {
     if (message === null) {
       this.#isOpen = false
-      for (const { fail } of this.#asked.values()) fail(ended())
-      this.#asked.clear()
+      for (const { fail } of this.#pending.values()) fail(hostExited())
+      this.#pending.clear()
     } else {
       const response = unpack<HostResponse>(message)
-      this.#asked.get(response.id)?.settle(response)
-      this.#asked.delete(response.id)
+      this.#pending.get(response.id)?.settle(response)
+      this.#pending.delete(response.id)
     }
-    if (this.#asked.size === 0) this.#port.unref()
+    if (this.#pending.size === 0) this.#port.unref()
   }
 }
 
@@ -133,7 +135,7 @@ function stackOf(caller: Caller): Error {
   return calledAt
 }
 
-const ended = (): ClusterError =>
+const hostExited = (): ClusterError =>
   new ClusterError('RPC_UNAVAILABLE', 'the process that hosts the test clusters has exited')
 
 function valueOf(response: HostResponse, calledAt: Error): unknown {

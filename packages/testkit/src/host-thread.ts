@@ -16,7 +16,7 @@ export interface ThreadData {
 
 const { path, secret, port, signal } = workerData as ThreadData
 
-const tell = (message: Uint8Array | null): void => {
+const forward = (message: Uint8Array | null): void => {
   port.postMessage(message)
   Atomics.add(signal, 0, 1)
   Atomics.notify(signal, 0)
@@ -32,12 +32,12 @@ const write = (message: Uint8Array): void => {
 write(Buffer.from(secret))
 socket.on('data', chunk => {
   reader.push(chunk as Buffer)
-  for (let message = reader.next(); message !== null; message = reader.next()) tell(message)
+  for (let message = reader.next(); message !== null; message = reader.next()) forward(message)
 })
 socket.on('error', () => {
   // The `close` event follows and reports the disconnect.
 })
-socket.on('close', () => tell(null))
+socket.on('close', () => forward(null))
 port.on('message', (message: Uint8Array | null) => {
   if (message === null) socket.end()
   else write(message)

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { StartClusterOptions } from './index.ts'
 import { framed, FrameReader } from './frames.ts'
-import { Loan } from './loan.ts'
+import { ClusterGuard } from './loan.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import {
   type HostResponse,
@@ -17,7 +17,7 @@ import {
   unpack,
 } from './messages.ts'
 import type { ClusterPool } from './pool.ts'
-import { Verbs } from './verbs.ts'
+import { RemoteMethods } from './verbs.ts'
 
 const secretBytes = 32
 
@@ -36,7 +36,7 @@ export async function openHost(pool: ClusterPool): Promise<Host> {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const isWindows = process.platform === 'win32'
   const path = isWindows ? `\\\\.\\pipe\\${secret.slice(0, 16)}` : join(directory, 'host')
-  const server = createServer(socket => new Caller(socket, secret, pool))
+  const server = createServer(socket => new WorkerConnection(socket, secret, pool))
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
     server.listen(path, resolve)
@@ -50,10 +50,10 @@ export async function openHost(pool: ClusterPool): Promise<Host> {
   }
 }
 
-interface Taken {
+interface LeasedCluster {
   readonly cluster: LocalCluster
-  readonly loan: Loan
-  readonly verbs: Verbs
+  readonly guard: ClusterGuard
+  readonly methods: RemoteMethods
   isUnused: boolean
 }
 
@@ -61,15 +61,15 @@ interface Taken {
  * The connection of one test worker, and its leased clusters. They return to the pool when the
  * worker disconnects.
  */
-class Caller {
+class WorkerConnection {
   readonly #socket: Socket
   readonly #pool: ClusterPool
   readonly #reader = new FrameReader()
   readonly #secret: Buffer
-  readonly #clusters = new Map<number, Taken>()
+  readonly #clusters = new Map<number, LeasedCluster>()
   #lastCluster = 0
-  #isKnown = false
-  #isGone = false
+  #isAuthenticated = false
+  #isClosed = false
 
   constructor(socket: Socket, secret: string, pool: ClusterPool) {
     this.#socket = socket
@@ -78,7 +78,7 @@ class Caller {
     socket.on('data', chunk => {
       this.#reader.push(chunk as Buffer)
       try {
-        while (this.#hear());
+        while (this.#readMessage());
       } catch {
         // Malformed message or failed authentication.
         socket.destroy()
@@ -88,7 +88,7 @@ class Caller {
       // The `close` event follows.
     })
     socket.on('close', () => {
-      this.#isGone = true
+      this.#isClosed = true
       for (const id of this.#clusters.keys()) this.#release(id, false)
     })
   }
@@ -97,57 +97,62 @@ class Caller {
    * Handles one buffered message, and returns false if there is none. Before authentication,
    * messages longer than the secret are rejected.
    */
-  #hear(): boolean {
-    const message = this.#reader.next(this.#isKnown ? undefined : this.#secret.length)
+  #readMessage(): boolean {
+    const message = this.#reader.next(this.#isAuthenticated ? undefined : this.#secret.length)
     if (message === null) return false
-    if (this.#isKnown) void this.#answer(unpack<HostRequest>(message))
+    if (this.#isAuthenticated) void this.#respond(unpack<HostRequest>(message))
     else {
-      this.#isKnown =
+      this.#isAuthenticated =
         message.length === this.#secret.length && timingSafeEqual(message, this.#secret)
-      if (!this.#isKnown) throw new Error('invalid host secret')
+      if (!this.#isAuthenticated) throw new Error('invalid host secret')
     }
     return true
   }
 
-  async #answer({ id, cluster, verb, args }: HostRequest): Promise<void> {
+  async #respond({ id, cluster, method, args }: HostRequest): Promise<void> {
     let response: Buffer
     try {
-      response = pack({ id, value: await this.#execute(cluster, verb, args) })
+      response = pack({ id, value: await this.#execute(cluster, method, args) })
     } catch (error) {
       response = pack({ id, error: packError(error) } satisfies HostResponse)
     }
-    if (this.#isGone) return
+    if (this.#isClosed) return
     this.#socket.cork()
     for (const part of framed(response)) this.#socket.write(part)
     this.#socket.uncork()
   }
 
-  async #execute(id: number, verb: string, args: readonly unknown[]): Promise<unknown> {
-    if (verb === 'take') return this.#take(args[0] as StartClusterOptions)
-    if (verb === 'release') return this.#release(id, args[0] === true)
-    const taken = this.#clusters.get(id)
-    if (taken === undefined) throw testHasEnded(verb)
-    if (verb === 'unfinished') return taken.loan.unfinished
-    taken.isUnused = false
-    if (verb === 'begin') return taken.cluster.endWaitsIn(args[0] as number)
-    return taken.verbs.execute(verb, args)
+  async #execute(id: number, method: string, args: readonly unknown[]): Promise<unknown> {
+    if (method === 'take') return this.#acquire(args[0] as StartClusterOptions)
+    if (method === 'release') return this.#release(id, args[0] === true)
+    const leased = this.#clusters.get(id)
+    if (leased === undefined) throw testHasEnded(method)
+    if (method === 'unfinished') return leased.guard.unfinished
+    leased.isUnused = false
+    if (method === 'begin') return leased.cluster.endWaitsIn(args[0] as number)
+    return leased.methods.execute(method, args)
   }
 
-  async #take(options: StartClusterOptions): Promise<object> {
+  async #acquire(options: StartClusterOptions): Promise<object> {
     const cluster = await this.#pool.acquire(options)
     const id = ++this.#lastCluster
-    const loan = new Loan(cluster)
-    this.#clusters.set(id, { cluster, loan, verbs: new Verbs(loan.cluster), isUnused: true })
-    if (this.#isGone) this.#release(id, false)
+    const guard = new ClusterGuard(cluster)
+    this.#clusters.set(id, {
+      cluster,
+      guard,
+      methods: new RemoteMethods(guard.cluster),
+      isUnused: true,
+    })
+    if (this.#isClosed) this.#release(id, false)
     const { clusterId } = cluster
     return { id, clusterId }
   }
 
   #release(id: number, hasFailed: boolean): void {
-    const taken = this.#clusters.get(id)
+    const leased = this.#clusters.get(id)
     this.#clusters.delete(id)
-    if (taken === undefined) return
-    const { cluster, loan, isUnused } = taken
-    this.#pool.release(cluster, { isUnused, hasFailed: hasFailed && !isUnused, calls: loan.end() })
+    if (leased === undefined) return
+    const { cluster, guard, isUnused } = leased
+    this.#pool.release(cluster, { isUnused, hasFailed: hasFailed && !isUnused, calls: guard.end() })
   }
 }

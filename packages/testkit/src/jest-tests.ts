@@ -94,7 +94,7 @@ interface State {
 const wantsCluster = /^[^(]*\(\s*\{[^}]*\bcluster\b/
 
 /** Leases a cluster to the running test and its hooks. */
-class Lender {
+class JestLeases {
   readonly #provider: ClusterProvider
   readonly #state: State
   readonly #optionsOf = new WeakMap<object, StartClusterOptions>()
@@ -125,7 +125,7 @@ class Lender {
    * Wraps `body` in a function with no declared parameters, so that Jest does not pass `done`. Omit
    * `hookMs` for a test.
    */
-  lendingTo(body: Body, hookMs?: number): (...row: unknown[]) => Promise<void> {
+  withCluster(body: Body, hookMs?: number): (...row: unknown[]) => Promise<void> {
     return async (...row) => {
       const { entry, lease } = this.#hold()
       const limitMs = (hookMs ?? entry.timeout) || this.#state.testTimeout
@@ -145,7 +145,7 @@ class Lender {
   adoptHooks({ hooks, children }: Block): void {
     for (const hook of hooks.filter(({ fn }) => wantsCluster.test(String(fn)))) {
       hook.fn = hook.type.endsWith('Each')
-        ? this.lendingTo(hook.fn, hook.timeout ?? 0)
+        ? this.withCluster(hook.fn, hook.timeout ?? 0)
         : () =>
             Promise.reject(
               new TypeError(
@@ -209,10 +209,10 @@ export function jestTests(
   const state = circusState(global)
   if (state === null) return plainTests(jest, provider)
   const block = state.currentDescribeBlock
-  const lender = new Lender(provider, state)
-  const end = (): Promise<void> => lender.end()
+  const leases = new JestLeases(provider, state)
+  const end = (): Promise<void> => leases.end()
   jest.beforeAll(() => {
-    lender.adoptHooks(block)
+    leases.adoptHooks(block)
     // Jest runs hooks in definition order. Move the release hook last, because the file's own hooks
     // still need the cluster.
     block.hooks.push(
@@ -223,18 +223,20 @@ export function jestTests(
     )
     return provider.load()
   }, loadMsMax)
-  jest.beforeEach(() => lender.prepare(), acquireMsMax)
+  jest.beforeEach(() => leases.prepare(), acquireMsMax)
   jest.afterEach(end, loadMsMax)
   jest.afterAll(() => provider.close(), loadMsMax)
 
   const testWith = (options: StartClusterOptions): JestTest => {
     provider.announce(options)
-    const lending =
+    const withOptions =
       (run: Run): Run =>
       (name, body, timeoutMs) =>
-        lender.defining(options, () => run(name, lender.lendingTo(body), timeoutMs))
+        leases.defining(options, () => run(name, leases.withCluster(body), timeoutMs))
     const variant = (run: RunEach): RunEach =>
-      Object.assign(lending(run), { each: (...table: unknown[]) => lending(run.each(...table)) })
+      Object.assign(withOptions(run), {
+        each: (...table: unknown[]) => withOptions(run.each(...table)),
+      })
     const { only, skip, todo } = jest.test
     const more = { only: variant(only), skip: variant(skip), todo }
     return Object.assign(variant(jest.test), more) as unknown as JestTest
@@ -242,7 +244,7 @@ export function jestTests(
   const hook =
     (define: Hook): JestHook =>
     (body, timeoutMs) =>
-      void define(lender.lendingTo(body as Body, timeoutMs ?? 0), timeoutMs)
+      void define(leases.withCluster(body as Body, timeoutMs ?? 0), timeoutMs)
   return {
     test: testWith({}),
     testWith,

@@ -3,7 +3,7 @@ import type { LocalCluster } from './local-cluster.ts'
 import { testHasEnded } from './messages.ts'
 
 /** These methods are synchronous, so they throw instead of rejecting. */
-const immediateVerbs: ReadonlySet<string> = new Set([
+const syncMethods: ReadonlySet<string> = new Set([
   'clock.nowMs',
   'connect',
   'controller',
@@ -30,21 +30,21 @@ const immediateVerbs: ReadonlySet<string> = new Set([
  * One test's access to a cluster. A runner cannot abort a test function that has timed out, so the
  * test gets a proxy that rejects every call after the lease ends.
  */
-export class Loan {
+export class ClusterGuard {
   readonly cluster: LocalCluster
   /** The pending calls, with their method names. */
   readonly #calls = new Map<Promise<unknown>, string>()
-  readonly #lent: LocalCluster
-  #isOver = false
+  readonly #target: LocalCluster
+  #isRevoked = false
 
-  constructor(lent: LocalCluster) {
-    this.#lent = lent
-    this.cluster = this.#guarded(lent, '')
+  constructor(target: LocalCluster) {
+    this.#target = target
+    this.cluster = this.#guarded(target, '')
   }
 
   /** Revokes access and returns the pending calls. */
   end(): Promise<unknown>[] {
-    this.#isOver = true
+    this.#isRevoked = true
     return [...this.#calls.keys()]
   }
 
@@ -53,8 +53,8 @@ export class Loan {
    */
   get unfinished(): string[] {
     if (this.#calls.size === 0) return []
-    const verbs = [...new Set(this.#calls.values())].join(', ')
-    return [`The test ended while waiting for ${verbs}.\n\n${String(this.#lent.explain())}`]
+    const methods = [...new Set(this.#calls.values())].join(', ')
+    return [`The test ended while waiting for ${methods}.\n\n${String(this.#target.explain())}`]
   }
 
   #guarded<Owner extends object>(owner: Owner, prefix: string): Owner {
@@ -63,29 +63,29 @@ export class Loan {
       get: (_, key) => {
         const member: unknown = Reflect.get(owner, key)
         if (key === 'constructor' || key in Object.prototype || member === undefined) return member
-        const verb = `${prefix}${String(key)}`
+        const method = `${prefix}${String(key)}`
         if (typeof member === 'function')
-          return (...args: unknown[]) => this.#call(verb, () => member.apply(owner, args))
-        if (['clock', 'events', 'until'].includes(verb))
-          return this.#guarded(member as object, `${verb}.`)
-        if (this.#isOver && verb !== 'clusterId') throw testHasEnded(verb)
+          return (...args: unknown[]) => this.#call(method, () => member.apply(owner, args))
+        if (['clock', 'events', 'until'].includes(method))
+          return this.#guarded(member as object, `${method}.`)
+        if (this.#isRevoked && method !== 'clusterId') throw testHasEnded(method)
         return member
       },
       set: (_, key, value) => {
-        if (this.#isOver) throw testHasEnded(`${prefix}${String(key)}`)
+        if (this.#isRevoked) throw testHasEnded(`${prefix}${String(key)}`)
         return Reflect.set(owner, key, value)
       },
     })
   }
 
-  #call(verb: string, call: () => unknown): unknown {
-    if (this.#isOver) {
-      if (immediateVerbs.has(verb)) throw testHasEnded(verb)
-      return Promise.reject(testHasEnded(verb))
+  #call(method: string, call: () => unknown): unknown {
+    if (this.#isRevoked) {
+      if (syncMethods.has(method)) throw testHasEnded(method)
+      return Promise.reject(testHasEnded(method))
     }
     const result = call()
     if (!types.isPromise(result)) return result
-    this.#calls.set(result, verb)
+    this.#calls.set(result, method)
     // Return a derived promise, so that a rejection that the test ignores is still reported as
     // unhandled.
     return result.finally(() => this.#calls.delete(result))

@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import { count } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from './index.ts'
-import { check, is, isObject, may, tolerating } from './in-process/arguments.ts'
+import { check, is, isObject, optional, tolerating } from './in-process/arguments.ts'
 import { filterOf } from './in-process/event-log.ts'
 import { warnOfExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
@@ -41,8 +41,8 @@ function recordsOptions(options: RecordsOptions): RecordsOptions {
   if (!areOptions('records', options)) return {}
   const isolation = is(`one of ${isolations.join(', ')}`, value => isolations.includes(value))
   const rules = {
-    isolation: may(tolerating(() => true, isolation)),
-    timeoutMs: may(tolerating(() => true, duration)),
+    isolation: optional(tolerating(() => true, isolation)),
+    timeoutMs: optional(tolerating(() => true, duration)),
   }
   check('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
   const { timeoutMs, ...rest } = options
@@ -154,7 +154,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     const untilMs = performance.now() + timeoutMs
     const reading = this.#access.read(topic, untilMs, isolation !== 'read_uncommitted')
     const wanted = `the records of topic ${topic}`
-    const found = await this.#clusterWaits.answer(reading, { wanted, timeoutMs, untilMs })
+    const found = await this.#clusterWaits.withDeadline(reading, { wanted, timeoutMs, untilMs })
     return found.map(toStored<Value>)
   }
 
@@ -200,7 +200,7 @@ export class LocalCluster extends Cluster implements TestCluster {
       timeoutMs,
       onStored: () => batches++,
     })
-    const stored = await this.#clusterWaits.answer(producing, {
+    const stored = await this.#clusterWaits.withDeadline(producing, {
       wanted: `topic ${topic} to store ${count(seeds.length, 'record')}`,
       timeoutMs,
       untilMs: performance.now() + timeoutMs,

@@ -11,7 +11,7 @@ export interface HostRequest {
    * A method of `TestCluster`, such as `kill` or `clock.advance`; or `take`, `begin`, `unfinished`
    * or `release`.
    */
-  readonly verb: string
+  readonly method: string
   readonly args: readonly unknown[]
 }
 
@@ -64,5 +64,5 @@ function errorOf({ name, message, code, exitCode, kafkaError }: PackedError): Er
   return code === undefined ? error : Object.assign(error, { code })
 }
 
-export const testHasEnded = (verb: string): TypeError =>
-  new TypeError(`${verb}: the test has ended, and its cluster was released`)
+export const testHasEnded = (method: string): TypeError =>
+  new TypeError(`${method}: the test has ended, and its cluster was released`)

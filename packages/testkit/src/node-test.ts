@@ -53,8 +53,8 @@ const endings = new Set<Promise<void>>()
 function hold(context: Pick<TestContext, 'signal' | 'name'>, options: StartClusterOptions): Held {
   const held = { options, lease: provider.acquire(options), hasFailed: false }
   const end = async (): Promise<void> => {
-    const untold = await (await held.lease).end(held.hasFailed)
-    if (untold.length > 0) warn(`${context.name}: ${untold.join('\n\n')}`)
+    const unreported = await (await held.lease).end(held.hasFailed)
+    if (unreported.length > 0) warn(`${context.name}: ${unreported.join('\n\n')}`)
   }
   const onEnd = (): void => {
     // If the cluster failed to start, the test has already received that error.

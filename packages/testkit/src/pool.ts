@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
 import type { Lease } from './cluster-provider.ts'
-import { Loan } from './loan.ts'
+import { ClusterGuard } from './loan.ts'
 import { consumerErrors, type LocalCluster, startCluster } from './local-cluster.ts'
 
 /** How long to wait for the brokers to detect closed client connections. */
@@ -16,11 +16,11 @@ interface Slot {
    * The cluster while it is leased, `soon` while it is reserved but not ready, and null while it is
    * free.
    */
-  lent: LocalCluster | 'soon' | null
+  leased: LocalCluster | 'soon' | null
 }
 
 /** The state in which a test releases its cluster. */
-interface Return {
+interface ReleaseState {
   readonly isUnused?: boolean
   readonly hasFailed?: boolean
   /** The test's pending calls. */
@@ -52,7 +52,7 @@ export class ClusterPool {
     }
     try {
       const cluster = await slot.ready
-      slot.lent = cluster
+      slot.leased = cluster
       return cluster
     } catch (error) {
       this.#remove(slot)
@@ -63,27 +63,27 @@ export class ClusterPool {
   /** Leases a cluster to a test in this process. */
   async lease(options: StartClusterOptions): Promise<Lease> {
     const cluster = await this.acquire(options)
-    const loan = new Loan(cluster)
+    const guard = new ClusterGuard(cluster)
     let isUnused = true
     let isOver = false
     return {
       begin: waitMs => {
-        if (isOver) return loan.cluster
+        if (isOver) return guard.cluster
         isUnused = false
         cluster.endWaitsIn(waitMs)
-        return loan.cluster
+        return guard.cluster
       },
       end: async hasFailed => {
         // The cluster may already belong to another test.
         if (isOver) return []
         isOver = true
-        const untold = hasFailed
-          ? [...(consumerErrors.get(cluster)?.untold ?? []), ...loan.unfinished]
+        const unreported = hasFailed
+          ? [...(consumerErrors.get(cluster)?.unreported ?? []), ...guard.unfinished]
           : []
-        const calls = loan.end()
+        const calls = guard.end()
         await cluster.disconnect()
         this.release(cluster, { isUnused, hasFailed: hasFailed && !isUnused, calls })
-        return untold
+        return unreported
       },
     }
   }
@@ -95,9 +95,9 @@ export class ClusterPool {
    */
   release(
     cluster: LocalCluster,
-    { isUnused = false, hasFailed = false, calls = [] }: Return = {},
+    { isUnused = false, hasFailed = false, calls = [] }: ReleaseState = {},
   ): void {
-    const slot = this.#slots.find(({ lent }) => lent === cluster)
+    const slot = this.#slots.find(({ leased }) => leased === cluster)
     if (slot === undefined) return
     if (hasFailed || calls.length > 0) {
       slot.ready = replace(cluster, slot.options)
@@ -109,7 +109,7 @@ export class ClusterPool {
     } else if (!isUnused) slot.ready = renew(cluster, slot.options)
     // The next test that takes the cluster gets the error.
     slot.ready.catch(() => {})
-    slot.lent = null
+    slot.leased = null
     this.#waiting.shift()?.()
   }
 
@@ -121,11 +121,11 @@ export class ClusterPool {
 
   /** Returns null if all clusters are leased and the pool is full. */
   #claim(options: StartClusterOptions): Slot | null {
-    const free = this.#slots.filter(({ lent }) => lent === null)
-    const alike = free.find(slot => kindOf(slot.options) === kindOf(options))
-    if (alike !== undefined) {
-      alike.lent = 'soon'
-      return alike
+    const free = this.#slots.filter(({ leased }) => leased === null)
+    const matching = free.find(slot => kindOf(slot.options) === kindOf(options))
+    if (matching !== undefined) {
+      matching.leased = 'soon'
+      return matching
     }
     if (this.#slots.length >= this.#clustersMax) {
       const [other] = free
@@ -136,7 +136,7 @@ export class ClusterPool {
         () => {},
       )
     }
-    const slot: Slot = { options, ready: startCluster(options), lent: 'soon' }
+    const slot: Slot = { options, ready: startCluster(options), leased: 'soon' }
     this.#slots.push(slot)
     return slot
   }

@@ -10,15 +10,18 @@ import type { Caller, HostLink } from './host-link.ts'
 import { testHasEnded } from './messages.ts'
 import { encodeSeed, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
-import type { plainVerbs } from './verbs.ts'
+import type { plainMethods } from './verbs.ts'
 
-type PlainVerb = (typeof plainVerbs)[number]
+type PlainMethod = (typeof plainMethods)[number]
 /** The type of a member of a cluster by its path, such as `clock.advance`. */
-type TypeOf<Verb extends string, Owner = TestCluster> = Verb extends `${infer Name}.${infer Rest}`
+type TypeOf<
+  Method extends string,
+  Owner = TestCluster,
+> = Method extends `${infer Name}.${infer Rest}`
   ? TypeOf<Rest, Owner[Name & keyof Owner]>
-  : Owner[Verb & keyof Owner]
+  : Owner[Method & keyof Owner]
 
-interface Taken {
+interface LeaseInfo {
   readonly id: number
   readonly clusterId: string
 }
@@ -34,7 +37,7 @@ export class RemoteCluster implements TestCluster {
   readonly #clients: Clients = new Clients(this)
   #isOver = false
 
-  private constructor(link: HostLink, { id, clusterId }: Taken) {
+  private constructor(link: HostLink, { id, clusterId }: LeaseInfo) {
     this.#link = link
     this.#id = id
     this.clusterId = clusterId
@@ -46,12 +49,12 @@ export class RemoteCluster implements TestCluster {
   }
 
   static async take(link: HostLink, options: StartClusterOptions): Promise<RemoteCluster> {
-    return new RemoteCluster(link, (await link.ask(0, 'take', [options])) as Taken)
+    return new RemoteCluster(link, (await link.request(0, 'take', [options])) as LeaseInfo)
   }
 
   /** Sets a shared deadline for all subsequent waits. */
   begin(waitMs: number): void {
-    this.#askNow('begin', waitMs)
+    this.#requestSync('begin', waitMs)
   }
 
   /**
@@ -60,12 +63,12 @@ export class RemoteCluster implements TestCluster {
    */
   async release(hasFailed = false): Promise<string[]> {
     if (this.#isOver) return []
-    const { untold } = this.#clients.errors
-    const unfinished = hasFailed ? (this.#askNow('unfinished') as string[]) : []
+    const { unreported } = this.#clients.errors
+    const unfinished = hasFailed ? (this.#requestSync('unfinished') as string[]) : []
     this.#isOver = true
     await this.#clients.close()
-    await this.#link.ask(this.#id, 'release', [hasFailed])
-    return hasFailed ? [...untold, ...unfinished] : []
+    await this.#link.request(this.#id, 'release', [hasFailed])
+    return hasFailed ? [...unreported, ...unfinished] : []
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -73,17 +76,17 @@ export class RemoteCluster implements TestCluster {
   }
 
   get waitMs(): number {
-    return this.#askNow('waitMs') as number
+    return this.#requestSync('waitMs') as number
   }
 
   set waitMs(waitMs: number) {
-    this.#askNow('setWaitMs', waitMs)
+    this.#requestSync('setWaitMs', waitMs)
   }
 
   // Synchronous members, as on a local cluster
 
   get brokers(): string[] {
-    return this.#askNow('brokers') as string[]
+    return this.#requestSync('brokers') as string[]
   }
 
   get bootstrapServers(): string {
@@ -91,29 +94,29 @@ export class RemoteCluster implements TestCluster {
   }
 
   get nodeIds(): readonly number[] {
-    return this.#askNow('nodeIds') as number[]
+    return this.#requestSync('nodeIds') as number[]
   }
 
-  readonly pause = this.#now('pause')
-  readonly resume = this.#now('resume')
-  readonly partition = this.#now('partition')
-  readonly partitionOneWay = this.#now('partitionOneWay')
-  readonly heal = this.#now('heal')
-  readonly leaderOf = this.#now('leaderOf')
-  readonly controller = this.#now('controller')
-  readonly coordinatorOf = this.#now('coordinatorOf')
-  readonly transactionCoordinatorOf = this.#now('transactionCoordinatorOf')
-  readonly topicNames = this.#now('topicNames')
-  readonly groupIds = this.#now('groupIds')
-  readonly membersOf = this.#now('membersOf')
-  readonly lagOf = this.#now('lagOf')
+  readonly pause = this.#syncMethod('pause')
+  readonly resume = this.#syncMethod('resume')
+  readonly partition = this.#syncMethod('partition')
+  readonly partitionOneWay = this.#syncMethod('partitionOneWay')
+  readonly heal = this.#syncMethod('heal')
+  readonly leaderOf = this.#syncMethod('leaderOf')
+  readonly controller = this.#syncMethod('controller')
+  readonly coordinatorOf = this.#syncMethod('coordinatorOf')
+  readonly transactionCoordinatorOf = this.#syncMethod('transactionCoordinatorOf')
+  readonly topicNames = this.#syncMethod('topicNames')
+  readonly groupIds = this.#syncMethod('groupIds')
+  readonly membersOf = this.#syncMethod('membersOf')
+  readonly lagOf = this.#syncMethod('lagOf')
 
   credentials(user?: Parameters<TestCluster['credentials']>[0]): Credentials {
-    return credentialsOf(this.#askNow('credentials', user) as Login)
+    return credentialsOf(this.#requestSync('credentials', user) as Login)
   }
 
   explain(): ClusterReport {
-    const { report, text } = this.#askNow('explain') as {
+    const { report, text } = this.#requestSync('explain') as {
       readonly report: Omit<ClusterReport, 'toString'>
       readonly text: string
     }
@@ -121,9 +124,9 @@ export class RemoteCluster implements TestCluster {
   }
 
   failNext(options: FailNextOptions): Failure {
-    const at = this.#askNow('failNext', options)
-    const left = (): number => this.#askNow('failure.left', at) as number
-    const happened = this.#ask(this.failNext, 'failure.happened', at) as Promise<void>
+    const at = this.#requestSync('failNext', options)
+    const left = (): number => this.#requestSync('failure.left', at) as number
+    const happened = this.#request(this.failNext, 'failure.happened', at) as Promise<void>
     // A test need not await `happened`, so avoid an unhandled rejection.
     happened.catch(() => {})
     return {
@@ -131,33 +134,33 @@ export class RemoteCluster implements TestCluster {
         return left()
       },
       happened,
-      cancel: () => void this.#askNow('failure.cancel', at),
+      cancel: () => void this.#requestSync('failure.cancel', at),
     }
   }
 
   // Asynchronous members
 
-  readonly kill = this.#later('kill')
-  readonly restart = this.#later('restart')
-  readonly stop = this.#later('stop')
-  readonly addNode = this.#later('addNode')
-  readonly addVoter = this.#later('addVoter')
-  readonly removeVoter = this.#later('removeVoter')
-  readonly deleteTopic = this.#later('deleteTopic')
-  readonly compact = this.#later('compact')
-  readonly expire = this.#later('expire')
-  readonly configureGroup = this.#later('configureGroup')
-  readonly deleteGroup = this.#later('deleteGroup')
+  readonly kill = this.#asyncMethod('kill')
+  readonly restart = this.#asyncMethod('restart')
+  readonly stop = this.#asyncMethod('stop')
+  readonly addNode = this.#asyncMethod('addNode')
+  readonly addVoter = this.#asyncMethod('addVoter')
+  readonly removeVoter = this.#asyncMethod('removeVoter')
+  readonly deleteTopic = this.#asyncMethod('deleteTopic')
+  readonly compact = this.#asyncMethod('compact')
+  readonly expire = this.#asyncMethod('expire')
+  readonly configureGroup = this.#asyncMethod('configureGroup')
+  readonly deleteGroup = this.#asyncMethod('deleteGroup')
 
   readonly clock: TestCluster['clock'] = {
-    advance: this.#later('clock.advance'),
-    jump: this.#later('clock.jump'),
-    nowMs: this.#now('clock.nowMs'),
+    advance: this.#asyncMethod('clock.advance'),
+    jump: this.#asyncMethod('clock.jump'),
+    nowMs: this.#syncMethod('clock.nowMs'),
   }
 
   readonly events: TestCluster['events'] = {
-    all: this.#now('events.all'),
-    until: this.#later('events.until'),
+    all: this.#syncMethod('events.all'),
+    until: this.#asyncMethod('events.until'),
   }
 
   // Records are encoded and decoded in this process.
@@ -169,11 +172,11 @@ export class RemoteCluster implements TestCluster {
   async createTopic(options: TopicOptions): Promise<void> {
     // Destructuring a string would hide the mistake, so pass it on to validation.
     if (typeof options !== 'object' || options === null) {
-      await this.#ask(this.createTopic, 'createTopic', options)
+      await this.#request(this.createTopic, 'createTopic', options)
       return
     }
     const { records = [], ...topic } = options
-    await this.#ask(this.createTopic, 'createTopic', {
+    await this.#request(this.createTopic, 'createTopic', {
       ...topic,
       records: records.map(encodedSeed),
     })
@@ -181,51 +184,53 @@ export class RemoteCluster implements TestCluster {
 
   async reset(): Promise<void> {
     await this.#clients.close()
-    await this.#ask(this.reset, 'reset')
+    await this.#request(this.reset, 'reset')
   }
 
   async produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
-    return storedIn(await this.#ask(this.produce, 'produce', topic, ...records.map(encodedSeed)))
+    return storedIn(
+      await this.#request(this.produce, 'produce', topic, ...records.map(encodedSeed)),
+    )
   }
 
   async records<Value = unknown>(
     topic: string,
     options?: RecordsOptions,
   ): Promise<StoredRecord<Value>[]> {
-    return storedIn(await this.#ask(this.records, 'records', topic, options))
+    return storedIn(await this.#request(this.records, 'records', topic, options))
   }
 
   readonly until: Until = {
     stored: async <Value = unknown>(...args: Parameters<Until['stored']>) =>
-      storedIn<Value>(await this.#ask(this.until.stored, 'until.stored', ...args)),
-    consumed: this.#later('until.consumed'),
-    members: this.#later('until.members'),
-    leader: this.#later('until.leader'),
+      storedIn<Value>(await this.#request(this.until.stored, 'until.stored', ...args)),
+    consumed: this.#asyncMethod('until.consumed'),
+    members: this.#asyncMethod('until.members'),
+    leader: this.#asyncMethod('until.leader'),
   }
 
-  #ask(caller: Caller, verb: string, ...args: readonly unknown[]): Promise<unknown> {
-    if (this.#isOver) return Promise.reject(testHasEnded(verb))
-    return this.#link.ask(this.#id, verb, args, caller).catch((error: unknown) => {
-      throw this.#clients.errors.quoteIn(error)
+  #request(caller: Caller, method: string, ...args: readonly unknown[]): Promise<unknown> {
+    if (this.#isOver) return Promise.reject(testHasEnded(method))
+    return this.#link.request(this.#id, method, args, caller).catch((error: unknown) => {
+      throw this.#clients.errors.attachTo(error)
     })
   }
 
-  #askNow(verb: string, ...args: readonly unknown[]): unknown {
-    if (this.#isOver) throw testHasEnded(verb)
-    return this.#link.askNow(this.#id, verb, args)
+  #requestSync(method: string, ...args: readonly unknown[]): unknown {
+    if (this.#isOver) throw testHasEnded(method)
+    return this.#link.requestSync(this.#id, method, args)
   }
 
-  #later<Verb extends PlainVerb>(verb: Verb): TypeOf<Verb> {
-    const call = (...args: readonly unknown[]): unknown => this.#ask(call, verb, ...args)
-    return call as TypeOf<Verb>
+  #asyncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
+    const call = (...args: readonly unknown[]): unknown => this.#request(call, method, ...args)
+    return call as TypeOf<Method>
   }
 
-  #now<Verb extends PlainVerb>(verb: Verb): TypeOf<Verb> {
+  #syncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
     const call = (...args: readonly unknown[]): unknown => {
-      if (this.#isOver) throw testHasEnded(verb)
-      return this.#link.askNow(this.#id, verb, args, call)
+      if (this.#isOver) throw testHasEnded(method)
+      return this.#link.requestSync(this.#id, method, args, call)
     }
-    return call as TypeOf<Verb>
+    return call as TypeOf<Method>
   }
 }
 

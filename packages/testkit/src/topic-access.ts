@@ -16,7 +16,7 @@ import { forOwnClient, type Login } from '@trimaran/local-cluster/secure/credent
 import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
 
 /** The interval for polling for new records. */
-const lookAgainMs = 5
+const pollIntervalMs = 5
 
 interface Reading {
   /** Returns true while a partition may still have wanted records. */
@@ -56,10 +56,10 @@ export class TopicAccess {
     options: { readonly nowMs: number; readonly timeoutMs: number; readonly onStored: () => void },
   ): Promise<RawRecord[]> {
     const untilMs = performance.now() + options.timeoutMs
-    const { partitions } = await this.#again(untilMs, () => this.#client.topic(topic))
-    const stray = seeds.find(({ partition }) => (partition ?? 0) >= partitions.length)
-    if (stray !== undefined) {
-      const text = `topic ${topic} has no partition ${stray.partition}; it has ${partitions.length}, numbered from 0`
+    const { partitions } = await this.#retry(untilMs, () => this.#client.topic(topic))
+    const outOfRange = seeds.find(({ partition }) => (partition ?? 0) >= partitions.length)
+    if (outOfRange !== undefined) {
+      const text = `topic ${topic} has no partition ${outOfRange.partition}; it has ${partitions.length}, numbered from 0`
       throw new ClusterError('BAD_CONFIG', text)
     }
     const places = new Map<unknown, { readonly partition: number; readonly offset: number }>()
@@ -93,12 +93,12 @@ export class TopicAccess {
 
   /** Returns all records that a consumer could read now. */
   read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
-    return this.#again(untilMs, () => this.#read(topic, untilMs, readCommitted))
+    return this.#retry(untilMs, () => this.#read(topic, untilMs, readCommitted))
   }
 
   /** Reads from the beginning until it has `count` records or the deadline passes. */
   wait(topic: string, count: number, untilMs: number): Promise<RawRecord[]> {
-    return this.#again(untilMs, async () => {
+    return this.#retry(untilMs, async () => {
       const positions = await this.#positions(topic)
       const isOpen = (): boolean => true
       return this.#gather(positions, found => found.length < count, {
@@ -171,7 +171,7 @@ export class TopicAccess {
       reader.assign(positions.filter(isOpen))
       const records = await reader.poll()
       found.push(...records.map(toRaw))
-      if (records.length === 0) await sleep(lookAgainMs)
+      if (records.length === 0) await sleep(pollIntervalMs)
     }
     return inOrder(found)
   }
@@ -181,14 +181,14 @@ export class TopicAccess {
    * The topic is known to exist, so either this broker's metadata is lagging or the log start
    * offset has moved.
    */
-  async #again<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
+  async #retry<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await attempt()
       } catch (error) {
         const isOver = this.#client.isClosed || performance.now() > untilMs
         if (!(error instanceof CliError) || isOver) throw error
-        await sleep(lookAgainMs)
+        await sleep(pollIntervalMs)
       }
     }
   }

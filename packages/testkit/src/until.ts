@@ -1,6 +1,6 @@
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from './index.ts'
-import { check, is, isObject, may } from './in-process/arguments.ts'
+import { check, is, isObject, optional } from './in-process/arguments.ts'
 import { type EventFilter, filterOf } from './in-process/event-log.ts'
 import { checkPartition } from './in-process/option-rules.ts'
 import { stoppedError } from './in-process/waits.ts'
@@ -14,14 +14,14 @@ import type { TopicAccess } from './topic-access.ts'
 /** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout, performance } = globalThis
 
-const lookAgainMs = 5
+const pollIntervalMs = 5
 
 /** The client's own timeout error is more specific, so give it time to fail first. */
 const graceMs = 300
 /**
  * Even the shortest wait makes one round trip to the brokers, which can be slow on a busy machine.
  */
-const askingMsMin = 1500
+const requestMsMin = 1500
 
 interface Sources {
   readonly cluster: Cluster
@@ -34,13 +34,13 @@ interface Sources {
 
 interface Wait<T> {
   /** Returns null until the condition holds. */
-  readonly look: () => T | null
+  readonly poll: () => T | null
   /** `wanted` and `seen` describe the expected and the actual state in the timeout error. */
   readonly wanted: string
   readonly seen: () => string
 }
 
-interface Asking {
+interface Deadline {
   readonly wanted: string
   readonly timeoutMs: number
   readonly untilMs: number
@@ -75,12 +75,12 @@ export class ClusterWaits implements Until {
     const untilMs = performance.now() + timeoutMs
     const wanted = `${text(count, 'record')} in topic ${topic}`
     await this.#until(timeoutMs, {
-      look: () => (cluster.topicNames().includes(topic) ? true : null),
+      poll: () => (cluster.topicNames().includes(topic) ? true : null),
       wanted,
       seen: () => `there is no such topic; ${listed('topic', cluster.topicNames())}`,
     })
     const reading = topics().wait(topic, count, untilMs)
-    const found = await this.answer(reading, { wanted, timeoutMs, untilMs })
+    const found = await this.withDeadline(reading, { wanted, timeoutMs, untilMs })
     if (found.length < count)
       throw this.#error(timeoutMs, wanted, `it has ${text(found.length, 'record')}`)
     return found.map(toStored<Value>)
@@ -89,7 +89,7 @@ export class ClusterWaits implements Until {
   async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
     await this.#until(this.#limit('until.consumed', options), {
-      look: () => (cluster.lagOf(group, topic) === 0 ? true : null),
+      poll: () => (cluster.lagOf(group, topic) === 0 ? true : null),
       wanted: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
       seen: () => {
         const lag = cluster.lagOf(group, topic)
@@ -107,7 +107,7 @@ export class ClusterWaits implements Until {
     const { cluster } = this.#sources
     checkCount('members', count)
     await this.#until(this.#limit('until.members', options), {
-      look: () => (cluster.membersOf(group) === count ? true : null),
+      poll: () => (cluster.membersOf(group) === count ? true : null),
       wanted: `group ${group} to have ${text(count, 'member')}`,
       seen: () =>
         cluster.groupIds().includes(group)
@@ -120,7 +120,7 @@ export class ClusterWaits implements Until {
     const { cluster } = this.#sources
     checkPartition('until.leader', topic, partition)
     return this.#until(this.#limit('until.leader', options), {
-      look: () => cluster.leaderOf(topic, partition),
+      poll: () => cluster.leaderOf(topic, partition),
       wanted: `a leader of partition ${partition} of topic ${topic}`,
       seen: () =>
         cluster.topicNames().includes(topic)
@@ -132,10 +132,10 @@ export class ClusterWaits implements Until {
   async event(given: EventKind | EventFilter, options?: WaitOptions): Promise<ClusterEvent> {
     const { events } = this.#sources
     const filter = filterOf('events.until', given)
-    const { after, ...asked } = filter
+    const { after, ...fields } = filter
     return this.#until(this.#limit('events.until', options), {
-      look: () => events(filter)[0] ?? null,
-      wanted: `an event with ${shown(asked)}${after === undefined ? '' : ` after ${after.id}`}`,
+      poll: () => events(filter)[0] ?? null,
+      wanted: `an event with ${shown(fields)}${after === undefined ? '' : ` after ${after.id}`}`,
       seen: () =>
         `none matches; ${listed('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
     })
@@ -158,7 +158,7 @@ export class ClusterWaits implements Until {
       const isSame = (other: TransactionReport): boolean =>
         other.transactionalId === transactionalId && other.startedMs === startedMs
       await this.#until(timeoutMs, {
-        look: () => (due().some(isSame) ? null : true),
+        poll: () => (due().some(isSame) ? null : true),
         wanted: `the markers in topic ${topic}`,
         seen: () => `transaction ${transactionalId} is in ${state}`,
       })
@@ -170,17 +170,20 @@ export class ClusterWaits implements Until {
    * single timeout. The deadline is extended while `progress` increases. Errors include the
    * cluster's state.
    */
-  async answer<T>(asked: Promise<T>, { wanted, timeoutMs, untilMs, progress }: Asking): Promise<T> {
+  async withDeadline<T>(
+    request: Promise<T>,
+    { wanted, timeoutMs, untilMs, progress }: Deadline,
+  ): Promise<T> {
     const { promise: late, reject } = Promise.withResolvers<never>()
     let seen = progress?.()
-    const look = (): void => {
+    const poll = (): void => {
       if (progress?.() === seen)
         reject(this.#error(timeoutMs, wanted, 'the request did not complete'))
-      else timer = setTimeout(look, Math.max(timeoutMs + graceMs, askingMsMin))
+      else timer = setTimeout(poll, Math.max(timeoutMs + graceMs, requestMsMin))
       seen = progress?.()
     }
-    let timer = setTimeout(look, Math.max(untilMs + graceMs - performance.now(), askingMsMin))
-    const explained = asked.catch((error: unknown) => {
+    let timer = setTimeout(poll, Math.max(untilMs + graceMs - performance.now(), requestMsMin))
+    const explained = request.catch((error: unknown) => {
       const isMistake = error instanceof ClusterError && error.code === 'BAD_CONFIG'
       if (isMistake || !(error instanceof Error)) throw error
       throw amend(error, String(this.#sources.cluster.explain()))
@@ -197,28 +200,28 @@ export class ClusterWaits implements Until {
     this.#stops++
   }
 
-  async #until<T>(timeoutMs: number, { look, wanted, seen }: Wait<T>): Promise<T> {
+  async #until<T>(timeoutMs: number, { poll, wanted, seen }: Wait<T>): Promise<T> {
     const untilMs = performance.now() + timeoutMs
     for (const stops = this.#stops; ;) {
       if (this.#stops !== stops) throw stoppedError()
-      const found = look()
+      const found = poll()
       if (found !== null) return found
       this.#sources.throwIfStopped()
       if (performance.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen())
-      await new Promise(resolve => setTimeout(resolve, lookAgainMs))
+      await new Promise(resolve => setTimeout(resolve, pollIntervalMs))
     }
   }
 
   #limit(name: string, options: WaitOptions = {}): number {
     if (!areOptions(name, options)) return this.#sources.waitMs()
-    check(name, { timeoutMs: may(duration) }, options, { timeout: 'timeoutMs' })
+    check(name, { timeoutMs: optional(duration) }, options, { timeout: 'timeoutMs' })
     return options.timeoutMs ?? this.#sources.waitMs()
   }
 
   #error(timeoutMs: number, wanted: string, seen: string): ClusterError {
     const report = this.#sources.cluster.explain()
     const text = `waited ${Math.round(timeoutMs)} ms for ${wanted}, but ${seen}.\n\n${String(report)}`
-    return this.#sources.errors.quoteIn(new ClusterError('RPC_TIMEOUT', text))
+    return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', text))
   }
 }
 
@@ -228,17 +231,17 @@ export const duration = is(
 )
 
 /** Warns and returns false if `options` is not an object. */
-export function areOptions(verb: string, options: unknown): boolean {
+export function areOptions(method: string, options: unknown): boolean {
   if (isObject(options)) return true
-  warn(`${verb}: expected an options object such as { timeoutMs: … }, got ${shown(options)}`)
+  warn(`${method}: expected an options object such as { timeoutMs: … }, got ${shown(options)}`)
   return false
 }
 
-function checkCount(verb: keyof Until, count: number): void {
+function checkCount(method: keyof Until, count: number): void {
   if (Number.isInteger(count) && count >= 0) return
   throw new ClusterError(
     'BAD_CONFIG',
-    `until.${verb}: count must be a non-negative integer, got ${shown(count)}`,
+    `until.${method}: count must be a non-negative integer, got ${shown(count)}`,
   )
 }
 

@@ -3,7 +3,7 @@ import type { LocalCluster } from './local-cluster.ts'
 import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
 
 /** Cluster members whose arguments and results cross the process boundary unchanged. */
-export const plainVerbs = [
+export const plainMethods = [
   'addNode',
   'addVoter',
   'brokers',
@@ -44,7 +44,7 @@ export const plainVerbs = [
 ] as const
 
 /** Methods whose records are transferred as raw bytes. */
-const recordVerbs = ['produce', 'records', 'until.stored'] as const
+const recordMethods = ['produce', 'records', 'until.stored'] as const
 
 type Method = (...args: readonly unknown[]) => unknown
 
@@ -52,7 +52,7 @@ type Method = (...args: readonly unknown[]) => unknown
  * Executes cluster methods on behalf of another process. Every result must be serializable with
  * `v8.serialize`.
  */
-export class Verbs {
+export class RemoteMethods {
   readonly #cluster: LocalCluster
   /** The results of `failNext`. The caller refers to them by their index. */
   readonly #failures: Failure[] = []
@@ -61,11 +61,11 @@ export class Verbs {
     this.#cluster = cluster
   }
 
-  async execute(verb: string, args: readonly unknown[]): Promise<unknown> {
-    if (isOneOf(plainVerbs, verb)) return this.#call(verb, args)
-    if (isOneOf(recordVerbs, verb))
-      return ((await this.#call(verb, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
-    switch (verb) {
+  async execute(method: string, args: readonly unknown[]): Promise<unknown> {
+    if (isOneOf(plainMethods, method)) return this.#call(method, args)
+    if (isOneOf(recordMethods, method))
+      return ((await this.#call(method, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
+    switch (method) {
       case 'explain': {
         const { toString: _, ...report } = this.#cluster.explain()
         return { report, text: String(this.#cluster.explain()) }
@@ -87,12 +87,12 @@ export class Verbs {
       case 'failure.happened':
         return this.#failures[args[0] as number]?.happened
       default:
-        throw new TypeError(`${verb} is not available on a cluster in another process`)
+        throw new TypeError(`${method} is not available on a cluster in another process`)
     }
   }
 
-  #call(verb: string, args: readonly unknown[]): unknown {
-    const path = verb.split('.')
+  #call(method: string, args: readonly unknown[]): unknown {
+    const path = method.split('.')
     const name = path.pop() ?? ''
     const owner = path.reduce((at, key) => at[key] as Members, this.#cluster as unknown as Members)
     const member = owner[name]
@@ -102,4 +102,4 @@ export class Verbs {
 
 type Members = Record<string, unknown>
 
-const isOneOf = (verbs: readonly string[], verb: string): boolean => verbs.includes(verb)
+const isOneOf = (methods: readonly string[], method: string): boolean => methods.includes(method)

@@ -25,7 +25,7 @@ beforeAll(() => provider.load(), loadMsMax)
 // against the test's timeout.
 beforeEach(() => {}, acquireMsMax)
 
-const lending = vitest.extend<{ provider: ClusterProvider }>({
+const withProvider = vitest.extend<{ provider: ClusterProvider }>({
   provider: [
     // oxlint-disable-next-line no-empty-pattern -- vitest reads from it what a fixture needs
     async ({}, use) => {
@@ -42,7 +42,7 @@ const lending = vitest.extend<{ provider: ClusterProvider }>({
  */
 export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
   provider.announce(options)
-  return lending.extend<Fixtures & { clusterLease: () => Promise<Lease> }>({
+  return withProvider.extend<Fixtures & { clusterLease: () => Promise<Lease> }>({
     clusterLease: [
       async ({ provider, task }, use) => {
         const acquiring = provider.acquire(options)

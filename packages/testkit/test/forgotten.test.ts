@@ -21,9 +21,9 @@ function saidBy(script: string, enough: string): Promise<string> {
 test('a script that forgets to stop its cluster gets a warning that explains how to stop it', async () => {
   const script = `
     const { startCluster } = await import(${source('index.ts')})
-    const { watchForgotten } = await import(${source('in-process/forgotten.ts')})
+    const { warnIfNotStopped } = await import(${source('in-process/forgotten.ts')})
     const cluster = await startCluster({ nodes: 1 })
-    watchForgotten(cluster.brokers, 20)`
+    warnIfNotStopped(cluster.brokers, 20)`
   const said = await saidBy(script, 'await using')
   expect(said).toMatch(
     /TrimaranWarning: The Kafka cluster at 127\.0\.0\.1:\d+ keeps this process alive/,

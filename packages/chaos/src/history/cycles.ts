@@ -28,7 +28,7 @@ export function* readCycles(history: History): Generator<Anomaly> {
   const wr = readEdges(ops)
   const process = orderEdges(ops, (a, b) => a.process === b.process)
   const realtime = orderEdges(ops, () => true)
-  const told = new Set<Op>()
+  const reported = new Set<Op>()
   for (const [name, edges] of [
     ['G1c', [wr]],
     ['G1c-process', [wr, process]],
@@ -36,8 +36,8 @@ export function* readCycles(history: History): Generator<Anomaly> {
   ] as const) {
     for (const cycle of cyclesIn(ops, edges)) {
       // Skip a cycle that was already found with fewer kinds of edges.
-      if (cycle.some(op => told.has(op))) continue
-      for (const op of cycle) told.add(op)
+      if (cycle.some(op => reported.has(op))) continue
+      for (const op of cycle) reported.add(op)
       yield cycleAnomaly(name, cycle)
     }
   }
@@ -77,12 +77,12 @@ export function* writeCycles(history: History): Generator<Anomaly> {
   for (const op of ops) for (const { value } of op.writes) writerOf.set(value, op)
   const ww = new Map<Op, Set<Op>>()
   for (const log of seenLogs(history).values()) {
-    let former: Op | undefined
+    let previous: Op | undefined
     for (const value of log.inOrder()) {
       const writer = writerOf.get(value)
       if (writer === undefined) continue
-      if (former !== undefined && former !== writer) add(ww, former, writer)
-      former = writer
+      if (previous !== undefined && previous !== writer) add(ww, previous, writer)
+      previous = writer
     }
   }
   for (const cycle of cyclesIn(ops, [ww])) yield cycleAnomaly('G0', cycle)
@@ -167,13 +167,13 @@ function orderEdges(ops: readonly Op[], concerns: (a: Op, b: Op) => boolean): Ed
   const before = new Map<Op, Op[]>()
   for (const { op, isEnd } of marks) {
     if (isEnd) {
-      for (const former of before.get(op) ?? []) frontier.delete(former)
+      for (const previous of before.get(op) ?? []) frontier.delete(previous)
       frontier.add(op)
       continue
     }
-    const formers = [...frontier].filter(former => concerns(former, op))
-    before.set(op, formers)
-    for (const former of formers) add(edges, former, op)
+    const predecessors = [...frontier].filter(previous => concerns(previous, op))
+    before.set(op, predecessors)
+    for (const previous of predecessors) add(edges, previous, op)
   }
   return edges
 }

@@ -8,15 +8,15 @@ import type { EndOffset, History } from './history.ts'
  */
 export function* endsThatGoBack(history: History): Generator<Anomaly> {
   const byPartition = Map.groupBy(history.endOffsets, ({ partition }) => partition)
-  for (const [partition, told] of byPartition) yield* inPartition(partition, told)
+  for (const [partition, reported] of byPartition) yield* inPartition(partition, reported)
 }
 
 /** Tracks the highest end offset per leader epoch, which is cheap because there are few epochs. */
-function* inPartition(partition: string, told: readonly EndOffset[]): Generator<Anomaly> {
-  const byEnd = told.toSorted((a, b) => a.endedAt - b.endedAt)
+function* inPartition(partition: string, reported: readonly EndOffset[]): Generator<Anomaly> {
+  const byEnd = reported.toSorted((a, b) => a.endedAt - b.endedAt)
   const highest = new Map<number, EndOffset>()
   let ended = 0
-  for (const later of told.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
+  for (const later of reported.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
     for (let next = byEnd[ended]; next && next.endedAt < later.invokedAt; next = byEnd[++ended]) {
       if (next.offset >= (highest.get(next.leaderEpoch)?.offset ?? 0))
         highest.set(next.leaderEpoch, next)

@@ -36,21 +36,21 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
     if (send.partition !== anomaly.partition) continue
     const touches = send.values.some(value => values.has(value))
     if (!touches && !holdsOne(send, anomaly.offsets)) continue
-    operations.push(sendWords(send))
+    operations.push(describeSend(send))
     transactionIds.add(send.transaction)
   }
   for (const transaction of history.transactions) {
-    if (transactionIds.has(transaction.id)) operations.push(transactionWords(transaction))
+    if (transactionIds.has(transaction.id)) operations.push(describeTransaction(transaction))
   }
   for (const poll of history.polls) {
     if (poll.partition !== anomaly.partition) continue
     const seen = poll.records.filter(({ offset, value }) => near.has(offset) || values.has(value))
-    if (seen.length > 0) operations.push(pollWords(poll, seen))
+    if (seen.length > 0) operations.push(describePoll(poll, seen))
   }
   for (const delivery of history.deliveries) {
     if (delivery.partition !== anomaly.partition) continue
     for (const record of delivery.records)
-      if (values.has(record.value)) operations.push(deliveryWords(delivery, record))
+      if (values.has(record.value)) operations.push(describeDelivery(delivery, record))
   }
   return { ...anomaly, operations: withFaults(history, operations) }
 }
@@ -64,13 +64,13 @@ const holdsOne = ({ baseOffset, values, status }: Send, offsets: readonly number
 const range = (first: number, count: number): string =>
   count === 1 ? String(first) : `${first} to ${first + count - 1}`
 
-const acksWords: Readonly<Record<Send['acks'], string>> = {
+const acksLabels: Readonly<Record<Send['acks'], string>> = {
   [-1]: 'acks=all',
   0: 'acks=0',
   1: 'acks=1',
 }
 
-function sendWords(send: Send): Operation {
+function describeSend(send: Send): Operation {
   const { process, values, acks, invokedAt, endedAt, status, baseOffset } = send
   const [first = 0] = values
   const isRun = values.every((value, at) => value === first + at)
@@ -81,29 +81,39 @@ function sendWords(send: Send): Operation {
     unknown: `outcome unknown after ${(endedAt - invokedAt).toFixed(1)} ms`,
     open: 'no response',
   }
-  return { at: invokedAt, process, what: `sends ${what} (${acksWords[acks]}): ${outcomes[status]}` }
+  return {
+    at: invokedAt,
+    process,
+    what: `sends ${what} (${acksLabels[acks]}): ${outcomes[status]}`,
+  }
 }
 
-const endingWords: Readonly<Record<Transaction['status'], string>> = {
+const transactionOutcomes: Readonly<Record<Transaction['status'], string>> = {
   acked: 'committed',
   failed: 'aborted',
   unknown: 'outcome unknown',
   open: 'never completed',
 }
 
-const transactionWords = ({ id, process, status, invokedAt, endedAt }: Transaction): Operation => ({
+const describeTransaction = ({
+  id,
+  process,
+  status,
+  invokedAt,
+  endedAt,
+}: Transaction): Operation => ({
   at: status === 'open' ? invokedAt : endedAt,
   process,
-  what: `transaction ${id}: ${endingWords[status]}`,
+  what: `transaction ${id}: ${transactionOutcomes[status]}`,
 })
 
-const pollWords = ({ process, stream, endedAt }: Poll, records: Poll['records']): Operation => ({
+const describePoll = ({ process, stream, endedAt }: Poll, records: Poll['records']): Operation => ({
   at: endedAt,
   process: stream === process ? process : `${process} (${stream})`,
   what: `reads ${records.map(({ offset, value }) => `${value} at ${offset}`).join(', ')}`,
 })
 
-const deliveryWords = (
+const describeDelivery = (
   { process, invokedAt, status }: Delivery,
   { value, offset, deliveryCount, outcome }: Delivery['records'][number],
 ): Operation => ({

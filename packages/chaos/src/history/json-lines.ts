@@ -30,9 +30,9 @@ const statuses: Readonly<Record<Outcome, Send['status']>> = {
 }
 
 /** Offsets and values must be safe integers, which JSON represents exactly. */
-const isWhole = (value: unknown): value is number => Number.isSafeInteger(value)
+const isInteger = (value: unknown): value is number => Number.isSafeInteger(value)
 
-function want<T>(line: Line, key: string, is: (value: unknown) => value is T, what: string): T {
+function field<T>(line: Line, key: string, is: (value: unknown) => value is T, what: string): T {
   const value = line[key]
   if (!is(value)) {
     throw new HistoryFormatError(`"${key}" must be ${what}, not ${JSON.stringify(value)}`)
@@ -41,28 +41,28 @@ function want<T>(line: Line, key: string, is: (value: unknown) => value is T, wh
 }
 
 const text = (line: Line, key: string): string =>
-  want(line, key, value => typeof value === 'string', 'a string')
-const whole = (line: Line, key: string): number => want(line, key, isWhole, 'an integer')
+  field(line, key, value => typeof value === 'string', 'a string')
+const integer = (line: Line, key: string): number => field(line, key, isInteger, 'an integer')
 const time = (line: Line, key = 'time'): number =>
-  want(line, key, value => typeof value === 'number', 'a time in milliseconds')
-const wholes = (line: Line, key: string): readonly number[] =>
-  want(
+  field(line, key, value => typeof value === 'number', 'a time in milliseconds')
+const integers = (line: Line, key: string): readonly number[] =>
+  field(
     line,
     key,
-    (value): value is readonly number[] => Array.isArray(value) && value.every(isWhole),
+    (value): value is readonly number[] => Array.isArray(value) && value.every(isInteger),
     'an array of integers',
   )
 const pairs = (line: Line, key: string): readonly (readonly [number, number])[] =>
-  want(
+  field(
     line,
     key,
     (value): value is readonly (readonly [number, number])[] =>
       Array.isArray(value) &&
-      value.every(pair => Array.isArray(pair) && pair.length === 2 && pair.every(isWhole)),
+      value.every(pair => Array.isArray(pair) && pair.length === 2 && pair.every(isInteger)),
     'an array of [offset, value]',
   )
 const texts = (line: Line, key: string): readonly string[] =>
-  want(
+  field(
     line,
     key,
     (value): value is readonly string[] =>
@@ -116,8 +116,8 @@ export class HistoryReader {
       case 'stable-end':
         history.stableEnds.push({
           partition: text(line, 'partition'),
-          lastStableOffset: whole(line, 'lastStableOffset'),
-          highWatermark: whole(line, 'highWatermark'),
+          lastStableOffset: integer(line, 'lastStableOffset'),
+          highWatermark: integer(line, 'highWatermark'),
         })
         break
       case 'fault':
@@ -136,16 +136,16 @@ export class HistoryReader {
       case 'list-offset':
         history.endOffsets.push({
           ...who(line),
-          leaderEpoch: whole(line, 'leaderEpoch'),
-          offset: whole(line, 'offset'),
+          leaderEpoch: integer(line, 'leaderEpoch'),
+          offset: integer(line, 'offset'),
           ...when(line),
         })
         break
       case 'log-start':
         history.logStarts.push({
           ...who(line),
-          leaderEpoch: whole(line, 'leaderEpoch'),
-          offset: whole(line, 'offset'),
+          leaderEpoch: integer(line, 'leaderEpoch'),
+          offset: integer(line, 'offset'),
           ...when(line),
         })
         break
@@ -157,7 +157,7 @@ export class HistoryReader {
         history.assignments.push({
           process: text(line, 'process'),
           group: text(line, 'group'),
-          generation: whole(line, 'generation'),
+          generation: integer(line, 'generation'),
           memberId: text(line, 'member'),
           partitions: texts(line, 'partitions'),
           at: time(line),
@@ -175,7 +175,7 @@ export class HistoryReader {
         history.offsetFetches.push({
           ...who(line),
           group: text(line, 'group'),
-          offset: whole(line, 'offset'),
+          offset: integer(line, 'offset'),
           ...when(line),
         })
         break
@@ -188,7 +188,7 @@ export class HistoryReader {
           group: text(line, 'group'),
           partition: text(line, 'partition'),
           ...(line['deliveryLimit'] !== undefined && {
-            deliveryLimit: whole(line, 'deliveryLimit'),
+            deliveryLimit: integer(line, 'deliveryLimit'),
           }),
         })
         break
@@ -198,7 +198,7 @@ export class HistoryReader {
   }
 
   #begin<T extends Operation>(line: Line, begun: T, all: T[]): void {
-    const op = whole(line, 'op')
+    const op = integer(line, 'op')
     if (this.#open.has(op)) {
       throw new HistoryFormatError(`operation ${op} is invoked a second time`)
     }
@@ -207,11 +207,11 @@ export class HistoryReader {
   }
 
   #end(line: Line): Operation {
-    const op = whole(line, 'op')
+    const op = integer(line, 'op')
     const ended = this.#open.get(op)
     if (ended === undefined)
       throw new HistoryFormatError(`operation ${op} completes but was never invoked`)
-    const type = want(
+    const type = field(
       line,
       'type',
       (value): value is Outcome => typeof value === 'string' && Object.hasOwn(statuses, value),
@@ -226,9 +226,9 @@ export class HistoryReader {
   #endSend(line: Line): void {
     const ended = this.#end(line)
     if (!('values' in ended))
-      throw new HistoryFormatError(`operation ${whole(line, 'op')} is not a send`)
+      throw new HistoryFormatError(`operation ${integer(line, 'op')} is not a send`)
     if (ended.status === 'acked' && line['offset'] !== undefined) {
-      ended.baseOffset = whole(line, 'offset')
+      ended.baseOffset = integer(line, 'offset')
     }
   }
 
@@ -236,9 +236,9 @@ export class HistoryReader {
     const ended = this.#end(line)
     if (!('lowWatermark' in ended))
       throw new HistoryFormatError(
-        `operation ${whole(line, 'op')} is not a delete-records operation`,
+        `operation ${integer(line, 'op')} is not a delete-records operation`,
       )
-    if (ended.status === 'acked') ended.lowWatermark = whole(line, 'lowWatermark')
+    if (ended.status === 'acked') ended.lowWatermark = integer(line, 'lowWatermark')
   }
 }
 
@@ -263,26 +263,26 @@ const when = (line: Line): { invokedAt: number; endedAt: number } => ({
 const open = { endedAt: Number.POSITIVE_INFINITY, status: 'open' } as const
 
 const inTransaction = (line: Line): { readonly transaction?: number } =>
-  line['transaction'] === undefined ? {} : { transaction: whole(line, 'transaction') }
+  line['transaction'] === undefined ? {} : { transaction: integer(line, 'transaction') }
 
 /** Only sends to compacted partitions have these fields. */
 function keysOf(line: Line): Pick<Send, 'keys' | 'tombstones'> {
   if (line['keys'] === undefined) return {}
   const keys = texts(line, 'keys')
-  if (keys.length !== wholes(line, 'values').length) {
+  if (keys.length !== integers(line, 'values').length) {
     throw new HistoryFormatError('"keys" must have one key for each of the "values"')
   }
   return {
     keys,
-    ...(line['tombstones'] === undefined ? {} : { tombstones: wholes(line, 'tombstones') }),
+    ...(line['tombstones'] === undefined ? {} : { tombstones: integers(line, 'tombstones') }),
   }
 }
 
 const sendOf = (line: Line): Send => ({
   ...who(line),
-  values: wholes(line, 'values'),
+  values: integers(line, 'values'),
   ...keysOf(line),
-  acks: want(line, 'acks', value => value === -1 || value === 0 || value === 1, '-1, 0 or 1'),
+  acks: field(line, 'acks', value => value === -1 || value === 0 || value === 1, '-1, 0 or 1'),
   atMostOnce: line['idempotent'] === true,
   invokedAt: time(line),
   ...open,
@@ -290,14 +290,14 @@ const sendOf = (line: Line): Send => ({
   ...inTransaction(line),
 })
 const transactionOf = (line: Line): Transaction => ({
-  id: whole(line, 'op'),
+  id: integer(line, 'op'),
   process: text(line, 'process'),
   invokedAt: time(line),
   ...open,
 })
 const deletionOf = (line: Line): Deletion => ({
   ...who(line),
-  offset: whole(line, 'offset'),
+  offset: integer(line, 'offset'),
   invokedAt: time(line),
   ...open,
   lowWatermark: -1,
@@ -305,8 +305,8 @@ const deletionOf = (line: Line): Deletion => ({
 const commitOf = (line: Line): OffsetCommit => ({
   ...who(line),
   group: text(line, 'group'),
-  offset: whole(line, 'offset'),
-  generation: whole(line, 'generation'),
+  offset: integer(line, 'offset'),
+  generation: integer(line, 'generation'),
   invokedAt: time(line),
   ...open,
 })
@@ -315,13 +315,13 @@ type Delivered = readonly [number, number, number, Delivery['records'][number]['
 const isDelivered = (value: unknown): value is Delivered =>
   Array.isArray(value) &&
   value.length === 4 &&
-  value.slice(0, 3).every(isWhole) &&
+  value.slice(0, 3).every(isInteger) &&
   ['accept', 'release', 'reject'].includes(value[3])
 
 const deliveryOf = (line: Line): Delivery => ({
   ...who(line),
   group: text(line, 'group'),
-  records: want(
+  records: field(
     line,
     'records',
     (value): value is readonly Delivered[] => Array.isArray(value) && value.every(isDelivered),
@@ -334,7 +334,7 @@ const deliveryOf = (line: Line): Delivery => ({
 })
 const faultOf = (line: Line): Fault => ({
   what: text(line, 'what'),
-  node: whole(line, 'node'),
+  node: integer(line, 'node'),
   at: time(line),
   harms: line['harms'] === true,
 })

@@ -11,14 +11,14 @@ export function* logStartsThatGoBack({ logStarts }: History): Generator<Anomaly>
     logStarts,
     ({ partition, leaderEpoch }) => `${partition} ${leaderEpoch}`,
   )
-  for (const told of byLeader.values()) yield* ofLeader(told)
+  for (const reported of byLeader.values()) yield* ofLeader(reported)
 }
 
-function* ofLeader(told: readonly LogStart[]): Generator<Anomaly> {
-  const byEnd = told.toSorted((a, b) => a.endedAt - b.endedAt)
+function* ofLeader(reported: readonly LogStart[]): Generator<Anomaly> {
+  const byEnd = reported.toSorted((a, b) => a.endedAt - b.endedAt)
   let ended = 0
   let highest = 0
-  for (const later of told.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
+  for (const later of reported.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
     for (let next = byEnd[ended]; next && next.endedAt < later.invokedAt; next = byEnd[++ended]) {
       highest = Math.max(highest, next.offset)
     }

@@ -23,15 +23,15 @@ export function* keyOutcomes(
   logs: ReadonlyMap<PartitionName, SeenLog>,
   { countLeaderAcks }: LostWriteOptions,
 ): Generator<KeyOutcome> {
-  const isPromised = ({ status, acks }: KeyedWrite): boolean =>
+  const isGuaranteed = ({ status, acks }: KeyedWrite): boolean =>
     status === 'acked' && (acks === -1 || (acks === 1 && countLeaderAcks))
   const readAt = endOf(history)
   for (const [partition, log] of logs) {
     if (log.keyed === null) continue
     if (history.deleted.has(partition) || !history.finallyRead.has(partition)) continue
     for (const [key, writes] of log.keyed.writesByKey) {
-      const promised = writes.filter(isPromised)
-      const last = promised.findLast(({ offset }) => offset < Infinity) ?? promised.at(-1)
+      const guaranteed = writes.filter(isGuaranteed)
+      const last = guaranteed.findLast(({ offset }) => offset < Infinity) ?? guaranteed.at(-1)
       if (last === undefined) continue
       yield {
         partition,
@@ -39,7 +39,7 @@ export function* keyOutcomes(
         last,
         found: writes.findLast(({ value }) => log.polled.has(value)),
         mustBeThere: !mayBeDeleted(writes, last, log, log.keyed, readAt),
-        cleaned: promised.filter(write => write !== last && !log.polled.has(write.value)).length,
+        cleaned: guaranteed.filter(write => write !== last && !log.polled.has(write.value)).length,
       }
     }
   }

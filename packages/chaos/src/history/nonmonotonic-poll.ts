@@ -21,7 +21,7 @@ interface Position {
 export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const transactions = transactionsById(history)
   const positions = new Map<string, Position>()
-  const standsAt = (position: Position | undefined, now: number | undefined) => {
+  const positionOf = (position: Position | undefined, now: number | undefined) => {
     const { transaction, last, before } = position ?? {}
     if (transaction === undefined || transaction === now) return last
     const status = transactions.get(transaction)?.status
@@ -31,32 +31,32 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
     const key = `${stream} ${partition}`
     const log = logs.get(partition)
     const position = positions.get(key)
-    const start = standsAt(position, transaction)
+    const start = positionOf(position, transaction)
     let last = start
     for (const [at, { offset, value }] of records.entries()) {
-      const former = last
+      const previous = last
       last = offset
-      if (former === undefined || offset === former + 1) continue
-      const goesBack = offset <= former
+      if (previous === undefined || offset === previous + 1) continue
+      const goesBack = offset <= previous
       // Control records and deleted records leave gaps that are not losses.
-      const from = Math.max(former, (log?.deletedBelow ?? 0) - 1)
-      if (!goesBack && !leavesOut(log, from, offset, endedAt)) continue
+      const from = Math.max(previous, (log?.deletedBelow ?? 0) - 1)
+      if (!goesBack && !skipsRecord(log, from, offset, endedAt)) continue
       yield {
         id: 'P13',
         name: nameOf(goesBack, at > 0),
-        what: `${goesBack ? 'nonmonotonic poll' : 'poll skip'}: ${key} reads ${offset} after ${former}`,
+        what: `${goesBack ? 'nonmonotonic poll' : 'poll skip'}: ${key} reads ${offset} after ${previous}`,
         partition,
         values: [value],
-        offsets: [former, offset],
+        offsets: [previous, offset],
       }
     }
-    const goesOn = transaction !== undefined && position?.transaction === transaction
-    positions.set(key, { last, transaction, before: goesOn ? position.before : start })
+    const isSameTransaction = transaction !== undefined && position?.transaction === transaction
+    positions.set(key, { last, transaction, before: isSameTransaction ? position.before : start })
   }
 }
 
 /** Returns true if a known record between the two offsets must have existed at that time. */
-function leavesOut(log: SeenLog | undefined, from: number, to: number, at: number): boolean {
+function skipsRecord(log: SeenLog | undefined, from: number, to: number, at: number): boolean {
   if (log === undefined) return false
   const { keyed } = log
   if (keyed === null) return log.knowsBetween(from, to)

@@ -28,8 +28,8 @@ export class SeenLog {
   keyed: KeyedLog | null = null
 
   add(offset: number, value: number): void {
-    noteOne(this.#valueByOffset, this.contested, offset, value)
-    noteOne(this.#offsetByValue, this.repeated, value, offset)
+    recordPair(this.#valueByOffset, this.contested, offset, value)
+    recordPair(this.#offsetByValue, this.repeated, value, offset)
     this.#offsets = null
   }
 
@@ -67,7 +67,7 @@ export class SeenLog {
   }
 }
 
-function noteOne(
+function recordPair(
   first: Map<number, number>,
   more: Map<number, Set<number>>,
   key: number,
@@ -93,8 +93,13 @@ export function statusIn(
   transactions: ReadonlyMap<number, Transaction>,
   { status, transaction }: Send,
 ): Send['status'] {
-  const whole = transaction === undefined ? undefined : transactions.get(transaction)?.status
-  return whole === undefined || status === 'failed' ? status : whole === 'acked' ? status : whole
+  const transactionStatus =
+    transaction === undefined ? undefined : transactions.get(transaction)?.status
+  return transactionStatus === undefined || status === 'failed'
+    ? status
+    : transactionStatus === 'acked'
+      ? status
+      : transactionStatus
 }
 
 /** Indexes the transactions of a history by their ids. */
@@ -128,16 +133,16 @@ export function seenLogs(history: History): Map<PartitionName, SeenLog> {
     if (statusIn(transactions, send) !== 'acked' || baseOffset < 0 || acks !== -1) continue
     values.forEach((value, at) => logOf(partition).add(baseOffset + at, value))
   }
-  for (const deletion of history.deletions) noteDeleted(logOf(deletion.partition), endOf(deletion))
-  for (const { partition, offset } of history.logStarts) noteDeleted(logOf(partition), offset)
+  for (const deletion of history.deletions) markDeleted(logOf(deletion.partition), endOf(deletion))
+  for (const { partition, offset } of history.logStarts) markDeleted(logOf(partition), offset)
   for (const [partition, compacted] of history.compacted) {
     logOf(partition).keyed = new KeyedLog(compacted)
   }
-  if (history.compacted.size > 0) noteKeys(history, logs)
+  if (history.compacted.size > 0) recordKeys(history, logs)
   return logs
 }
 
-function noteKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>): void {
+function recordKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>): void {
   const transactions = transactionsById(history)
   for (const send of history.sends) {
     const { partition, values, keys, tombstones, process, acks, invokedAt } = send
@@ -159,7 +164,7 @@ function noteKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>): 
   for (const { keyed } of logs.values()) keyed?.finish()
 }
 
-function noteDeleted(log: SeenLog, below: number): void {
+function markDeleted(log: SeenLog, below: number): void {
   log.deletedBelow = Math.max(log.deletedBelow, below)
 }
 

@@ -42,16 +42,16 @@ function* withinBatch(
   // A retry of a non-idempotent batch may store the whole batch twice.
   if (!atMostOnce) return
   for (let at = 1; at < values.length; at++) {
-    const [former, value] = [values[at - 1] as number, values[at] as number]
-    const [before, offset] = [offsetOf(former), offsetOf(value)]
+    const [previous, value] = [values[at - 1] as number, values[at] as number]
+    const [before, offset] = [offsetOf(previous), offsetOf(value)]
     if (before === undefined || offset === undefined || offset === before + 1) continue
     const isBack = offset <= before
     yield {
       id: 'P12',
       name: isBack ? 'int-nonmonotonic-send' : 'int-send-skip',
-      what: `${process} sent ${former} and ${value} in one batch, but they are at offsets ${before} and ${offset} of ${partition}`,
+      what: `${process} sent ${previous} and ${value} in one batch, but they are at offsets ${before} and ${offset} of ${partition}`,
       partition,
-      values: [former, value],
+      values: [previous, value],
       offsets: [before, offset],
     }
   }

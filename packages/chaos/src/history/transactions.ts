@@ -44,11 +44,11 @@ function* torn(
   for (const { partition, values } of sends) {
     // A record read from any partition proves the commit, but only some partitions must still
     // contain their records.
-    const isOwed =
+    const mustBePresent =
       finallyRead.has(partition) && !deleted.has(partition) && !compacted.has(partition)
     for (const value of values) {
       if (isRead(value)) seen.push([partition, value])
-      else if (isOwed) missing.push([partition, value])
+      else if (mustBePresent) missing.push([partition, value])
     }
   }
   const [[partition, value] = []] = missing

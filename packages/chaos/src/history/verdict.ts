@@ -102,7 +102,7 @@ export function judge(history: History, options: VerdictOptions): Verdict {
     if (count <= evidencePerNameMax) shown.push(anomaly)
   }
   const records = countRecords(history)
-  const doubts = doubtsOf(history)
+  const doubts = inconclusiveReasons(history)
   const each = faultCosts(history)
   const silencesMs = each.map(cost => cost.silenceMs)
   return {
@@ -185,7 +185,7 @@ function countKeys({ compacted }: History, outcomes: Iterable<KeyOutcome>): Verd
 }
 
 /** An empty or incomplete history has no anomalies either, so it must not pass. */
-function doubtsOf({ sends, finallyRead, deleted }: History): string[] {
+function inconclusiveReasons({ sends, finallyRead, deleted }: History): string[] {
   // With acks=0 there is no response, so such a send proves nothing.
   const acknowledged = sends.filter(
     ({ status, acks, values }) => status === 'acked' && acks !== 0 && values.length > 0,

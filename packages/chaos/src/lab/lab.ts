@@ -18,7 +18,7 @@ import { isFault, type Action, type Fault } from '../faults.ts'
 import { Nemesis } from '../nemesis.ts'
 import { LocalTarget } from '../targets/local-target.ts'
 import type { TemporaryCluster } from '../targets/temporary-cluster.ts'
-import { lessons, type Bench, type Lesson, type Step } from './lessons.ts'
+import { lessons, type LessonContext, type Lesson, type Step } from './lessons.ts'
 import { Orders, partitions, topic } from './orders.ts'
 
 export const labNodes = 3
@@ -43,7 +43,7 @@ const topicSettings = {
   'retention.bytes': String(32 * 1024 * 1024),
 }
 
-const lookEveryMs = 250
+const pollIntervalMs = 250
 const lingerMs = 2000
 const stepTimeoutMs = 60_000
 
@@ -53,9 +53,9 @@ export interface LabOptions {
   readonly onAction: (action: Action, node: number) => void
 }
 
-interface Course {
+interface LessonRun {
   readonly lesson: Lesson
-  readonly bench: Bench
+  readonly bench: LessonContext
   readonly steps: readonly Step[]
   readonly sinceMs: number
   readonly before: Tally
@@ -68,16 +68,16 @@ export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
   readonly #orders: Orders
-  readonly #usualPace: Pace
+  readonly #defaultPace: Pace
   #partitions: readonly PartitionStatus[] = []
-  #course: Course | null = null
+  #lessonRun: LessonRun | null = null
   #busyWith: string | null = null
   #failure: string | null = null
   #isClosed = false
 
   constructor(cluster: TemporaryCluster, { pace, onAction }: LabOptions) {
     this.#cluster = cluster
-    this.#usualPace = pace
+    this.#defaultPace = pace
     this.#nemesis = new Nemesis(
       new LocalTarget(cluster.processes, [topic], cluster.network),
       onAction,
@@ -113,7 +113,7 @@ export class Lab implements LabControls {
       pace: this.#orders.pace,
       tally: this.#orders.tally,
       lessons: lessons.map(({ title }) => title),
-      lesson: this.#course === null ? null : stateOf(this.#course),
+      lesson: this.#lessonRun === null ? null : stateOf(this.#lessonRun),
       busyWith: this.#busyWith,
       failure: this.#failure,
     }
@@ -129,7 +129,7 @@ export class Lab implements LabControls {
     this.#work(`${action} node ${node}`, () => {
       // A manual fault cancels the lesson, whose steps assume that only their own faults are
       // active.
-      this.#course = null
+      this.#lessonRun = null
       return this.#act(action, node)
     })
   }
@@ -145,13 +145,13 @@ export class Lab implements LabControls {
         `There is no lesson ${number}. Choose a lesson from 1 to ${lessons.length}.`,
       )
     this.#work('preparing the cluster', async () => {
-      this.#course = null
-      await this.#mend()
+      this.#lessonRun = null
+      await this.#recover()
       if (this.#orders.pace.recordsPerSecond === 0)
-        this.setPace({ ...this.#usualPace, acks: 'all' })
-      const bench = this.#benchFor(await this.#nemesis.leader(0))
+        this.setPace({ ...this.#defaultPace, acks: 'all' })
+      const bench = this.#contextFor(await this.#nemesis.leader(0))
       const steps = lesson.steps(bench)
-      this.#course = {
+      this.#lessonRun = {
         lesson,
         bench,
         steps,
@@ -164,21 +164,21 @@ export class Lab implements LabControls {
   }
 
   nextStep(): void {
-    const course = this.#course
-    const step = course?.steps[course.step]
-    if (course === null || step === undefined)
+    const run = this.#lessonRun
+    const step = run?.steps[run.step]
+    if (run === null || step === undefined)
       throw new CliError('No lesson is in progress. Choose a lesson.')
     this.#work(step.button, async () => {
-      await step.run(course.bench)
-      if (step === course.steps.at(-1)) course.result = await this.#resultOf(course)
-      course.step++
+      await step.run(run.bench)
+      if (step === run.steps.at(-1)) run.result = await this.#resultOf(run)
+      run.step++
     })
   }
 
   mend(): void {
     this.#work('reverting all faults', () => {
-      this.#course = null
-      return this.#mend()
+      this.#lessonRun = null
+      return this.#recover()
     })
   }
 
@@ -200,21 +200,21 @@ export class Lab implements LabControls {
     else if (action !== 'back-up') await this.#nemesis.help(action, node)
   }
 
-  async #mend(): Promise<void> {
+  async #recover(): Promise<void> {
     await this.#nemesis.bringBack()
     await this.#nemesis.healed()
     await this.#configure(topicSettings)
     this.setPace({ ...this.#orders.pace, acks: 'all' })
-    await this.#until('the records are counted', this.#orders.judgement())
+    await this.#until('the records are counted', this.#orders.auditBarrier())
   }
 
-  async #resultOf({ lesson, before }: Course): Promise<string> {
-    await this.#mend()
+  async #resultOf({ lesson, before }: LessonRun): Promise<string> {
+    await this.#recover()
     const now = this.#orders.tally
     const [lost, twice] = [now.lost - before.lost, now.duplicated - before.duplicated]
     const acknowledged = count(now.acknowledged - before.acknowledged, 'acknowledged record')
     const fate = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
-    return `In this lesson ${fate}${twice === 0 ? '' : `, and ${twice} were duplicated`}. ${lesson.moral}`
+    return `In this lesson ${fate}${twice === 0 ? '' : `, and ${twice} were duplicated`}. ${lesson.conclusion}`
   }
 
   async #configure(settings: Readonly<Record<string, string>>): Promise<void> {
@@ -225,7 +225,7 @@ export class Lab implements LabControls {
     )
   }
 
-  #benchFor(leader: number): Bench {
+  #contextFor(leader: number): LessonContext {
     const [first = 0, second = 0] = this.#nemesis.nodes.filter(id => id !== leader)
     const watched = (): PartitionStatus | undefined =>
       this.#partitions.find(({ partition }) => partition === 0)
@@ -236,7 +236,7 @@ export class Lab implements LabControls {
       configure: settings => this.#configure(settings),
       setAcks: async acks => {
         this.setPace({ ...this.#orders.pace, acks })
-        await sleep(lookEveryMs)
+        await sleep(pollIntervalMs)
       },
       untilLeaderIsNot: node =>
         this.#until(
@@ -254,7 +254,7 @@ export class Lab implements LabControls {
   }
 
   async #watch(): Promise<void> {
-    for (let offset = -1; !this.#isClosed; await sleep(lookEveryMs)) {
+    for (let offset = -1; !this.#isClosed; await sleep(pollIntervalMs)) {
       const [newest] = await this.#cluster.processes.statuses()
       if (newest === undefined || newest.metadataOffset < offset) continue
       offset = newest.metadataOffset
@@ -263,8 +263,8 @@ export class Lab implements LabControls {
   }
 }
 
-function requireDone(answers: readonly ResponseStatus[]): void {
-  const failed = answers.find(({ errorCode }) => errorCode !== 0)
+function requireDone(responses: readonly ResponseStatus[]): void {
+  const failed = responses.find(({ errorCode }) => errorCode !== 0)
   if (failed !== undefined)
     throw new CliError(
       `Cannot configure topic ${topic}: ${outcomeText(failed.errorCode, failed.errorMessage)}`,
@@ -286,7 +286,7 @@ function actionsFor(faults: ReadonlySet<Fault>): LabAction[] {
   ]
 }
 
-function stateOf({ lesson, steps, step, sinceMs, result }: Course): LessonState {
+function stateOf({ lesson, steps, step, sinceMs, result }: LessonRun): LessonState {
   return {
     number: lessons.indexOf(lesson) + 1,
     title: lesson.title,

@@ -15,11 +15,11 @@ export class Ledger {
   /**
    * The offset after the last acknowledged record, and the offset up to which the tally is valid.
    */
-  promisedEnd = 0
-  judgedEnd = 0
+  acknowledgedEnd = 0
+  auditedEnd = 0
   readonly #openMax: number
   /** The acknowledged offset of each record number. */
-  readonly #promised = new Map<number, number>()
+  readonly #acknowledgedOffsets = new Map<number, number>()
   /** The number at each offset, from `#start` to `#position`. */
   readonly #found = new Map<number, number>()
   #start = 0
@@ -47,8 +47,8 @@ export class Ledger {
 
   acknowledged(number: number, offset: number): void {
     this.#acknowledged++
-    this.#promised.set(number, offset)
-    this.promisedEnd = Math.max(this.promisedEnd, offset + 1)
+    this.#acknowledgedOffsets.set(number, offset)
+    this.acknowledgedEnd = Math.max(this.acknowledgedEnd, offset + 1)
   }
 
   found(number: number, offset: number): void {
@@ -60,7 +60,7 @@ export class Ledger {
   rewind(): void {
     this.#found.clear()
     this.#position = this.#start
-    this.judgedEnd = this.#start
+    this.auditedEnd = this.#start
   }
 
   /** Advances the log start offset. Records deleted by retention do not count as lost. */
@@ -72,18 +72,18 @@ export class Ledger {
   reachedEnd(): void {
     if (this.#position - this.#start > 2 * this.#openMax) {
       const start = this.#position - this.#openMax
-      const { lost, duplicated } = this.#judgeBelow(start)
+      const { lost, duplicated } = this.#auditBelow(start)
       this.#settled = {
         lost: this.#settled.lost + lost,
         duplicated: this.#settled.duplicated + duplicated,
       }
       this.#forgetBelow(start)
     }
-    this.#open = this.#judgeBelow(this.#position)
-    this.judgedEnd = this.#position
+    this.#open = this.#auditBelow(this.#position)
+    this.auditedEnd = this.#position
   }
 
-  #judgeBelow(end: number): { lost: number; duplicated: number } {
+  #auditBelow(end: number): { lost: number; duplicated: number } {
     const numbers = new Set<number>()
     let duplicated = 0
     for (const [offset, number] of this.#found) {
@@ -91,13 +91,15 @@ export class Ledger {
       numbers.add(number)
     }
     let lost = 0
-    for (const [number, offset] of this.#promised) if (offset < end && !numbers.has(number)) lost++
+    for (const [number, offset] of this.#acknowledgedOffsets)
+      if (offset < end && !numbers.has(number)) lost++
     return { lost, duplicated }
   }
 
   #forgetBelow(start: number): void {
     this.#start = Math.max(this.#start, start)
     for (const offset of this.#found.keys()) if (offset < start) this.#found.delete(offset)
-    for (const [number, offset] of this.#promised) if (offset < start) this.#promised.delete(number)
+    for (const [number, offset] of this.#acknowledgedOffsets)
+      if (offset < start) this.#acknowledgedOffsets.delete(number)
   }
 }

@@ -65,9 +65,9 @@ export class Orders {
   /**
    * Returns a predicate that becomes true once every record acknowledged so far has been audited.
    */
-  judgement(): () => boolean {
-    const ends = this.#ledgers.map(({ promisedEnd }) => promisedEnd)
-    return () => this.#ledgers.every(({ judgedEnd }, at) => judgedEnd >= (ends[at] ?? 0))
+  auditBarrier(): () => boolean {
+    const ends = this.#ledgers.map(({ acknowledgedEnd }) => acknowledgedEnd)
+    return () => this.#ledgers.every(({ auditedEnd }, at) => auditedEnd >= (ends[at] ?? 0))
   }
 
   start(): void {
@@ -127,7 +127,7 @@ export class Orders {
       if (now.leaderEpoch !== leaderEpoch) ledger.rewind()
       leaderEpoch = now.leaderEpoch
       // A failed fetch is retried in the next iteration.
-      await readOn(client, now, ledger).catch(() => {})
+      await fetchIntoLedger(client, now, ledger).catch(() => {})
     }
   }
 
@@ -159,7 +159,11 @@ export class Orders {
   }
 }
 
-async function readOn(client: ClusterClient, now: PartitionStatus, ledger: Ledger): Promise<void> {
+async function fetchIntoLedger(
+  client: ClusterClient,
+  now: PartitionStatus,
+  ledger: Ledger,
+): Promise<void> {
   const { topicId, partition, leader, leaderEpoch: currentLeaderEpoch } = now
   const wanted = {
     partition,
@@ -176,15 +180,15 @@ async function readOn(client: ClusterClient, now: PartitionStatus, ledger: Ledge
     topics: [{ topic, topicId, partitions: [wanted] }],
     rackId: '',
   })
-  const answer = responses[0]?.partitions[0]
-  if (answer === undefined) return
-  if (answer.logStartOffset > ledger.position) return ledger.startsAt(answer.logStartOffset)
-  if (answer.errorCode !== errorCodes.NONE) return
+  const response = responses[0]?.partitions[0]
+  if (response === undefined) return
+  if (response.logStartOffset > ledger.position) return ledger.startsAt(response.logStartOffset)
+  if (response.errorCode !== errorCodes.NONE) return
   const { records, nextOffset } = fetchedRecords(
-    answer.records ?? new Uint8Array(),
+    response.records ?? new Uint8Array(),
     ledger.position,
     null,
   )
   for (const { key, offset } of records) ledger.found(numberOf(key, offset), offset)
-  if (nextOffset >= answer.highWatermark) ledger.reachedEnd()
+  if (nextOffset >= response.highWatermark) ledger.reachedEnd()
 }

@@ -38,7 +38,7 @@ export class LoadCounters {
   }
 
   /** Returns the number of the topic's partitions without an acknowledgement in the given time. */
-  silent(longerThanMs: number, topic: string): number {
+  stalledCount(longerThanMs: number, topic: string): number {
     const before = performance.now() - longerThanMs
     return [...this.#lastAckMs].filter(
       ([partition, lastMs]) => partition.startsWith(`${topic}/`) && lastMs < before,

@@ -16,7 +16,7 @@ import { ConsumerMember } from '@trimaran/client/consumer-member'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
 import { errorPauseMs } from './partition-writer.ts'
-import { logOf, notePolls } from './reading.ts'
+import { logOf, recordPolls } from './reading.ts'
 
 export interface MemberOptions {
   readonly clientOptions: ClientOptions
@@ -93,7 +93,7 @@ export class GroupReader implements LoadMember {
     const { process, file, group } = this.#options
     const invokedAt = file.now
     const records = await this.#reader.poll(fetchWaitMs)
-    notePolls(this.#options, () => `${process}#${this.#stream}`, invokedAt, records, group)
+    recordPolls(this.#options, () => `${process}#${this.#stream}`, invokedAt, records, group)
     const moved = this.#reader.positions.filter(at => at.nextOffset !== this.#committed.get(at))
     if (moved.length > 0) await this.#commit(moved)
   }
@@ -131,7 +131,7 @@ export class GroupReader implements LoadMember {
     const { process, group, file } = this.#options
     const invokedAt = file.now
     const found = await fetchCommitted(this.#offsets, group, owned)
-    const [endedAt, asked] = [file.now, this.#offsets.lastCoordinator]
+    const [endedAt, coordinator] = [file.now, this.#offsets.lastCoordinator]
     const offsetOf = (at: AssignedPartition): number =>
       found.get(partitionName(at.topic, at.partition)) ?? -1
     const positions = owned.map(at => ({
@@ -139,7 +139,7 @@ export class GroupReader implements LoadMember {
       nextOffset: Math.max(0, offsetOf(at)),
       highWatermark: -1,
     }))
-    if ((await this.#commit(positions)) && this.#offsets.lastCoordinator === asked) {
+    if ((await this.#commit(positions)) && this.#offsets.lastCoordinator === coordinator) {
       for (const at of owned) {
         const partition = logOf(at)
         file.offsetFetch({ process, group, partition, offset: offsetOf(at), invokedAt, endedAt })

@@ -36,7 +36,7 @@ export const groupSettings: Readonly<Record<string, string>> = Object.fromEntrie
   ),
 )
 
-const queueConfigs: readonly ConfigChange[] = [
+const shareGroupConfigs: readonly ConfigChange[] = [
   ['share.auto.offset.reset', 'earliest'],
   ['share.isolation.level', 'read_committed'],
   ['share.delivery.count.limit', String(deliveryLimit)],
@@ -48,8 +48,8 @@ const membersPerGroup = 3
  * Each member is replaced after a random time in this range, so that groups rebalance during
  * faults.
  */
-const lifeMsMin = 4000
-const lifeMsMax = 20_000
+const lifetimeMsMin = 4000
+const lifetimeMsMax = 20_000
 /** By default, a dead member keeps its partitions for 45 s, and an acquisition lock lasts 30 s. */
 const drainTimeoutMs = 90_000
 
@@ -126,15 +126,15 @@ export class GroupLoad {
       counters.failed(error.message)
       return sleep(errorPauseMs)
     }
-    for (let life = 1; !this.#isStopped; life++) {
-      const process = `${name}.${life}`
+    for (let incarnation = 1; !this.#isStopped; incarnation++) {
+      const process = `${name}.${incarnation}`
       const clientOptions = { ...this.#options.clientOptions, clientId: `chaos-${process}` }
       const group = groupOf(topic.name, type)
       const options = { clientOptions, process, group, topic: topic.name, file, counters }
       const member =
         type === 'share' ? new QueueWorker(options, random.fork(1)) : new GroupReader(type, options)
       this.#members.add(member)
-      const untilMs = performance.now() + random.between(lifeMsMin, lifeMsMax)
+      const untilMs = performance.now() + random.between(lifetimeMsMin, lifetimeMsMax)
       while (!this.#isStopped && (this.#isDraining || performance.now() < untilMs))
         await member.step().catch(failed)
       await member.leave().catch(failed)
@@ -161,8 +161,8 @@ async function hasReadAll(
   const { groups } = await coordinator.request(apis.describeShareGroupOffsets, {
     groups: [{ groupId, topics: [{ topicName: name, partitions: indexes }] }],
   })
-  const told = groups[0]?.topics[0]?.partitions ?? []
-  const starts = new Map(told.map(each => [each.partitionIndex, each.startOffset]))
+  const described = groups[0]?.topics[0]?.partitions ?? []
+  const starts = new Map(described.map(each => [each.partitionIndex, each.startOffset]))
   const rest = [...ends].flatMap(([partition, end]) => {
     const nextOffset = Math.max(0, starts.get(partition) ?? 0)
     return nextOffset < end ? { topic: name, partition, nextOffset, highWatermark: end } : []
@@ -185,7 +185,7 @@ const heartbeatOf = {
 export async function prepareGroups(client: ClusterClient, topic: string): Promise<GroupType[]> {
   const broker = await client.retry(() => client.anyBroker())
   const types = groupTypes.filter(type => broker.versionOf(heartbeatOf[type]) !== null)
-  if (types.includes('share')) await configureQueue(client, topic, queueConfigs)
+  if (types.includes('share')) await configureShareGroup(client, topic, shareGroupConfigs)
   return types
 }
 
@@ -202,11 +202,11 @@ export async function removeGroups(
       (await client.coordinator(groupId)).request(apis.deleteGroups, { groupsNames: [groupId] }),
     )
   }
-  const defaults = queueConfigs.map(([key]) => toDefault(key))
-  if (types.includes('share')) await configureQueue(client, topic, defaults)
+  const defaults = shareGroupConfigs.map(([key]) => toDefault(key))
+  if (types.includes('share')) await configureShareGroup(client, topic, defaults)
 }
 
-async function configureQueue(
+async function configureShareGroup(
   client: ClusterClient,
   topic: string,
   changes: readonly ConfigChange[],

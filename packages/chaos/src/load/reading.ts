@@ -35,7 +35,7 @@ const rereadOffsets = 1000
 export const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string =>
   `${topic}/${partition}`
 
-export function notePolls(
+export function recordPolls(
   { file, process, counters }: Pick<ReadingOptions, 'file' | 'process' | 'counters'>,
   streamOf: (partition: string) => string,
   invokedAt: number,
@@ -85,10 +85,10 @@ async function offsetOf(
   }
 }
 
-const rewound = (starts: readonly Position[], former: readonly Position[]): Position[] =>
+const rewound = (starts: readonly Position[], previous: readonly Position[]): Position[] =>
   starts.map((start, at) => ({
     ...start,
-    nextOffset: Math.max(start.nextOffset, (former[at]?.nextOffset ?? 0) - rereadOffsets),
+    nextOffset: Math.max(start.nextOffset, (previous[at]?.nextOffset ?? 0) - rereadOffsets),
   }))
 
 /**
@@ -110,7 +110,7 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
       }
       const invokedAt = file.now
       const name = `${process}#${stream}`
-      notePolls(options, () => name, invokedAt, await reader.poll())
+      recordPolls(options, () => name, invokedAt, await reader.poll())
     } catch (error) {
       // Rewind, to verify that the records already read still exist.
       counters.failed((error as Error).message)
@@ -197,7 +197,7 @@ async function readOnce(
   reader.assign([...ends.keys()])
   while (positions.some(isBehind) && performance.now() < deadlineMs) {
     const invokedAt = file.now
-    notePolls(options, streamOf, invokedAt, await reader.poll())
+    recordPolls(options, streamOf, invokedAt, await reader.poll())
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {

@@ -5,8 +5,8 @@ import { LinkProxy } from './link-proxy.ts'
 /** The one-way delay, which gives an intercontinental round-trip time. */
 const slowMs = 100
 
-const silent: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])
-const deaf: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'deafen'])
+const blocksOutbound: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])
+const blocksInbound: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'deafen'])
 const host = '127.0.0.1'
 
 interface Link {
@@ -80,15 +80,15 @@ export class LinkNetwork {
    */
   isOpen(from: number, to: number): boolean {
     const valves = this.#links.flatMap(link => {
-      if (link.from === from && link.to === to) return [link.proxy.there]
-      return link.from === to && link.to === from ? [link.proxy.back] : []
+      if (link.from === from && link.to === to) return [link.proxy.forward]
+      return link.from === to && link.to === from ? [link.proxy.backward] : []
     })
     return valves.every(valve => valve.isOpen)
   }
 
   isOpenToClients(node: number): boolean {
     const proxy = this.#clients.get(node)
-    return proxy !== undefined && proxy.there.isOpen && proxy.back.isOpen
+    return proxy !== undefined && proxy.forward.isOpen && proxy.backward.isOpen
   }
 
   close(): void {
@@ -99,14 +99,14 @@ export class LinkNetwork {
   #apply(): void {
     for (const { from, to, proxy } of this.#links) {
       proxy.delayMs = Math.max(this.#delayMs(from), this.#delayMs(to))
-      proxy.there.isOpen = this.#hears(from, to)
-      proxy.back.isOpen = this.#hears(to, from)
+      proxy.forward.isOpen = this.#delivers(from, to)
+      proxy.backward.isOpen = this.#delivers(to, from)
     }
     for (const [node, proxy] of this.#clients) {
       proxy.delayMs = this.#delayMs(node)
       const isOpen = this.#faults.get(node) !== 'unplug'
-      proxy.there.isOpen = isOpen
-      proxy.back.isOpen = isOpen
+      proxy.forward.isOpen = isOpen
+      proxy.backward.isOpen = isOpen
     }
   }
 
@@ -114,8 +114,8 @@ export class LinkNetwork {
     return this.#faults.get(node) === 'slow-links' ? slowMs : 0
   }
 
-  #hears(from: number, to: number): boolean {
+  #delivers(from: number, to: number): boolean {
     const [sender, receiver] = [this.#faults.get(from), this.#faults.get(to)]
-    return !silent.has(sender) && !deaf.has(receiver)
+    return !blocksOutbound.has(sender) && !blocksInbound.has(receiver)
   }
 }

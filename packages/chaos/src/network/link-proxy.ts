@@ -93,9 +93,9 @@ class Gate extends Transform {
  * accepts them, but they carry no data.
  */
 export class LinkProxy {
-  /** `there` is the client-to-target direction, and `back` is the reverse. */
-  readonly there = new Valve()
-  readonly back = new Valve()
+  /** `forward` is the client-to-target direction, and `backward` is the reverse. */
+  readonly forward = new Valve()
+  readonly backward = new Valve()
   readonly #target: HostPort
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
@@ -103,8 +103,8 @@ export class LinkProxy {
   private constructor(target: HostPort) {
     this.#target = target
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, socket => {
-      this.#keep(socket)
-      this.there.whenOpen(() => this.#join(socket))
+      this.#track(socket)
+      this.forward.whenOpen(() => this.#join(socket))
     })
     this.#server.maxConnections = connectionsMax
   }
@@ -124,8 +124,8 @@ export class LinkProxy {
 
   /** Delays every byte by this time, in each direction. */
   set delayMs(delayMs: number) {
-    this.there.delayMs = delayMs
-    this.back.delayMs = delayMs
+    this.forward.delayMs = delayMs
+    this.backward.delayMs = delayMs
   }
 
   close(): void {
@@ -133,22 +133,22 @@ export class LinkProxy {
     for (const socket of this.#sockets) socket.destroy()
   }
 
-  #join(dialler: Socket): void {
-    if (dialler.destroyed) return
+  #join(client: Socket): void {
+    if (client.destroyed) return
     const target = connect({ ...this.#target, allowHalfOpen: true, noDelay: true })
-    this.#keep(target)
-    this.#tie(dialler, target, this.there)
-    this.#tie(target, dialler, this.back)
+    this.#track(target)
+    this.#pipe(client, target, this.forward)
+    this.#pipe(target, client, this.backward)
   }
 
   /** Remembers the socket until it closes, so that `close` can destroy it. */
-  #keep(socket: Socket): void {
+  #track(socket: Socket): void {
     this.#sockets.add(socket)
     socket.on('error', () => {})
     socket.on('close', () => this.#sockets.delete(socket))
   }
 
-  #tie(from: Socket, to: Socket, valve: Valve): void {
+  #pipe(from: Socket, to: Socket, valve: Valve): void {
     from.pipe(new Gate(valve)).pipe(to)
     // Propagate a reset or a refused connection to the other side once the valve is open.
     from.on('close', isBroken => {

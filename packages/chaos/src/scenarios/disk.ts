@@ -1,11 +1,11 @@
 import type { Scenario } from './scenario.ts'
-import { anyLeader, strikeLeader } from './steps.ts'
+import { anyLeader, injectIntoLeader } from './steps.ts'
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',
   words: "a leader's disk operations take up to 300 ms longer",
   needs: ['slow-disk'],
-  round: strikeLeader('slow-disk', ({ wait }) => wait(1000, 6000)),
+  round: injectIntoLeader('slow-disk', ({ wait }) => wait(1000, 6000)),
 }
 
 /** This scenario restarts no nodes, so `repair-disk` fails if a node has exited. */
@@ -29,7 +29,7 @@ export const powerLoss: Scenario = {
   words: 'a leader loses power, and with it any data that was not fsynced',
   needs: ['cut-power'],
   compacts: true,
-  round: strikeLeader('cut-power', ({ wait }) => wait(500, 3000)),
+  round: injectIntoLeader('cut-power', ({ wait }) => wait(500, 3000)),
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Fault } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
-import { anyLeader, strikeLeader, waitAroundSession } from './steps.ts'
+import { anyLeader, injectIntoLeader, waitAroundSession } from './steps.ts'
 
 /** Isolates a node temporarily, using one of the given faults that the target supports. */
 async function isolate(scene: Scene, node: number, ways: readonly Fault[]): Promise<void> {
@@ -38,5 +38,5 @@ export const slowLinks: Scenario = {
   name: 'slow-links',
   words: "a leader's links to nodes and clients get 100 ms of extra latency each way",
   needs: ['slow-links'],
-  round: strikeLeader('slow-links', ({ wait }) => wait(1000, 6000)),
+  round: injectIntoLeader('slow-links', ({ wait }) => wait(1000, 6000)),
 }

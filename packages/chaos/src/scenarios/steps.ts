@@ -25,7 +25,7 @@ export const waitAroundSession = ({ random, wait }: Scene): Promise<void> =>
   random.chance(1, 2) ? wait(200, 2500) : wait(10_000, 13_000)
 
 /** Returns a round that injects the fault into a random leader, waits, and reverts it. */
-export const strikeLeader =
+export const injectIntoLeader =
   (fault: Fault, wait: (scene: Scene) => Promise<void>): Scenario['round'] =>
   async scene => {
     const leader = await anyLeader(scene)

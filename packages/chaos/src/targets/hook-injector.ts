@@ -47,8 +47,8 @@ export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
   const command = shellWord(resolve(file))
   const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
-  const strange = words.filter(word => !isFault(word) || isHarm(word))
-  if (strange.length > 0 || words.length === 0) {
+  const invalid = words.filter(word => !isFault(word) || isHarm(word))
+  if (invalid.length > 0 || words.length === 0) {
     throw new UsageError(
       `"${file} can" printed "${words.join(' ')}". It must print one or more of: ${faults.filter(fault => !isHarm(fault)).join(' ')}.`,
     )
@@ -68,14 +68,14 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     })
-    let said = ''
-    let complained = ''
-    let isLate = false
+    let stdout = ''
+    let stderr = ''
+    let hasTimedOut = false
     const last = (words: string, chunk: Buffer): string => (words + chunk.toString()).slice(-2000)
-    child.stdout.on('data', (chunk: Buffer) => (said = last(said, chunk)))
-    child.stderr.on('data', (chunk: Buffer) => (complained = last(complained, chunk)))
+    child.stdout.on('data', (chunk: Buffer) => (stdout = last(stdout, chunk)))
+    child.stderr.on('data', (chunk: Buffer) => (stderr = last(stderr, chunk)))
     const timer = setTimeout(() => {
-      isLate = true
+      hasTimedOut = true
       // Kill the process group. Killing only the shell would leave its child running.
       if (child.pid !== undefined) signal(-child.pid, 'SIGKILL')
     }, timeoutMs)
@@ -91,11 +91,11 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
       }, outputGraceMs).unref()
     })
     child.once('close', code => {
-      const how = isLate
+      const how = hasTimedOut
         ? `timed out after ${timeoutMs / 1000} s`
         : `exited with code ${String(code)}`
-      if (code === 0) settle(said)
-      else fail(new CliError(`"${text}" ${how}: ${complained.trim()}`))
+      if (code === 0) settle(stdout)
+      else fail(new CliError(`"${text}" ${how}: ${stderr.trim()}`))
     })
   })
 }

@@ -43,14 +43,14 @@ export class NodeFiles {
     this.#requireDown(node, 'back-up')
     await rm(this.#backup(node), { recursive: true, force: true })
     await copy(this.#data(node), this.#backup(node))
-    await this.#note(node, 'back-up', [this.#data(node)])
+    await this.#logFault(node, 'back-up', [this.#data(node)])
   }
 
   async harm(harm: Harm, node: number): Promise<void> {
     this.#requireDown(node, harm)
     const places = await this.#harm(harm, node)
     if (places.length === 0) throw new CliError(`Node ${node} has no files for ${harm}.`)
-    await this.#note(node, harm, places)
+    await this.#logFault(node, harm, places)
   }
 
   /**
@@ -62,7 +62,7 @@ export class NodeFiles {
     let hasFilled = false
     for (const hole of this.#holes.splice(0)) {
       if (!(await fill(hole))) continue
-      await this.#note(hole.node, 'filled again', [`${hole.path} at byte ${hole.position}`])
+      await this.#logFault(hole.node, 'filled again', [`${hole.path} at byte ${hole.position}`])
       hasFilled = true
     }
     return hasFilled
@@ -127,12 +127,12 @@ export class NodeFiles {
     return `${path} at byte ${position}`
   }
 
-  async #restore(node: number, isMeant: (name: string) => boolean): Promise<readonly string[]> {
+  async #restore(node: number, matches: (name: string) => boolean): Promise<readonly string[]> {
     const [data, backup] = [this.#data(node), this.#backup(node)]
-    const saved = (await namesIn(backup)).filter(isMeant)
+    const saved = (await namesIn(backup)).filter(matches)
     if (saved.length === 0)
       throw new CliError(`Node ${node} has no backup to restore; call torture.backUp first.`)
-    await each((await namesIn(data)).filter(isMeant), name => remove(join(data, name)))
+    await each((await namesIn(data)).filter(matches), name => remove(join(data, name)))
     return each(saved, name => copy(join(backup, name), join(data, name)))
   }
 
@@ -145,7 +145,7 @@ export class NodeFiles {
    * The history records only the fault's name. `faults.log` in the node's directory lists the
    * affected files.
    */
-  #note(node: number, doing: string, places: readonly string[]): Promise<void> {
+  #logFault(node: number, doing: string, places: readonly string[]): Promise<void> {
     const own = nodeDirectory(this.#directory, node)
     const time = new Date().toISOString()
     const lines = places.map(place => `${time} ${doing} ${relative(own, place)}\n`)
@@ -222,8 +222,8 @@ const partitionsIn = async (data: string): Promise<string[]> =>
     .filter(name => partitionFolder.test(name))
     .map(name => join(data, name))
 
-const filesIn = async (folder: string, isMeant: (name: string) => boolean): Promise<string[]> =>
-  (await namesIn(folder, 'isFile')).filter(isMeant).map(name => join(folder, name))
+const filesIn = async (folder: string, matches: (name: string) => boolean): Promise<string[]> =>
+  (await namesIn(folder, 'isFile')).filter(matches).map(name => join(folder, name))
 
 async function topicIdFilesIn(data: string): Promise<string[]> {
   const found = (await partitionsIn(data)).map(folder =>

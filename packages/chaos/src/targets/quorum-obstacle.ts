@@ -2,7 +2,7 @@ import { withClient } from '@trimaran/client'
 import type { Obstacle } from '@trimaran/local-cluster/processes/wait-until'
 import { apis } from '@trimaran/protocol'
 
-const askTimeoutMs = 2000
+const requestTimeoutMs = 2000
 
 /**
  * Returns null if every node is a caught-up voter with its current quorum store. A node that lost
@@ -18,7 +18,7 @@ export async function quorumObstacle(
   }
   try {
     const response = await withClient({ bootstrapServer }, client =>
-      client.request(apis.describeQuorum, request, askTimeoutMs),
+      client.request(apis.describeQuorum, request, requestTimeoutMs),
     )
     const quorum = response.topics[0]?.partitions[0]
     const votes = (node: number): boolean =>

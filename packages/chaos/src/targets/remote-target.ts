@@ -16,7 +16,7 @@ export interface Injector {
 /** A JVM may need this long to recover its log and return to the ISR. */
 const healTimeoutMs = 180_000
 /** The timeout for metadata queries, so that an unresponsive broker does not hang the run. */
-const askTimeoutMs = 1000
+const queryTimeoutMs = 1000
 
 /**
  * A target for any Kafka cluster. An injector causes the faults, and the cluster's state is read
@@ -55,8 +55,8 @@ export class RemoteTarget implements Target {
       bootstrapServers: injector.bootstrapServers,
       security,
       clientId: 'chaos-torture',
-      retryTimeoutMs: askTimeoutMs,
-      queryTimeoutMs: askTimeoutMs,
+      retryTimeoutMs: queryTimeoutMs,
+      queryTimeoutMs: queryTimeoutMs,
     })
     try {
       const nodes =
@@ -112,7 +112,7 @@ export class RemoteTarget implements Target {
       const response = await this.#client.request(
         apis.describeQuorum,
         { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
-        askTimeoutMs,
+        queryTimeoutMs,
       )
       return response.topics[0]?.partitions[0]?.leaderId ?? -1
     } catch {
@@ -123,11 +123,11 @@ export class RemoteTarget implements Target {
   async #obstacle(): Promise<Obstacle | null> {
     const { brokers, topics } = await this.#client.metadata(this.#topics)
     const here = new Set(brokers.map(({ nodeId }) => nodeId))
-    const away = this.nodes.filter(node => !here.has(node))
-    if (away.length > 0)
+    const unavailable = this.nodes.filter(node => !here.has(node))
+    if (unavailable.length > 0)
       return {
-        awaited: `node ${away[0]} to be ready`,
-        detail: `node ${away.join(', ')} is unavailable`,
+        awaited: `node ${unavailable[0]} to be ready`,
+        detail: `node ${unavailable.join(', ')} is unavailable`,
       }
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of partitions) {

@@ -67,14 +67,14 @@ export class ComposeCluster implements ManagedCluster {
         state,
         pid,
         status: state === 'running' ? await this.#status(id, path) : null,
-        lastWords: state === 'down' ? await this.#lastWords(id) : null,
+        lastWords: state === 'down' ? await this.#fatalError(id) : null,
       })),
     )
   }
 
   async act(action: NodeAction, id: number): Promise<void> {
     const { containerId, state } = await this.#inspect(id)
-    if (state === 'down') throw await this.#ended(id)
+    if (state === 'down') throw await this.#exitedError(id)
     // A paused node handles SIGTERM only after it is resumed.
     if (state === 'paused' && (action === 'resume' || action === 'stop'))
       await docker(['unpause', containerId])
@@ -97,12 +97,12 @@ export class ComposeCluster implements ManagedCluster {
     if (container.state === 'paused') await docker(['unpause', container.containerId])
     if (!container.isConnected) await docker(connectCommand(container))
     if (container.state === 'down') await docker(['start', container.containerId])
-    const serves = async (): Promise<boolean> => {
+    const isReady = async (): Promise<boolean> => {
       if ((await this.#request(id, 'GET', '/healthz')) !== null) return true
-      if ((await this.stateOf(id)).state === 'down') throw await this.#ended(id)
+      if ((await this.stateOf(id)).state === 'down') throw await this.#exitedError(id)
       return false
     }
-    await until(`node ${id} is ready`, serves, changeTimeoutMs, pollPauseMs)
+    await until(`node ${id} is ready`, isReady, changeTimeoutMs, pollPauseMs)
   }
 
   /**
@@ -184,14 +184,14 @@ export class ComposeCluster implements ManagedCluster {
     }
   }
 
-  #lastWords(id: number): Promise<string | null> {
+  #fatalError(id: number): Promise<string | null> {
     const command = ['logs', '--tail', String(lastEventLinesMax), this.#node(id).containerId]
     // Some logging drivers do not support reading.
     return docker(command).then(fatalMessage, () => null)
   }
 
-  async #ended(id: number): Promise<CliError> {
-    const why = await this.#lastWords(id)
+  async #exitedError(id: number): Promise<CliError> {
+    const why = await this.#fatalError(id)
     return new CliError(
       `Node ${id} has exited${why === null ? '' : ` (${why})`}; see: docker logs ${this.#node(id).name}`,
     )

@@ -79,9 +79,9 @@ export interface ClusterView {
 /** Queries every node, and builds the view from the one with the newest metadata. */
 export async function look(
   cluster: ManagedCluster,
-  isAsked: (topic: string) => boolean = () => true,
+  includesTopic: (topic: string) => boolean = () => true,
 ): Promise<ClusterView> {
-  return viewOf(cluster, await cluster.observe(), isAsked)
+  return viewOf(cluster, await cluster.observe(), includesTopic)
 }
 
 export interface ViewWithHealth extends ClusterView {
@@ -91,28 +91,31 @@ export interface ViewWithHealth extends ClusterView {
 /** Like `fetchView`, but also fetches recent events and evaluates the health rules. */
 export async function lookWithHealth(
   cluster: ManagedCluster,
-  isAsked: (topic: string) => boolean,
+  includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {
-  const asked = await cluster.observe('/status?events')
+  const observations = await cluster.observe('/status?events')
   const nowMs = Date.now()
-  const observed = asked.map(node => ({ ...node, hasJournal: node.status?.events !== undefined }))
-  const events = asked.flatMap(({ status }) => status?.events ?? [])
-  const paused = asked.filter(({ state }) => state === 'paused').map(({ id }) => id)
+  const observed = observations.map(node => ({
+    ...node,
+    hasJournal: node.status?.events !== undefined,
+  }))
+  const events = observations.flatMap(({ status }) => status?.events ?? [])
+  const paused = observations.filter(({ state }) => state === 'paused').map(({ id }) => id)
   const story = new Story(events, { paused, nowMs })
-  const health = healthOf(snapshotOfStatuses(observed, nowMs), story, isAsked)
-  return { ...viewOf(cluster, asked, isAsked), health }
+  const health = healthOf(snapshotOfStatuses(observed, nowMs), story, includesTopic)
+  return { ...viewOf(cluster, observations, includesTopic), health }
 }
 
 function viewOf(
   cluster: ManagedCluster,
-  asked: readonly NodeObservation[],
-  isAsked: (topic: string) => boolean,
+  observations: readonly NodeObservation[],
+  includesTopic: (topic: string) => boolean,
 ): ClusterView {
-  const statuses = asked.flatMap(({ status: one }) => (one === null ? [] : [one]))
+  const statuses = observations.flatMap(({ status: one }) => (one === null ? [] : [one]))
   const newest = mostCurrent(statuses) ?? null
   const known = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
-  const topics = known.filter(({ name }) => isAsked(name))
-  const nodes = asked.map(node => nodeView(node, newest))
+  const topics = known.filter(({ name }) => includesTopic(name))
+  const nodes = observations.map(node => nodeView(node, newest))
   const quorum = quorumView(nodes, statuses)
   return withTotals({
     clusterId: cluster.clusterId,
@@ -203,9 +206,9 @@ function topicViews(
   const views = newest.partitions.map(each => {
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
     const hosted = [...(locals.get(`${topicId}/${partition}`) ?? [])]
-    const copies = hosted.map(([nodeId, local]) => ({ nodeId, ...local }))
-    const minInSyncReplicas = copies[0]?.minInSyncReplicas ?? 0
-    const led = copies.find(({ nodeId }) => nodeId === leader)
+    const localReplicas = hosted.map(([nodeId, local]) => ({ nodeId, ...local }))
+    const minInSyncReplicas = localReplicas[0]?.minInSyncReplicas ?? 0
+    const led = localReplicas.find(({ nodeId }) => nodeId === leader)
     return {
       topic,
       topicId,
@@ -218,7 +221,7 @@ function topicViews(
       logStartOffset: led?.logStartOffset ?? null,
       logEndOffset: led?.logEndOffset ?? null,
       logEndOffsets: Object.fromEntries(
-        copies.map(({ nodeId, logEndOffset }) => [nodeId, logEndOffset]),
+        localReplicas.map(({ nodeId, logEndOffset }) => [nodeId, logEndOffset]),
       ),
       minInSyncReplicas,
       refusesWrites: isUnderMinIsr(each, minInSyncReplicas),
@@ -226,7 +229,7 @@ function topicViews(
         partition: each,
         brokers: newest.brokers,
         hasController: newest.controllerId >= 0,
-        copies,
+        copies: localReplicas,
         bootstrapServers,
       }),
     }

@@ -9,7 +9,7 @@ import type {
   StatusPath,
 } from './managed-cluster.ts'
 import { requireUsableConfig } from './node-config.ts'
-import { lastWords } from './node-log.ts'
+import { fatalErrorOf } from './node-log.ts'
 import { fetchStatus } from './node-status.ts'
 import { signal, spawnNode, stopNodes, waitUntilGone } from './processes.ts'
 import { printIgnored } from './shell-environment.ts'
@@ -63,7 +63,7 @@ export class LocalNodes implements ManagedCluster {
         const runs = processState(this.directory, id) === 'running'
         const status = runs ? await fetchStatus(node, slowResponseMs, path) : null
         const { state, pid } = await this.stateOf(id)
-        const words = state === 'down' ? lastWords(this.directory, id) : null
+        const words = state === 'down' ? fatalErrorOf(this.directory, id) : null
         return { id, port, state, pid, status, lastWords: words }
       }),
     )

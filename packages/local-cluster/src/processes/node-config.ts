@@ -17,8 +17,8 @@ const dataDirectory = (directory: string, id: number): string =>
 
 /** Returns the generated server.properties entries for a node of this cluster. */
 export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
-  const founders = state.nodes.filter(each => each.joined !== true)
-  const voters = founders.map(voter => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(',')
+  const initialVoters = state.nodes.filter(each => each.joined !== true)
+  const voters = initialVoters.map(voter => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(',')
   const servers = state.nodes
     .filter(each => each.id !== node.id)
     .map(each => `127.0.0.1:${each.nodePort}`)
@@ -42,7 +42,7 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     ['transaction.state.log.min.isr', inSyncMin],
     ['share.coordinator.state.topic.min.isr', inSyncMin],
     // The cluster stores this value at its first start, so nodes that join later cannot change it.
-    ...(founders.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
+    ...(initialVoters.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
     ['group.initial.rebalance.delay.ms', '0'],
   ])
 }

@@ -48,15 +48,15 @@ export function fileLog(directory: string, id: number, firstLines: number): LogR
       return [...lastLinesOf(`${path}.1`, firstLines - lines.length).lines, ...lines]
     }
     const isRotated = sizeOf(path) < position
-    const older = isRotated ? wholeLines(`${path}.1`, position).lines : []
-    const { lines, end } = wholeLines(path, isRotated ? 0 : position)
+    const older = isRotated ? completeLines(`${path}.1`, position).lines : []
+    const { lines, end } = completeLines(path, isRotated ? 0 : position)
     position = end
     return [...older, ...lines]
   }
 }
 
 /** Returns complete lines only, omitting a last line that is still being written. */
-function wholeLines(path: string, position: number): { lines: string[]; end: number } {
+function completeLines(path: string, position: number): { lines: string[]; end: number } {
   const bytes = bytesFrom(path, position)
   const length = bytes.lastIndexOf('\n') + 1
   return {
@@ -65,10 +65,10 @@ function wholeLines(path: string, position: number): { lines: string[]; end: num
   }
 }
 
-function lastLinesOf(path: string, count: number): ReturnType<typeof wholeLines> {
+function lastLinesOf(path: string, count: number): ReturnType<typeof completeLines> {
   for (let bytes = tailBytes; ; bytes *= 8) {
     const position = Math.max(0, sizeOf(path) - bytes)
-    const { lines, end } = wholeLines(path, position)
+    const { lines, end } = completeLines(path, position)
     // The first line may be incomplete.
     if (position === 0 || lines.length > count)
       return { lines: lines.slice(Math.max(0, lines.length - count)), end }
@@ -78,15 +78,15 @@ function lastLinesOf(path: string, count: number): ReturnType<typeof wholeLines>
 const fatalLevel = 60
 
 /** Returns the fatal error that terminated a node, or null if it was stopped or killed. */
-export const lastWords = (directory: string, id: number): string | null =>
+export const fatalErrorOf = (directory: string, id: number): string | null =>
   fatalMessage(lastLogLines(directory, id, lastEventLinesMax))
 
 /** Enough lines to include the last event in a text log, where a stack trace follows the event. */
 export const lastEventLinesMax = 30
 
 /** Returns the message of the last event in a JSON or text log tail, if that event is fatal. */
-export function fatalMessage(endOfItsLog: string): string | null {
-  const line = endOfItsLog.split('\n').findLast(each => /^\S/.test(each)) ?? ''
+export function fatalMessage(logTail: string): string | null {
+  const line = logTail.split('\n').findLast(each => /^\S/.test(each)) ?? ''
   const [, text] = /^(?:error:|[\d:.]+ FATAL(?: node stops at once:)?) (.*)/.exec(line) ?? []
   if (text !== undefined) return text
   try {

@@ -65,8 +65,8 @@ export class ProcessCluster {
 
   /** Returns the status of every node that responds, newest metadata first. */
   async statuses(): Promise<readonly NodeStatus[]> {
-    const asked = this.state.nodes.map(node => fetchStatus(node, this.#statusTimeoutMs))
-    return (await Promise.all(asked))
+    const requests = this.state.nodes.map(node => fetchStatus(node, this.#statusTimeoutMs))
+    return (await Promise.all(requests))
       .filter(status => status !== null)
       .toSorted((a, b) => b.metadataOffset - a.metadataOffset)
   }

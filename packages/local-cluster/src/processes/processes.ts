@@ -141,12 +141,12 @@ export async function stopNodes(
   const stopped = await Promise.all(
     ids.map(async id => ({ id, gone: await waitUntilGone(directory, id, stopTimeoutMs) })),
   )
-  const stubborn = stopped.filter(each => !each.gone).map(each => each.id)
-  for (const id of stubborn) {
+  const timedOut = stopped.filter(each => !each.gone).map(each => each.id)
+  for (const id of timedOut) {
     const pid = readPid(directory, id)
     if (pid !== null) signal(pid, 'SIGKILL')
   }
-  return stubborn
+  return timedOut
 }
 
 export function signal(pid: number, name: NodeJS.Signals): void {

@@ -38,10 +38,10 @@ export function quorumFault(
   stateOf: (id: number) => string,
 ): string {
   const effect = 'Topics, configs and leaders cannot be changed.'
-  const silent = voters.filter(id => !answering.includes(id))
+  const unresponsive = voters.filter(id => !answering.includes(id))
   if (voters.length === 0 || answering.length * 2 > voters.length)
     return `NO CONTROLLER: an election is in progress. ${effect}`
-  const why = silent.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
+  const why = unresponsive.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
   const verb = answering.length === 1 ? 'is responding' : 'are responding'
   return `NO QUORUM: ${answering.length} of ${count(voters.length, 'voter')} ${verb} (${why}). ${effect}`
 }

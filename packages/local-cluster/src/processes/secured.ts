@@ -9,15 +9,15 @@ import { hasSecrets, makeSecrets } from '../secure/secrets-directory.ts'
 import { aclsOf, administrator, defaultUserNames, defaultUsers } from '../secure/users.ts'
 import { clientPropertiesFile, type LocalCluster, nodeDirectory, secretsIn } from './state.ts'
 
-const isThere = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined
-const madePaths = (directory: string): string[] => [
+const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined
+const secretPaths = (directory: string): string[] => [
   clientPropertiesFile(directory),
   secretsIn(directory),
 ]
 
 /** A new cluster must not adopt existing files, because `cluster down --wipe` would delete them. */
 export function requireRoomForSecrets(directory: string): void {
-  const taken = madePaths(directory).find(isThere)
+  const taken = secretPaths(directory).find(exists)
   if (taken !== undefined)
     throw new UsageError(
       `--secure needs to create ${taken}, which already exists. Move it, or use a different --dir.`,
@@ -25,7 +25,7 @@ export function requireRoomForSecrets(directory: string): void {
 }
 
 export function removeSecrets(directory: string): void {
-  for (const path of madePaths(directory)) rmSync(path, { recursive: true, force: true })
+  for (const path of secretPaths(directory)) rmSync(path, { recursive: true, force: true })
 }
 
 /**
@@ -37,7 +37,7 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
   if (!hasSecrets(secrets)) {
     // A cluster that has already run has stored its users, and would not accept new passwords.
     const hasRun = nodes.some(({ id }) => existsSync(join(nodeDirectory(directory, id), 'data')))
-    if (hasRun || isThere(secrets)) {
+    if (hasRun || exists(secrets)) {
       throw new CliError(
         `${secrets} is missing one of ${Object.values(secretFiles).join(', ')}. Restore the file, or delete the cluster and its data with: trimaran cluster down --wipe --dir ${directory}`,
       )
@@ -45,7 +45,7 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
     makeSecrets(secrets, defaultUserNames)
   }
   // Use a symlink so that all secrets stay in one directory, which is private and ignored by git.
-  if (!isThere(clientPropertiesFile(directory)))
+  if (!exists(clientPropertiesFile(directory)))
     symlinkSync(
       join(secretsIn('.'), `${administrator}.properties`),
       clientPropertiesFile(directory),

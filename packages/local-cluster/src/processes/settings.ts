@@ -20,9 +20,9 @@ export const settingsOf = (state: LocalCluster, node: LocalNode): ReadonlyMap<st
  */
 export function withOverrides(state: LocalCluster, overrides: readonly string[]): LocalCluster {
   const given = parseOverrides(overrides.filter(text => text.includes('=')))
-  const takenBack = overrides.filter(text => !text.includes('='))
-  for (const key of takenBack) requireSetting(state, key)
-  const changed = new Set([...given.keys(), ...takenBack])
+  const removed = overrides.filter(text => !text.includes('='))
+  for (const key of removed) requireSetting(state, key)
+  const changed = new Set([...given.keys(), ...removed])
   const without = (settings: Settings = {}): Settings =>
     Object.fromEntries(Object.entries(settings).filter(([key]) => !changed.has(key)))
   return {
@@ -39,9 +39,9 @@ function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
     Object.keys(each ?? {}),
   )
   if (known.includes(key)) return
-  const there = known.length === 0 ? 'none' : [...new Set(known)].join(', ')
+  const current = known.length === 0 ? 'none' : [...new Set(known)].join(', ')
   throw new UsageError(
-    `--override expects key=value, got "${key}". A key without a value removes an existing override. Current overrides: ${there}.`,
+    `--override expects key=value, got "${key}". A key without a value removes an existing override. Current overrides: ${current}.`,
   )
 }
 

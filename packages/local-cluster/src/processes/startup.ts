@@ -121,12 +121,12 @@ const isReady = (status: NodeStatus | null): boolean =>
 async function failIfDead(directory: string, state: LocalCluster): Promise<void> {
   const dead = state.nodes.find(node => readPid(directory, node.id) === null)
   if (dead === undefined) return
-  const said = lastLogLines(directory, dead.id, 8)
+  const logTail = lastLogLines(directory, dead.id, 8)
   await stopNodes(
     directory,
     state.nodes.map(node => node.id),
   )
   throw new CliError(
-    `Node ${dead.id} did not start. Last lines of ${logFile(directory, dead.id)}:\n${said}`,
+    `Node ${dead.id} did not start. Last lines of ${logFile(directory, dead.id)}:\n${logTail}`,
   )
 }

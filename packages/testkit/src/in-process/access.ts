@@ -57,10 +57,10 @@ export class Access {
       for (const outcome of [response, ...response.results]) mustSucceed('security', outcome)
     }
     await Promise.all([
-      filters.length > 0 && admin.ask('deleteAcls', { filters }).then(check),
-      creations.length > 0 && admin.ask('createAcls', { acls: creations }).then(check),
+      filters.length > 0 && admin.request('deleteAcls', { filters }).then(check),
+      creations.length > 0 && admin.request('createAcls', { acls: creations }).then(check),
       entries.length > 0 &&
-        admin.ask('alterClientQuotas', { validateOnly: false, entries }).then(check),
+        admin.request('alterClientQuotas', { validateOnly: false, entries }).then(check),
       // One request may name a user only once.
       ...Object.values(scramMechanisms).map(code => {
         const request = {
@@ -68,10 +68,10 @@ export class Access {
           deletions: deletions.filter(({ mechanism }) => mechanism === code),
         }
         const isNeeded = request.upsertions.length + request.deletions.length > 0
-        return isNeeded && admin.ask('alterScramCredentials', request).then(check)
+        return isNeeded && admin.request('alterScramCredentials', request).then(check)
       }),
     ])
-    await admin.known(
+    await admin.propagated(
       image => isNone(changesTo(wanted, image)),
       'the users, ACLs and quotas did not propagate to all nodes',
     )
@@ -96,16 +96,20 @@ function changesTo(wanted: Grants, image: Image | undefined) {
     mechanism: scramMechanisms[each.mechanism],
   })
   return {
-    creations: lacking(wanted.acls, now.acls, aclKey),
-    filters: lacking(now.acls, wanted.acls, aclKey).map(filterOf),
-    upsertions: lacking(wanted.credentials, now.credentials, credentialKey).map(withCode),
-    deletions: lacking(now.credentials, wanted.credentials, userKey).map(withCode),
+    creations: missingFrom(wanted.acls, now.acls, aclKey),
+    filters: missingFrom(now.acls, wanted.acls, aclKey).map(filterOf),
+    upsertions: missingFrom(wanted.credentials, now.credentials, credentialKey).map(withCode),
+    deletions: missingFrom(now.credentials, wanted.credentials, userKey).map(withCode),
     entries: quotaChanges(wanted.quotas, now.quotas),
   }
 }
 
 /** Returns the items that are not among the others. */
-function lacking<T>(items: readonly T[], others: readonly T[], keyOf: (item: T) => string): T[] {
+function missingFrom<T>(
+  items: readonly T[],
+  others: readonly T[],
+  keyOf: (item: T) => string,
+): T[] {
   const known = new Set(others.map(keyOf))
   return items.filter(item => !known.has(keyOf(item)))
 }

@@ -21,11 +21,11 @@ export class Admin {
    * Sends the request through a node that is connected to the controller, or else through any
    * running node.
    */
-  ask<K extends keyof ControllerRequests>(
+  request<K extends keyof ControllerRequests>(
     kind: K,
     request: ControllerRequests[K]['request'],
   ): Promise<ControllerRequests[K]['response']> {
-    const [first] = this.heard.length > 0 ? this.heard : this.members.running
+    const [first] = this.connected.length > 0 ? this.connected : this.members.running
     if (first === undefined) {
       return Promise.reject(this.waits.error('RPC_UNAVAILABLE', 'no node is running'))
     }
@@ -40,9 +40,12 @@ export class Admin {
    * Resolves when the metadata satisfies the condition on every node that is connected to the
    * controller.
    */
-  async known(fulfils: Parameters<ClusterNode['whenImage']>[0], what: string): Promise<void> {
+  async propagated(
+    condition: Parameters<ClusterNode['whenImage']>[0],
+    what: string,
+  ): Promise<void> {
     await this.waits.for(
-      this.members.onEach(this.heard, node => node.whenImage(fulfils)),
+      this.members.onEach(this.connected, node => node.whenImage(condition)),
       what,
     )
   }
@@ -58,7 +61,7 @@ export class Admin {
   }
 
   /** The nodes whose links with the controller work in both directions. */
-  get heard(): readonly ClusterNode[] {
+  get connected(): readonly ClusterNode[] {
     return this.members.connectedTo(this.members.controller ?? 0)
   }
 }

@@ -57,13 +57,13 @@ export function splitOf(
   const { topics } = failing
   if (topics === null) return { failing: request, rest: null, isHit: () => true }
   const isHit = (item: Body): boolean => topic === undefined || nameOf(item, metadata) === topic
-  const asked = (request[topics.asked] as readonly Body[] | null) ?? allTopics(metadata)
-  const hit = asked.filter(isHit)
-  const others = asked.filter(item => !isHit(item))
+  const requested = (request[topics.requestField] as readonly Body[] | null) ?? allTopics(metadata)
+  const hit = requested.filter(isHit)
+  const others = requested.filter(item => !isHit(item))
   if (hit.length === 0) return null
-  const rest = { ...request, ...topics.restFields, [topics.asked]: others }
+  const rest = { ...request, ...topics.restFields, [topics.requestField]: others }
   return {
-    failing: { ...request, [topics.asked]: hit },
+    failing: { ...request, [topics.requestField]: hit },
     rest: others.length > 0 || topics.needsRest === true ? rest : null,
     isHit,
   }
@@ -79,7 +79,7 @@ function nameOf(item: Body, metadata: Image): unknown {
   return metadata.topicsById.get(item['topicId'] as TopicId)?.name
 }
 
-const answered = (
+const encoded = (
   { failing }: FailingRule,
   { header }: FailingRequest,
   body: Body,
@@ -89,7 +89,7 @@ const answered = (
   )
 
 /** Builds the response to a request that a `failNext` rule fails in whole or in part. */
-export async function answerOnCommand(options: {
+export async function injectedResponse(options: {
   readonly rule: FailingRule
   readonly request: FailingRequest
   readonly split: Split
@@ -101,7 +101,7 @@ export async function answerOnCommand(options: {
   const { rule, request, split, metadata, ask, sleep } = options
   const { errorCode, isStored, delayMs } = rule
   const isWhole = isStored || errorCode === null
-  const real = isWhole ? await ask() : await askForRest(rule, request, split, ask)
+  const real = isWhole ? await ask() : await forwardRest(rule, request, split, ask)
   if (delayMs > 0) await sleep(delayMs)
   if (errorCode === null) {
     if (isStored) throw new CloseConnection('response dropped by failNext')
@@ -113,27 +113,27 @@ export async function answerOnCommand(options: {
     throw new CloseConnection('acks=0 request failed by failNext')
   const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
   const { topics } = rule.failing
-  if (real === null || topics === null) return answered(rule, request, failed)
+  if (real === null || topics === null) return encoded(rule, request, failed)
   const reader = responseReader(Buffer.concat(real).subarray(sizeBytes))
   const { api } = rule.failing
   const body = decodeResponse(api, request.header.apiVersion, reader).body as Body
-  const { answered: list } = topics
+  const { responseField: list } = topics
   const served = (body[list] as readonly Body[]).filter(item =>
     rule.topic === undefined ? false : !split.isHit(item),
   )
-  return answered(rule, request, { ...body, [list]: [...served, ...(failed[list] as Body[])] })
+  return encoded(rule, request, { ...body, [list]: [...served, ...(failed[list] as Body[])] })
 }
 
 /** Passes the non-failing part of a request to the node. Resolves with null if there is none. */
-function askForRest(
+function forwardRest(
   { failing }: FailingRule,
   { header }: FailingRequest,
   { rest }: Split,
-  ask: (frame: Uint8Array) => PendingResponse,
+  forward: (frame: Uint8Array) => PendingResponse,
 ): PendingResponse {
   if (rest === null) return Promise.resolve(null)
   const frame = encodeRequest(failing.api, header.apiVersion, header, rest as never)
-  return ask(Buffer.concat(frame).subarray(sizeBytes))
+  return forward(Buffer.concat(frame).subarray(sizeBytes))
 }
 
 const sizeBytes = 4

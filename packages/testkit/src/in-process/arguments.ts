@@ -19,23 +19,23 @@ export const is =
   (value, name) =>
     holds(value) ? [] : [`${name} must be ${what}, got ${shown(value)}`]
 
-export const may =
+export const optional =
   (rule: Rule): Rule =>
   (value, name) =>
     value === undefined ? [] : rule(value, name)
 
-export const must =
+export const required =
   (rule: Rule): Rule =>
   (value, name) =>
     value === undefined ? [`${name} is missing`] : rule(value, name)
 
 /** Downgrades errors to warnings for invalid values that an earlier release accepted. */
 export const tolerating =
-  (wasTaken: (value: unknown) => boolean, rule: Rule): Rule =>
+  (wasAccepted: (value: unknown) => boolean, rule: Rule): Rule =>
   (value, name) =>
-    rule(value, name).map(problem => (wasTaken(value) ? { warning: textOf(problem) } : problem))
+    rule(value, name).map(problem => (wasAccepted(value) ? { warning: textOf(problem) } : problem))
 
-export const whole = (what: string, min = 0, max = Infinity): Rule =>
+export const integer = (what: string, min = 0, max = Infinity): Rule =>
   is(what, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
 
 export const text = (what: string): Rule =>
@@ -58,14 +58,16 @@ const notAnObject = (value: unknown, text: string): Problem =>
  * a warning. `otherNames` maps the option names of other libraries to ours, for suggestions.
  */
 export function check<T extends object>(
-  verb: string,
+  method: string,
   rules: Rules<T>,
   given: T,
   otherNames: Readonly<Record<string, keyof T & string>> = {},
 ): void {
   const names = Object.keys(rules)
   if (!isObject(given)) {
-    throw bad(verb, [`expected an options object such as { ${names[0]}: … }, got ${shown(given)}`])
+    throw badConfig(method, [
+      `expected an options object such as { ${names[0]}: … }, got ${shown(given)}`,
+    ])
   }
   const values: Readonly<Record<string, unknown>> = given
   const unknown = Object.keys(values).filter(key => !names.includes(key))
@@ -75,24 +77,24 @@ export function check<T extends object>(
     // The unknown-option message already explains this. An empty problem still fails the call.
     return isMisnamed ? problems.map(() => '') : problems
   }
-  report(verb, [
+  report(method, [
     ...unknown.map(key => ({ warning: unknownName(key, names, otherNames[key]) })),
     ...Object.entries<Rule>(rules).flatMap(([name, rule]) => found(name, rule)),
   ])
 }
 
 /** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */
-export function report(verb: string, problems: readonly Problem[]): void {
+export function report(method: string, problems: readonly Problem[]): void {
   const texts = problems.map(textOf).filter(text => text !== '')
-  if (problems.some(problem => typeof problem === 'string')) throw bad(verb, texts)
-  for (const text of texts) warn(`${verb}: ${text}`)
+  if (problems.some(problem => typeof problem === 'string')) throw badConfig(method, texts)
+  for (const text of texts) warn(`${method}: ${text}`)
 }
 
 const textOf = (problem: Problem): string =>
   typeof problem === 'string' ? problem : problem.warning
 
-export const bad = (verb: string, problems: readonly string[]): ClusterError =>
-  new ClusterError('BAD_CONFIG', `${verb}: ${problems.join('; ')}`)
+export const badConfig = (method: string, problems: readonly string[]): ClusterError =>
+  new ClusterError('BAD_CONFIG', `${method}: ${problems.join('; ')}`)
 
 /** Describes an unknown option, with the most likely intended name. */
 export function unknownName(

@@ -21,8 +21,8 @@ import { ClusterClock } from './cluster-clock.ts'
 import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
 import { failingRule, type FailNextOptions } from './failing-rule.ts'
-import { timersMove } from './fake-timers.ts'
-import { watchForgotten } from './forgotten.ts'
+import { requireRunningTimers } from './fake-timers.ts'
+import { warnIfNotStopped } from './forgotten.ts'
 import { Groups } from './groups.ts'
 import { LinkFaults } from './link-faults.ts'
 import { Member, type MemberContext } from './member.ts'
@@ -40,7 +40,7 @@ import {
 } from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
-import { Refusals } from './refusals.ts'
+import { SecurityFailures } from './refusals.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { ClusterSecurity, type User } from './security.ts'
 import { Settings } from './settings.ts'
@@ -83,11 +83,11 @@ export class Cluster implements AsyncDisposable {
   readonly #settings = new Settings(this.#admin)
   readonly #security: ClusterSecurity | null
   readonly #access = new Access(this.#admin)
-  readonly #refusals = new Refusals()
+  readonly #securityFailures = new SecurityFailures()
   readonly #events = new EventLog()
   readonly #maintenance = new Maintenance(this.#admin, this.#topics)
   /** The initial voters of the quorum. */
-  readonly #founderIds: readonly NodeId[]
+  readonly #initialVoterIds: readonly NodeId[]
   #endWatch: () => void = () => {}
   #starting: Promise<void> | null = null
   #stopping: Promise<void> | null = null
@@ -114,7 +114,7 @@ export class Cluster implements AsyncDisposable {
       hasConsole: options.console === true,
       clock: this.#clock,
       random,
-      logEvent: this.#refusals.watching(this.#logEvent),
+      logEvent: this.#securityFailures.watching(this.#logEvent),
       onEvent: this.#events.add,
       links: this.#links,
       requests: this.#requests,
@@ -124,7 +124,7 @@ export class Cluster implements AsyncDisposable {
       const config = memberConfig(nodeId, { ...options, nodes: count, secured }, this.#logEvent)
       this.#members.add(new Member(nodeId, config, inMemory, this.#context))
     }
-    this.#founderIds = this.nodeIds
+    this.#initialVoterIds = this.nodeIds
   }
 
   get nodeIds(): readonly NodeId[] {
@@ -216,7 +216,7 @@ export class Cluster implements AsyncDisposable {
   async #start(): Promise<void> {
     // SCRAM keys are derived on the thread pool while the nodes start.
     const grants = this.#security?.grants()
-    await timersMove()
+    await requireRunningTimers()
     this.throwIfStopped()
     const members = this.#members.all
     const opened = await Promise.allSettled(members.map(member => member.open()))
@@ -228,9 +228,9 @@ export class Cluster implements AsyncDisposable {
     await this.#admin.allUnfenced('the cluster did not start')
     this.#settings.remember()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
-    this.#forgetEvents()
+    this.#clearEvents()
     this.throwIfStopped()
-    this.#endWatch = watchForgotten(this.brokers)
+    this.#endWatch = warnIfNotStopped(this.brokers)
   }
 
   /** Returns the running node. Throws if it is down or does not exist. */
@@ -276,7 +276,11 @@ export class Cluster implements AsyncDisposable {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
     const others = this.#members.bootstrapServersOf(contacts)
-    const options = { ...this.#options, nodes: this.#founderIds.length, secured: this.#security }
+    const options = {
+      ...this.#options,
+      nodes: this.#initialVoterIds.length,
+      secured: this.#security,
+    }
     const config = memberConfig(nodeId, options, this.#logEvent, others)
     const isInMemory = this.#options.inMemory ?? true
     this.#members.add(new Member(nodeId, config, isInMemory, this.#context))
@@ -360,11 +364,11 @@ export class Cluster implements AsyncDisposable {
     await endTransactions(this.#members, this.#waits)
     await this.#groups.deleteAll()
     await this.#topics.deleteAll()
-    this.#refusals.clear()
-    this.#forgetEvents()
+    this.#securityFailures.clear()
+    this.#clearEvents()
   }
 
-  #forgetEvents(): void {
+  #clearEvents(): void {
     this.#events.clear(this.#members.image?.endOffset ?? 0)
   }
 
@@ -476,7 +480,7 @@ export class Cluster implements AsyncDisposable {
       members: this.#members,
       cuts: this.#links.cuts,
       requests: this.#requests,
-      refusals: this.#refusals.all,
+      refusals: this.#securityFailures.all,
       events: this.#events.find(),
       clockAheadMs: this.#clock.aheadMs,
     })
@@ -590,7 +594,9 @@ export class Cluster implements AsyncDisposable {
    * servers instead.
    */
   #votersFor(id: NodeId): VoterAddress[] {
-    return this.#founderIds.includes(id) ? this.#members.voterAddressesOf(this.#founderIds) : []
+    return this.#initialVoterIds.includes(id)
+      ? this.#members.voterAddressesOf(this.#initialVoterIds)
+      : []
   }
 
   /** Kills a node that hit a fatal error, and rejects all pending waits. */

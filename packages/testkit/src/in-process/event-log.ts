@@ -2,7 +2,7 @@ import type { ClusterEvent, EventId, EventKind, NodeId, Offset } from '@trimaran
 import { offsetOf } from '@trimaran/journal/file-format'
 import { concerns } from '@trimaran/journal/partition-ranges'
 import { isKind } from '@trimaran/diagnostics/sentences'
-import { check, is, isObject, may, text, whole } from './arguments.ts'
+import { check, is, isObject, optional, text, integer } from './arguments.ts'
 
 /** Selects journal events. An event must match every field that is set. */
 export interface EventFilter<Kind extends EventKind = EventKind> {
@@ -21,22 +21,22 @@ export interface EventFilter<Kind extends EventKind = EventKind> {
 const eventsMax = 10_000
 
 /** Validates a filter. A bare kind is shorthand for `{ kind }`. */
-export function filterOf(verb: string, given: EventKind | EventFilter): EventFilter {
+export function filterOf(method: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
   const rules = {
-    kind: may(is('an event kind listed in docs/reference/events.md', isKind)),
-    node: may(whole('a node ID')),
-    topic: may(text('a topic name')),
-    partition: may(
+    kind: optional(is('an event kind listed in docs/reference/events.md', isKind)),
+    node: optional(integer('a node ID')),
+    topic: optional(text('a topic name')),
+    partition: optional(
       is(
         'a partition number, given together with topic',
         value => Number.isInteger(value) && filter.topic !== undefined,
       ),
     ),
-    group: may(text('a group ID')),
-    after: may(is('an event', value => isObject(value) && typeof value['id'] === 'string')),
+    group: optional(text('a group ID')),
+    after: optional(is('an event', value => isObject(value) && typeof value['id'] === 'string')),
   }
-  check(verb, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
+  check(method, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
   return filter
 }
 

@@ -18,7 +18,7 @@ import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
-import { type Refusal, refusalText } from './refusals.ts'
+import { type Refusal, securityFailureText } from './refusals.ts'
 import { groupColumns, groupRows } from './group-rows.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, transactionsOf } from './transactions.ts'
@@ -180,14 +180,16 @@ function partitionsOf(
   hasController: boolean,
   openIn: (partition: PartitionStatus) => OpenTransactionReport[],
 ): PartitionReport[] {
-  const told = nodes.flatMap(({ nodeId, status }) => (status === null ? [] : [{ nodeId, status }]))
-  const [newest] = told.toSorted((a, b) => b.status.metadataOffset - a.status.metadataOffset)
+  const reported = nodes.flatMap(({ nodeId, status }) =>
+    status === null ? [] : [{ nodeId, status }],
+  )
+  const [newest] = reported.toSorted((a, b) => b.status.metadataOffset - a.status.metadataOffset)
   if (newest === undefined) return []
   const locals = new Map<
     string,
     { nodeId: NodeId; local: NonNullable<PartitionStatus['local']> }[]
   >()
-  for (const { nodeId, status } of told) {
+  for (const { nodeId, status } of reported) {
     for (const { topicId, partition, local } of status.partitions) {
       if (local === null) continue
       const key = `${topicId}/${partition}`
@@ -200,7 +202,7 @@ function partitionsOf(
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
     const here = locals.get(`${topicId}/${partition}`) ?? []
     const led = here.find(({ nodeId }) => nodeId === leader)
-    const copies = here.map(({ nodeId, local }) => ({ nodeId, ...local }))
+    const localReplicas = here.map(({ nodeId, local }) => ({ nodeId, ...local }))
     return {
       topic,
       partition,
@@ -211,13 +213,13 @@ function partitionsOf(
       highWatermark: led?.local.highWatermark ?? null,
       lastStableOffset: led?.local.lastStableOffset ?? null,
       openTransactions: openIn(each),
-      logEndOffsets: copies.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
-      leading: copies.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
+      logEndOffsets: localReplicas.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
+      leading: localReplicas.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
       leaderless: explainStatus({
         partition: each,
         brokers,
         hasController,
-        copies,
+        copies: localReplicas,
         bootstrapServers,
       }),
     }
@@ -239,7 +241,7 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
     bootstrapServersOf(nodes),
   )
   return [
-    ...report.refusals.map(refusalText),
+    ...report.refusals.map(securityFailureText),
     ...(report.refusals.length === 0 ? [] : ['']),
     `Cluster ${clusterId}: ${led}.`,
     ...healthLines(report.health),
@@ -318,12 +320,12 @@ function remarks(
   states: ReadonlyMap<NodeId, MemberState>,
 ): string[] {
   const state = states.get(leader)
-  const pretenders = leading.filter(nodeId => nodeId !== leader)
+  const staleLeaders = leading.filter(nodeId => nodeId !== leader)
   return [
     ...(leader < 0 ? ['no leader'] : []),
     ...(state !== undefined && state !== 'running' ? [`its leader is ${state}`] : []),
     ...(isr.length < replicas.length ? [`${replicas.length - isr.length} not in sync`] : []),
-    ...pretenders.map(nodeId => `node ${nodeId} is a stale leader`),
+    ...staleLeaders.map(nodeId => `node ${nodeId} is a stale leader`),
   ]
 }
 

@@ -5,9 +5,9 @@ import { apis, type Api } from '@trimaran/protocol'
 /** Locates the topic lists of an API whose errors are per topic. */
 interface TopicLists {
   /** The request field that lists topics. A null value means all topics. */
-  readonly asked: string
+  readonly requestField: string
   /** The response field that lists topics. */
-  readonly answered: string
+  readonly responseField: string
   /** Field overrides for the request that carries the non-failing topics. */
   readonly restFields?: object
   /** True if the response needs data from the broker even when all topics fail. */
@@ -21,13 +21,16 @@ export interface FailingApi {
   readonly topics: TopicLists | null
 }
 
-const sameNames = { asked: 'topics', answered: 'topics' }
+const sameNames = { requestField: 'topics', responseField: 'topics' }
 /** Bypass fetch sessions, whose state would not reflect the omitted partitions. */
 const withoutSession = { sessionId: 0, sessionEpoch: -1, maxWaitMs: 0 }
 
 const topicListsByKey = new Map<number, TopicLists>([
-  [apis.produce.key, { asked: 'topicData', answered: 'responses' }],
-  [apis.fetch.key, { asked: 'topics', answered: 'responses', restFields: withoutSession }],
+  [apis.produce.key, { requestField: 'topicData', responseField: 'responses' }],
+  [
+    apis.fetch.key,
+    { requestField: 'topics', responseField: 'responses', restFields: withoutSession },
+  ],
   [apis.listOffsets.key, sameNames],
   // Without brokers in the response, a client would have no node to retry on.
   [apis.metadata.key, { ...sameNames, needsRest: true }],
@@ -36,7 +39,7 @@ const topicListsByKey = new Map<number, TopicLists>([
   [apis.deleteRecords.key, sameNames],
   [apis.offsetForLeaderEpoch.key, sameNames],
   [apis.txnOffsetCommit.key, sameNames],
-  [apis.createPartitions.key, { asked: 'topics', answered: 'results' }],
+  [apis.createPartitions.key, { requestField: 'topics', responseField: 'results' }],
   [apis.describeProducers.key, sameNames],
   [apis.describeTopicPartitions.key, sameNames],
 ])

@@ -1,7 +1,7 @@
 import type { NodeId } from '@trimaran/common'
 import { apiByKey, apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ApiName, ErrorName } from '@trimaran/protocol'
-import { bad, check, is, may, must, text, whole } from './arguments.ts'
+import { badConfig, check, is, optional, required, text, integer } from './arguments.ts'
 import { failingApi, type FailingApi } from './failing-api.ts'
 
 /**
@@ -57,7 +57,7 @@ export function failingRule(options: FailNextOptions): FailingRule {
   check<FailNextOptions>(
     'failNext',
     {
-      api: must(
+      api: required(
         is('an API name or key', value => typeof value === 'string' || typeof value === 'number'),
       ),
       error: (error, name) => {
@@ -68,11 +68,11 @@ export function failingRule(options: FailNextOptions): FailingRule {
           ? [`${name}: ${String(error as string)} ${advice}`]
           : []
       },
-      after: may(is("'stored'", value => value === 'stored')),
-      delayMs: may(is('a number of milliseconds', isDuration)),
-      times: may(whole('a positive integer', 1)),
-      nodeId: may(whole('a node ID')),
-      topic: may(text('a topic name')),
+      after: optional(is("'stored'", value => value === 'stored')),
+      delayMs: optional(is('a number of milliseconds', isDuration)),
+      times: optional(integer('a positive integer', 1)),
+      nodeId: optional(integer('a node ID')),
+      topic: optional(text('a topic name')),
     },
     options,
     { errorCode: 'error', node: 'nodeId', count: 'times', delay: 'delayMs' },
@@ -81,14 +81,14 @@ export function failingRule(options: FailNextOptions): FailingRule {
   const definition = typeof api === 'number' ? apiByKey(api) : apis[api]
   if (definition === undefined) {
     const names = Object.keys(apis).join(', ')
-    throw bad('failNext', [`unknown API ${api}; the APIs are ${names}`])
+    throw badConfig('failNext', [`unknown API ${api}; the APIs are ${names}`])
   }
   const failing = failingApi(definition)
   if (failing === undefined)
-    throw bad('failNext', [`${definition.name} requests are not supported`])
+    throw badConfig('failNext', [`${definition.name} requests are not supported`])
   if (topic !== undefined && failing.topics === null) {
     const why = `${definition.name} has no per-topic errors; omit topic`
-    throw bad('failNext', [why])
+    throw badConfig('failNext', [why])
   }
   const errorCode = errorCodeOf(error) ?? null
   return { failing, errorCode, isStored: after === 'stored', delayMs, times, nodeId, topic }

@@ -3,20 +3,20 @@ import { ClusterError } from '@trimaran/common'
 /** The real timer, in case a test replaces it later. */
 const realSetTimeout = setTimeout
 /** Auto-advancing fake timers tick every 20 ms, so they fire well within this time. */
-const patienceMs = 200
+const tickTimeoutMs = 200
 
 /**
  * Rejects if the test has frozen this process's timers. The nodes run in the same process and would
  * freeze too, so any wait would hang. Auto-advancing fake timers are fine.
  */
-export async function timersMove(): Promise<void> {
+export async function requireRunningTimers(): Promise<void> {
   if (!('clock' in setTimeout)) return
   let isMoving = false
   setTimeout(() => {
     isMoving = true
   }, 1)
   if (!('clock' in realSetTimeout)) {
-    await new Promise(resolve => realSetTimeout(resolve, patienceMs))
+    await new Promise(resolve => realSetTimeout(resolve, tickTimeoutMs))
   }
   if (isMoving) return
   const text =

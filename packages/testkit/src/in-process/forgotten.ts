@@ -26,20 +26,23 @@ const clusterResources: ReadonlySet<string> = new Set([
  * script that forgot to stop the cluster would otherwise hang silently. Returns a function that
  * cancels the check.
  */
-export function watchForgotten(brokers: readonly string[], lookMs = checkEveryMs): () => void {
+export function warnIfNotStopped(
+  brokers: readonly string[],
+  intervalMs = checkEveryMs,
+): () => void {
   // Test runners terminate their workers regardless of open handles.
   if (!isMainThread || process.connected) return () => {}
-  let looks = 0
+  let idleChecks = 0
   const timer = setInterval(() => {
     const isAlone = process.getActiveResourcesInfo().every(name => clusterResources.has(name))
-    looks = isAlone ? looks + 1 : 0
-    if (looks < idleChecksMax) return
+    idleChecks = isAlone ? idleChecks + 1 : 0
+    if (idleChecks < idleChecksMax) return
     clearInterval(timer)
     warn(
       `The Kafka cluster at ${brokers.join(',')} keeps this process alive. If you are done with it, ` +
         'call `await cluster.stop()`, or declare it with `await using cluster = …`.',
     )
-  }, lookMs)
+  }, intervalMs)
   timer.unref()
   return () => clearInterval(timer)
 }

@@ -56,7 +56,7 @@ export class Groups {
   }
 
   async delete(groupId: string): Promise<void> {
-    const errorCode = await this.#end(groupId)
+    const errorCode = await this.#forceDelete(groupId)
     const known = this.ids.length === 0 ? 'there are none' : `the groups are ${this.ids.join(', ')}`
     const isMissing = errorCode === errorCodes.GROUP_ID_NOT_FOUND
     const errorMessage = isMissing ? `there is no such group; ${known}` : null
@@ -65,15 +65,15 @@ export class Groups {
 
   /** Ignores groups that are deleted concurrently. */
   async deleteAll(): Promise<void> {
-    await this.#waits.until(() => this.#areKnown || null, 'the groups were not loaded')
-    await Promise.all(this.ids.map(groupId => this.#end(groupId)))
+    await this.#waits.until(() => this.#areLoaded || null, 'the groups were not loaded')
+    await Promise.all(this.ids.map(groupId => this.#forceDelete(groupId)))
   }
 
   /**
    * Only an empty group can be deleted, so this removes the members first, and retries if they
    * rejoin.
    */
-  #end(groupId: string): Promise<number> {
+  #forceDelete(groupId: string): Promise<number> {
     return this.#waits.until(async () => {
       const coordinator = this.#coordinator(groupId)
       if (coordinator === null) {
@@ -81,12 +81,12 @@ export class Groups {
       }
       await removeMembers(coordinator, groupId)
       const outcome = await coordinator.deleteGroup(groupId)
-      return isOwned(outcome.errorCode) ? null : outcome.errorCode
+      return isRetriable(outcome.errorCode) ? null : outcome.errorCode
     }, `group ${groupId} was not deleted`)
   }
 
   /** False while any coordinator is unavailable or still loading its groups. */
-  get #areKnown(): boolean {
+  get #areLoaded(): boolean {
     const leaders = (this.#offsetsTopic?.partitions ?? []).map(({ leader }) => leader)
     return leaders.every(leader => {
       const status = this.#members.liveNode(leader)?.broker?.groups.status()
@@ -111,7 +111,7 @@ export class Groups {
 
   #topicsOf(coordinator: GroupCoordinator | null, groupId: string): string[] {
     const names = coordinator?.topicsOf(groupId) ?? new Set()
-    if (!isQueue(coordinator, groupId)) return [...names]
+    if (!isShareGroup(coordinator, groupId)) return [...names]
     const begun = [...(this.#members.image?.topicsByName.values() ?? [])].filter(
       topic => !internalTopics.has(topic.name) && mayHaveBegun(this.#members, groupId, topic),
     )
@@ -121,7 +121,7 @@ export class Groups {
   #lag(coordinator: GroupCoordinator | null, groupId: string, name: string): number {
     const topic = this.#members.image?.topicsByName.get(name)
     if (topic === undefined) return Infinity
-    if (isQueue(coordinator, groupId)) return queueLag(this.#members, groupId, topic)
+    if (isShareGroup(coordinator, groupId)) return queueLag(this.#members, groupId, topic)
     const partitions = topic.partitions.map(({ partition }) => partition)
     const fetched = coordinator?.fetchOffsets({
       groupId,
@@ -135,7 +135,7 @@ export class Groups {
   }
 }
 
-const isQueue = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
+const isShareGroup = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
   coordinator?.summaryOf(groupId)?.type === 'share'
 
 /**
@@ -144,7 +144,7 @@ const isQueue = (coordinator: GroupCoordinator | null, groupId: string): boolean
  */
 async function removeMembers(coordinator: GroupCoordinator, groupId: string): Promise<void> {
   const memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])]
-  if (isQueue(coordinator, groupId)) {
+  if (isShareGroup(coordinator, groupId)) {
     const groups = new ShareGroups(coordinator, systemClock)
     const unchanged = { rackId: null, subscribedTopicNames: null, clientId: '', clientHost: '' }
     await Promise.all(
@@ -160,5 +160,5 @@ async function removeMembers(coordinator: GroupCoordinator, groupId: string): Pr
 }
 
 /** Returns true if a retry can succeed: a member has rejoined, or the coordinator has moved. */
-const isOwned = (errorCode: number): boolean =>
+const isRetriable = (errorCode: number): boolean =>
   errorCode === errorCodes.NON_EMPTY_GROUP || errorInfo(errorCode).retriable

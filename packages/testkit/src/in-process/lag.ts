@@ -13,14 +13,14 @@ import type { Members } from './members.ts'
 const latestTimestamp = -1
 const earliestTimestamp = -2
 /** The chunk size for scanning a log for transaction markers. */
-const pieceBytes = 1024 * 1024
+const chunkBytes = 1024 * 1024
 /** The two configs used here exist only at group level, so no broker properties are needed. */
 const noProperties: ReadonlyMap<string, string> = new Map()
 
-type Place = Omit<SharePartitionKey, 'groupId'>
+type TopicPartitionId = Omit<SharePartitionKey, 'groupId'>
 
 /** A partition's log on its leader. */
-interface Log extends Place {
+interface Log extends TopicPartitionId {
   readonly broker: Broker
   readonly start: number
   readonly end: number
@@ -91,7 +91,7 @@ const sumOver = (members: Members, topic: TopicImage, lagOf: (log: Log) => numbe
   }, 0)
 
 /** Returns null if the leader cannot currently serve the request. */
-function endOf(broker: Broker, at: Place, timestamp: number): number | null {
+function endOf(broker: Broker, at: TopicPartitionId, timestamp: number): number | null {
   const isolation = 'readUncommitted'
   const found = broker.replicas.reads.listOffset({
     ...at,
@@ -126,13 +126,13 @@ function skippedFrom(
     partition,
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
-    maxBytes: pieceBytes,
+    maxBytes: chunkBytes,
   }
   for (let fetchOffset = from, total = 0; ;) {
     const [read] = reads.peek({
       maxWaitMs: 0,
       minBytes: 0,
-      maxBytes: pieceBytes,
+      maxBytes: chunkBytes,
       isolation: skipsAborted ? 'readCommitted' : 'readUncommitted',
       allowFollower: false,
       partitions: [{ ...part, fetchOffset }],

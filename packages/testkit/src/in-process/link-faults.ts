@@ -33,7 +33,7 @@ export class LinkFaults {
   readonly #cuts = new Map<string, Cut>()
   readonly #ends = new Map<NodeId, FaultyLinks>()
   /** Frames sent and not received yet. */
-  readonly #underWay = new Map<string, number>()
+  readonly #inFlight = new Map<string, number>()
 
   wrap(nodeId: NodeId, links: PeerLinks, gate: PauseGate): PeerLinks {
     const end = new FaultyLinks(nodeId, links, gate, this)
@@ -45,9 +45,9 @@ export class LinkFaults {
     return [...this.#cuts.values()]
   }
 
-  get framesUnderWay(): number {
+  get framesInFlight(): number {
     let count = 0
-    for (const frames of this.#underWay.values()) count += frames
+    for (const frames of this.#inFlight.values()) count += frames
     return count
   }
 
@@ -72,7 +72,7 @@ export class LinkFaults {
 
   /** Notifies the nodes that connected to this node during its pause that it is now reachable. */
   resumed(nodeId: NodeId): void {
-    for (const end of this.#ends.values()) end.tell(nodeId)
+    for (const end of this.#ends.values()) end.deliverPending(nodeId)
   }
 
   /** Frames in flight from or to a killed node are lost. */
@@ -87,19 +87,19 @@ export class LinkFaults {
 
   sent(from: NodeId, to: NodeId): void {
     const key = keyOf(from, to)
-    this.#underWay.set(key, (this.#underWay.get(key) ?? 0) + 1)
+    this.#inFlight.set(key, (this.#inFlight.get(key) ?? 0) + 1)
   }
 
   received(from: NodeId, to: NodeId): void {
     const key = keyOf(from, to)
-    const left = (this.#underWay.get(key) ?? 0) - 1
-    if (left > 0) this.#underWay.set(key, left)
-    else this.#underWay.delete(key)
+    const left = (this.#inFlight.get(key) ?? 0) - 1
+    if (left > 0) this.#inFlight.set(key, left)
+    else this.#inFlight.delete(key)
   }
 
   lost(one: NodeId, other: NodeId): void {
-    this.#underWay.delete(keyOf(one, other))
-    this.#underWay.delete(keyOf(other, one))
+    this.#inFlight.delete(keyOf(one, other))
+    this.#inFlight.delete(keyOf(other, one))
   }
 }
 
@@ -111,7 +111,7 @@ class FaultyLinks implements PeerLinks {
   readonly #faults: LinkFaults
   readonly #linked = new Set<NodeId>()
   /** Peer connection changes that a fault still hides from this node. */
-  readonly #untold = new Map<NodeId, 'gone' | 'reachable'>()
+  readonly #pendingEvents = new Map<NodeId, 'gone' | 'reachable'>()
   #receiver: PeerReceiver | null = null
   #heldBytes = 0
 
@@ -162,14 +162,14 @@ class FaultyLinks implements PeerLinks {
       gone: nodeId => {
         this.#faults.lost(this.#nodeId, nodeId)
         this.#linked.delete(nodeId)
-        this.#untold.set(nodeId, 'gone')
-        this.tell(nodeId)
+        this.#pendingEvents.set(nodeId, 'gone')
+        this.deliverPending(nodeId)
       },
       reachable: nodeId => {
         this.#faults.lost(this.#nodeId, nodeId)
         this.#linked.add(nodeId)
-        this.#untold.set(nodeId, 'reachable')
-        this.tell(nodeId)
+        this.#pendingEvents.set(nodeId, 'reachable')
+        this.deliverPending(nodeId)
       },
     })
   }
@@ -179,8 +179,9 @@ class FaultyLinks implements PeerLinks {
    * requests were lost.
    */
   healed(peer: NodeId): void {
-    if (!this.#untold.has(peer) && this.#linked.has(peer)) this.#untold.set(peer, 'reachable')
-    this.tell(peer)
+    if (!this.#pendingEvents.has(peer) && this.#linked.has(peer))
+      this.#pendingEvents.set(peer, 'reachable')
+    this.deliverPending(peer)
   }
 
   /**
@@ -188,15 +189,15 @@ class FaultyLinks implements PeerLinks {
    * needs only the inbound direction. A new connection needs a handshake, and therefore both
    * directions.
    */
-  tell(peer: NodeId): void {
-    const news = this.#untold.get(peer)
-    if (news === undefined || this.#faults.isCut(peer, this.#nodeId)) return
-    const isSilent = this.#faults.isCut(this.#nodeId, peer) || this.#faults.isPaused(peer)
-    if (news === 'reachable' && isSilent) return
-    this.#untold.delete(peer)
+  deliverPending(peer: NodeId): void {
+    const event = this.#pendingEvents.get(peer)
+    if (event === undefined || this.#faults.isCut(peer, this.#nodeId)) return
+    const isUnreachable = this.#faults.isCut(this.#nodeId, peer) || this.#faults.isPaused(peer)
+    if (event === 'reachable' && isUnreachable) return
+    this.#pendingEvents.delete(peer)
     // Partitions and pauses do not break connections, so a broken link means that the peer has
     // exited.
-    this.#gate.run(() => this.#receiver?.[news](peer, true))
+    this.#gate.run(() => this.#receiver?.[event](peer, true))
   }
 
   #received(from: NodeId, frame: Uint8Array): void {

@@ -26,11 +26,13 @@ export class Maintenance {
 
   async #compact(name: string): Promise<void> {
     const topic = this.#topic('compact', name, 'compact')
-    const { members, waits, heard } = this.#admin
+    const { members, waits, connected } = this.#admin
     const compacted = topic.partitions.map(({ partition, leader }) => {
       const led = members.liveNode(leader)?.broker?.replicas.partition(topic.id, partition)
       const upTo = led?.highWatermark ?? 0
-      return members.onEach(heard, node => node.broker?.replicas.compact(topic.id, partition, upTo))
+      return members.onEach(connected, node =>
+        node.broker?.replicas.compact(topic.id, partition, upTo),
+      )
     })
     await waits.for(Promise.all(compacted), `topic ${name} was not compacted`)
   }
@@ -57,14 +59,14 @@ export class Maintenance {
     for (const { broker } of this.#admin.members.running) broker?.replicas.retain()
   }
 
-  #topic(verb: string, name: string, policy: 'compact' | 'delete'): TopicImage {
-    const topic = this.#topics.named(verb, name)
+  #topic(method: string, name: string, policy: 'compact' | 'delete'): TopicImage {
+    const topic = this.#topics.named(method, name)
     const { members } = this.#admin
     const properties = members.all[0]?.properties ?? new Map<string, string>()
     const { cleanupPolicy } = effectiveTopicConfig(members.image ?? emptyImage, properties, name)
     if (cleanupPolicy.includes(policy)) return topic
     const text =
-      `${verb}: topic ${name} has cleanup.policy=${cleanupPolicy.join(',')}; ` +
+      `${method}: topic ${name} has cleanup.policy=${cleanupPolicy.join(',')}; ` +
       `create it with configs: { 'cleanup.policy': '${policy}' }`
     throw new ClusterError('BAD_CONFIG', text)
   }

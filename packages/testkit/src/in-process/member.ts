@@ -83,8 +83,8 @@ export class Member {
    * The number of in-flight writes to the quorum log. 0 for a stopped node, whose last writes are
    * not awaited.
    */
-  get writesUnderWay(): number {
-    return this.#host === null ? 0 : this.#gate.writesUnderWay
+  get writesInFlight(): number {
+    return this.#host === null ? 0 : this.#gate.writesInFlight
   }
 
   /** Returns null while the node is down. A paused node is not down. */

@@ -34,7 +34,7 @@ export class Members {
     if (member !== undefined) return member
     throw new ClusterError(
       'BAD_CONFIG',
-      `${whyNoNode(nodeId)}; the nodes are ${this.ids.join(', ')}`,
+      `${invalidNodeText(nodeId)}; the nodes are ${this.ids.join(', ')}`,
     )
   }
 
@@ -52,13 +52,13 @@ export class Members {
    * running.
    */
   connectedTo(nodeId: NodeId): readonly ClusterNode[] {
-    const hears = (member: Member): boolean =>
+    const isConnected = (member: Member): boolean =>
       member.state === 'running' &&
       !this.#links.isCut(nodeId, member.nodeId) &&
       !this.#links.isCut(member.nodeId, nodeId)
     const centre = this.#byId.get(nodeId)
     if (centre?.state !== 'running') return []
-    return this.all.filter(hears).flatMap(({ node }) => node ?? [])
+    return this.all.filter(isConnected).flatMap(({ node }) => node ?? [])
   }
 
   /** The active controller, or null. If several nodes claim the role, the newest epoch wins. */
@@ -133,7 +133,7 @@ export class Members {
   }
 }
 
-function whyNoNode(given: unknown): string {
+function invalidNodeText(given: unknown): string {
   if (typeof given === 'number') return `there is no node ${given}`
   if (given === null)
     return 'expected a node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name, or if no running node has the role)'

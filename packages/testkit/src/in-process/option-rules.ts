@@ -4,18 +4,18 @@ import { groupConfigs, parseConfigValue, topicConfigs } from '@trimaran/metadata
 import { kindOfKey, nearestKey } from '@trimaran/config/known-keys'
 import { shown, warn } from '../warnings.ts'
 import {
-  bad,
+  badConfig,
   check,
   each,
   is,
   isObject,
-  may,
-  must,
+  optional,
+  required,
   report,
   text,
   tolerating,
   unknownName,
-  whole,
+  integer,
 } from './arguments.ts'
 import type { Rule } from './arguments.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
@@ -79,15 +79,15 @@ export function checkStart(options: StartClusterOptions): void {
   check<StartClusterOptions>(
     'startCluster',
     {
-      nodes: may(whole('a positive integer', 1)),
-      inMemory: may(
+      nodes: optional(integer('a positive integer', 1)),
+      inMemory: optional(
         tolerating(
           always,
           is('true or false', value => typeof value === 'boolean'),
         ),
       ),
-      directory: may(tolerating(value => value === '', text('a directory path'))),
-      ports: may(
+      directory: optional(tolerating(value => value === '', text('a directory path'))),
+      ports: optional(
         tolerating(
           always,
           is(
@@ -98,10 +98,10 @@ export function checkStart(options: StartClusterOptions): void {
           ),
         ),
       ),
-      config: may(brokerConfig),
-      security: may(security),
-      console: may(is('true or false', value => typeof value === 'boolean')),
-      logLevel: may(
+      config: optional(brokerConfig),
+      security: optional(security),
+      console: optional(is('true or false', value => typeof value === 'boolean')),
+      logLevel: optional(
         tolerating(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
           is('a log level', isLogLevel),
@@ -121,7 +121,7 @@ export function checkStart(options: StartClusterOptions): void {
   )
   const { nodes = 3, inMemory = true, directory, ports } = options
   if (!inMemory && directory === undefined) {
-    throw bad('startCluster', ['directory is required with inMemory: false'])
+    throw badConfig('startCluster', ['directory is required with inMemory: false'])
   }
   if (inMemory && directory !== undefined)
     warn('startCluster: directory is ignored unless inMemory is false')
@@ -135,10 +135,10 @@ export function checkNewTopic(options: NewTopicOptions): void {
   check<NewTopicOptions>(
     'createTopic',
     {
-      name: must(text('a topic name')),
-      partitions: may(countOrDefault('a positive integer')),
-      replicationFactor: may(countOrDefault('a positive integer')),
-      configs: may(topicConfig),
+      name: required(text('a topic name')),
+      partitions: optional(countOrDefault('a positive integer')),
+      replicationFactor: optional(countOrDefault('a positive integer')),
+      configs: optional(topicConfig),
     },
     options,
     {
@@ -152,7 +152,7 @@ export function checkNewTopic(options: NewTopicOptions): void {
 }
 
 export function checkCut(cut: OneWayCut): void {
-  const side = must(tolerating(types.isSet, nodeIds))
+  const side = required(tolerating(types.isSet, nodeIds))
   check<OneWayCut>('partitionOneWay', { from: side, to: side }, cut)
 }
 
@@ -170,11 +170,11 @@ export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void
 }
 
 export function checkName(
-  verb: string,
+  method: string,
   what: 'topic' | 'group' | 'transaction',
   name: string,
 ): void {
-  report(verb, must(text(`a ${what} name`))(name, what))
+  report(method, required(text(`a ${what} name`))(name, what))
 }
 
 /** The controller validates the values, because their bounds depend on the cluster's config. */
@@ -184,36 +184,38 @@ export function checkGroupSettings(group: string, settings: unknown): void {
     if (!groupConfigs.has(key)) return unknownName(key, groupConfigs.keys())
     return isValue(value) ? null : `${key} must be a string, number or boolean, got ${shown(value)}`
   })
-  report('configureGroup', must(known)(settings, 'settings'))
+  report('configureGroup', required(known)(settings, 'settings'))
 }
 
 export function checkAdvance(byMs: number): void {
   if (!Number.isFinite(byMs) || byMs < 0)
-    throw bad('clock.advance', [`expected a non-negative number of milliseconds, got ${byMs}`])
+    throw badConfig('clock.advance', [
+      `expected a non-negative number of milliseconds, got ${byMs}`,
+    ])
 }
 
 /** A timestamp earlier than this is most likely a duration passed by mistake. */
 const earliestMs = Date.UTC(2000, 0)
 
 /** Returns the date in milliseconds since 1970. */
-export function checkDate(verb: string, to: Date | number): number {
+export function checkDate(method: string, to: Date | number): number {
   const ms = types.isDate(to) ? to.getTime() : to
   if (!Number.isFinite(ms))
-    throw bad(verb, [`expected a Date or a timestamp in milliseconds, got ${shown(to)}`])
+    throw badConfig(method, [`expected a Date or a timestamp in milliseconds, got ${shown(to)}`])
   if (typeof to === 'number' && ms < earliestMs) {
     const when = new Date(ms).toISOString()
-    throw bad(verb, [`${to} is ${when}; to jump by a duration, add it to clock.nowMs()`])
+    throw badConfig(method, [`${to} is ${when}; to jump by a duration, add it to clock.nowMs()`])
   }
   return ms
 }
 
 const partitionRules = {
-  topic: must(text('a topic name')),
-  partition: must(whole('a partition number')),
+  topic: required(text('a topic name')),
+  partition: required(integer('a partition number')),
 }
 
-export function checkPartition(verb: string, topic: string, partition: number): void {
-  check(verb, partitionRules, { topic, partition })
+export function checkPartition(method: string, topic: string, partition: number): void {
+  check(method, partitionRules, { topic, partition })
 }
 
 /** Only warns, because `leaderOf` returns null for anything that is not a partition. */

@@ -10,15 +10,15 @@ export class PauseGate {
   #held: (() => void)[] = []
   #isPaused = false
   #isDraining = false
-  #writesUnderWay = 0
+  #writesInFlight = 0
 
   get isPaused(): boolean {
     return this.#isPaused
   }
 
   /** Writes to the quorum's store that are not durable yet. */
-  get writesUnderWay(): number {
-    return this.#writesUnderWay
+  get writesInFlight(): number {
+    return this.#writesInFlight
   }
 
   pause(): void {
@@ -83,9 +83,9 @@ export class PauseGate {
   store(store: QuorumStore): QuorumStore {
     return {
       write: (write, done) => {
-        this.#writesUnderWay++
+        this.#writesInFlight++
         store.write(write, () => {
-          this.#writesUnderWay--
+          this.#writesInFlight--
           this.run(done)
         })
       },

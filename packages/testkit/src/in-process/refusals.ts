@@ -17,14 +17,14 @@ export type Refusal =
   | { readonly kind: 'login'; readonly reason: string }
 
 /** Clients control the names in these entries, so the list must be bounded. */
-const refusalsMax = 20
+const failuresMax = 20
 
 /** For these log messages, the `reason` field is a complete description. */
-const loginPhrases = new Set([
+const authenticationMessages = new Set([
   'authentication failed',
   'connection closed before authentication completed',
 ])
-const tlsPhrases = new Set([
+const tlsMessages = new Set([
   'rejected a plaintext client on a TLS listener',
   'TLS handshake failed',
   'client certificate rejected',
@@ -35,7 +35,7 @@ const tlsPhrases = new Set([
  * Collects ACL denials and authentication failures from the nodes' log events, regardless of the
  * log level.
  */
-export class Refusals {
+export class SecurityFailures {
   readonly #seen = new Map<string, Refusal>()
 
   /** Deduplicated, with the most recent last. */
@@ -49,28 +49,28 @@ export class Refusals {
 
   watching(logEvent: LogEvent): LogEvent {
     return (level, phrase, fields = {}) => {
-      const refusal = refusalOf(
-        phrase === 'log line suppressed' ? String(fields['line']) : phrase,
+      const failure = failureOf(
+        phrase === 'line left out' ? String(fields['line']) : phrase,
         fields,
       )
-      if (refusal !== null) this.#note(refusal)
+      if (failure !== null) this.#record(failure)
       logEvent(level, phrase, fields)
     }
   }
 
-  #note(refusal: Refusal): void {
-    const key = JSON.stringify(refusal)
+  #record(failure: Refusal): void {
+    const key = JSON.stringify(failure)
     this.#seen.delete(key)
-    this.#seen.set(key, refusal)
+    this.#seen.set(key, failure)
     const [oldest = ''] = this.#seen.keys()
-    if (this.#seen.size > refusalsMax) this.#seen.delete(oldest)
+    if (this.#seen.size > failuresMax) this.#seen.delete(oldest)
   }
 }
 
-function refusalOf(phrase: string, fields: Readonly<Record<string, unknown>>): Refusal | null {
+function failureOf(phrase: string, fields: Readonly<Record<string, unknown>>): Refusal | null {
   const text = (name: string): string => String(fields[name])
-  if (loginPhrases.has(phrase)) return { kind: 'login', reason: text('reason') }
-  if (tlsPhrases.has(phrase)) {
+  if (authenticationMessages.has(phrase)) return { kind: 'login', reason: text('reason') }
+  if (tlsMessages.has(phrase)) {
     const details = ['reason', 'hint'].filter(name => typeof fields[name] === 'string').map(text)
     return { kind: 'login', reason: [phrase, ...details].join('; ') }
   }
@@ -85,9 +85,9 @@ function refusalOf(phrase: string, fields: Readonly<Record<string, unknown>>): R
   }
 }
 
-export const refusalText = (refusal: Refusal): string =>
+export const securityFailureText = (failure: Refusal): string =>
   printable(
-    refusal.kind === 'login'
-      ? `Authentication failed: ${refusal.reason}.`
-      : `Denied: ${refusal.principal} may not ${refusal.operation} ${refusal.resourceType} ${refusal.resourceName} (${refusal.reason}).`,
+    failure.kind === 'login'
+      ? `Authentication failed: ${failure.reason}.`
+      : `Denied: ${failure.principal} may not ${failure.operation} ${failure.resourceType} ${failure.resourceName} (${failure.reason}).`,
   )

@@ -3,7 +3,7 @@ import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
-import { answerOnCommand, decode, splitOf } from './answer-on-command.ts'
+import { injectedResponse, decode, splitOf } from './answer-on-command.ts'
 import type { FailingRule } from './failing-rule.ts'
 import type { PauseGate } from './pause-gate.ts'
 
@@ -13,7 +13,7 @@ import type { PauseGate } from './pause-gate.ts'
  */
 export const testkitClientId = 'trimaran-testkit'
 
-const loginKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(
+const authenticationKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(
   ({ key }) => key,
 )
 
@@ -29,7 +29,7 @@ export interface Failure {
   cancel(): void
 }
 
-export interface Passing {
+export interface IncomingRequest {
   readonly nodeId: NodeId
   readonly gate: PauseGate
   readonly connection: ConnectionContext
@@ -41,7 +41,7 @@ export interface Passing {
 interface Rule extends FailingRule {
   left: number
   /** The number of affected requests that have completed. */
-  answered: number
+  completed: number
   readonly happened: PromiseWithResolvers<void>
 }
 
@@ -62,7 +62,7 @@ export class RequestFaults {
     const happened = Promise.withResolvers<void>()
     // A caller that does not wait for the promise must not cause an unhandled rejection.
     happened.promise.catch(() => {})
-    const rule: Rule = { ...what, left: what.times, answered: 0, happened }
+    const rule: Rule = { ...what, left: what.times, completed: 0, happened }
     this.#rules.push(rule)
     return {
       get left() {
@@ -85,25 +85,25 @@ export class RequestFaults {
     this.#rules = this.#rules.filter(other => other !== rule)
   }
 
-  handle(passing: Passing): PendingResponse {
-    const { gate } = passing
-    if (!gate.isPaused) return gate.passOut(this.#answer(passing))
+  handle(incoming: IncomingRequest): PendingResponse {
+    const { gate } = incoming
+    if (!gate.isPaused) return gate.passOut(this.#respond(incoming))
     return new Promise((resolve, reject) => {
       gate.run(() => {
-        gate.passOut(this.#answer(passing)).then(resolve, reject)
+        gate.passOut(this.#respond(incoming)).then(resolve, reject)
       })
     })
   }
 
-  #answer(passing: Passing): PendingResponse {
-    return this.#failed(passing) ?? passing.node.handle(passing.connection, passing.frame)
+  #respond(incoming: IncomingRequest): PendingResponse {
+    return this.#failed(incoming) ?? incoming.node.handle(incoming.connection, incoming.frame)
   }
 
-  #failed({ nodeId, connection, frame, node, image }: Passing): PendingResponse | null {
+  #failed({ nodeId, connection, frame, node, image }: IncomingRequest): PendingResponse | null {
     if (this.#rules.length === 0 || frame.length < 2) return null
     const apiKey = new Reader(frame).int16()
     // An unauthenticated client must not get a response to any other API, even an injected one.
-    if (connection.principal === null && !loginKeys.includes(apiKey)) return null
+    if (connection.principal === null && !authenticationKeys.includes(apiKey)) return null
     const rules = this.#rules.filter(
       rule => rule.failing.api.key === apiKey && (rule.nodeId ?? nodeId) === nodeId,
     )
@@ -116,7 +116,7 @@ export class RequestFaults {
       if (split === null) continue
       rule.left--
       if (rule.left === 0) this.#rules = this.#rules.filter(other => other !== rule)
-      return answerOnCommand({
+      return injectedResponse({
         rule,
         request,
         split,
@@ -124,8 +124,8 @@ export class RequestFaults {
         ask: (other = frame) => node.handle(connection, other),
         sleep: delayMs => pause(this.#clock, delayMs),
       }).finally(() => {
-        rule.answered++
-        if (rule.answered === rule.times) rule.happened.resolve()
+        rule.completed++
+        if (rule.completed === rule.times) rule.happened.resolve()
       })
     }
     return null

@@ -7,7 +7,7 @@ import {
   type UserOptions,
 } from '@trimaran/local-cluster/secure/users'
 import { shown } from '../warnings.ts'
-import { is, isObject, may, type Rule, type Rules, unknownName, whole } from './arguments.ts'
+import { is, isObject, optional, type Rule, type Rules, unknownName, integer } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 
 /**
@@ -24,7 +24,7 @@ const fields =
         .filter(key => !names.includes(key))
         .map(key => `${name}: ${unknownName(key, names, otherNames[key])}`),
       ...Object.entries<Rule>(rules).flatMap(([key, rule]) =>
-        may(rule)(value[key], `${name}.${key}`),
+        optional(rule)(value[key], `${name}.${key}`),
       ),
     ]
   }
@@ -85,8 +85,8 @@ const user = fields<UserOptions>(
         ? value.flatMap((each, at) => acl(each, `${name}[${at}]`))
         : [`${name} must be an array, such as [{ allow: 'write', topic: 'orders' }]`],
     quotas: fields<QuotaOptions>({
-      producer_byte_rate: whole('a positive integer', 1),
-      consumer_byte_rate: whole('a positive integer', 1),
+      producer_byte_rate: integer('a positive integer', 1),
+      consumer_byte_rate: integer('a positive integer', 1),
       request_percentage: rate,
       controller_mutation_rate: rate,
     }),

@@ -26,7 +26,7 @@ import {
 } from '@trimaran/local-cluster/secure/users'
 import { shown } from '../warnings.ts'
 import type { Grants, UserCredential } from './access.ts'
-import { bad, isObject } from './arguments.ts'
+import { badConfig, isObject } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 
 /** The name of one of the cluster's users, or an arbitrary username and password. */
@@ -95,7 +95,7 @@ export class ClusterSecurity {
     if (typeof user !== 'string') return this.#withPassword(user)
     const password = this.#users.get(user)?.password
     if (password === undefined)
-      throw bad('login', [
+      throw badConfig('login', [
         `there is no user ${shown(user)}; the users are ${this.userNames.join(', ')}`,
       ])
     const username = user
@@ -113,9 +113,9 @@ export class ClusterSecurity {
   #withPassword(user: unknown): Login {
     const { username, password } = isObject(user) ? user : {}
     if (typeof username !== 'string' || typeof password !== 'string')
-      throw bad('login', ['expected a user name or { username, password }'])
+      throw badConfig('login', ['expected a user name or { username, password }'])
     if (this.#mechanism === null)
-      throw bad('login', [
+      throw badConfig('login', [
         'SSL does not use passwords; pass a user name to authenticate by certificate',
       ])
     const trust = this.#authority && { ca: this.#authority.certificate }

@@ -39,13 +39,13 @@ export class Settings {
 
   async #updateGroup(groupId: string, wanted: ReadonlyMap<string, string>): Promise<void> {
     const resource = { resourceType: 'group', resourceName: groupId } as const
-    const { resources } = await this.#admin.ask('alterConfigs', {
+    const { resources } = await this.#admin.request('alterConfigs', {
       validateOnly: false,
       resources: [{ ...resource, changes: changes(undefined, wanted) }],
     })
     mustSucceed(`group ${groupId}`, resources[0])
     const key = configKey('group', groupId)
-    await this.#admin.known(
+    await this.#admin.propagated(
       ({ configs }) => [...wanted].every(([name, value]) => configs.get(key)?.get(name) === value),
       `the configs of group ${groupId} did not propagate to all nodes`,
     )
@@ -65,14 +65,14 @@ export class Settings {
       .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
     for (let at = 0; at < resources.length; at += resourcesPerRequest) {
       const part = resources.slice(at, at + resourcesPerRequest)
-      const response = await this.#admin.ask('alterConfigs', {
+      const response = await this.#admin.request('alterConfigs', {
         validateOnly: false,
         resources: part,
       })
       for (const outcome of response.resources)
         mustSucceed(`settings of ${outcome.resourceType}s`, outcome)
     }
-    await this.#admin.known(
+    await this.#admin.propagated(
       ({ configs }) =>
         resources.every(({ resourceType, resourceName }) => {
           const key = configKey(resourceType, resourceName)
@@ -92,9 +92,9 @@ export class Settings {
     if (updates.length === 0) return
     mustSucceed(
       'features',
-      await this.#admin.ask('updateFeatures', { validateOnly: false, updates }),
+      await this.#admin.request('updateFeatures', { validateOnly: false, updates }),
     )
-    await this.#admin.known(
+    await this.#admin.propagated(
       image => updates.every(({ name, level }) => featureLevelOf(image, name) === level),
       'the feature levels did not propagate to all nodes',
     )

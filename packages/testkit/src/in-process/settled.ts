@@ -12,7 +12,7 @@ export async function settled(members: Members, links: LinkFaults): Promise<void
   const untilMs = systemClock.monotonicMs() + settleMsMax
   for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < untilMs;) {
     await new Promise(resolve => setImmediate(resolve))
-    const isIdle = links.framesUnderWay === 0 && members.all.every(one => one.writesUnderWay === 0)
+    const isIdle = links.framesInFlight === 0 && members.all.every(one => one.writesInFlight === 0)
     idle = isIdle ? idle + 1 : 0
   }
 }

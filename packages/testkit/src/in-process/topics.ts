@@ -18,19 +18,19 @@ export class Topics {
   }
 
   /** Throws if the topic does not exist. The error lists the existing topics. */
-  named(verb: string, name: string): TopicImage {
+  named(method: string, name: string): TopicImage {
     const topic = this.#admin.members.image?.topicsByName.get(name)
     if (topic !== undefined) return topic
     const names =
       this.names.length === 0 ? 'there are none' : `the topics are ${this.names.join(', ')}`
     const kafkaError = 'UNKNOWN_TOPIC_OR_PARTITION'
-    throw new ClusterError('BAD_CONFIG', `${verb}: there is no topic ${name}; ${names}`, {
+    throw new ClusterError('BAD_CONFIG', `${method}: there is no topic ${name}; ${names}`, {
       kafkaError,
     })
   }
 
   async create({ name, partitions, replicationFactor, configs }: NewTopicOptions): Promise<void> {
-    const { topics } = await this.#admin.ask('createTopics', {
+    const { topics } = await this.#admin.request('createTopics', {
       validateOnly: false,
       client: null,
       topics: [
@@ -46,7 +46,7 @@ export class Topics {
       ],
     })
     mustSucceed(`topic ${name}`, topics[0])
-    await this.#admin.known(
+    await this.#admin.propagated(
       image => image.topicsByName.has(name),
       `topic ${name} did not propagate to all nodes`,
     )
@@ -54,19 +54,19 @@ export class Topics {
 
   async delete(name: string): Promise<void> {
     this.named('deleteTopic', name)
-    const { topics } = await this.#admin.ask('deleteTopics', {
+    const { topics } = await this.#admin.request('deleteTopics', {
       topics: [{ name, topicId: null }],
       client: null,
     })
     mustSucceed(`topic ${name}`, topics[0])
-    await this.#forgotten(topics.map(({ topicId }) => topicId))
+    await this.#deletionPropagated(topics.map(({ topicId }) => topicId))
   }
 
   /** Ignores topics that are deleted concurrently. */
   async deleteAll(): Promise<void> {
     const names = this.names
     if (names.length === 0) return
-    const { topics } = await this.#admin.ask('deleteTopics', {
+    const { topics } = await this.#admin.request('deleteTopics', {
       topics: names.map(name => ({ name, topicId: null })),
       client: null,
     })
@@ -74,11 +74,11 @@ export class Topics {
       if (topic.errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         mustSucceed(`topic ${topic.name}`, topic)
     }
-    await this.#forgotten(topics.map(({ topicId }) => topicId))
+    await this.#deletionPropagated(topics.map(({ topicId }) => topicId))
   }
 
-  #forgotten(topicIds: readonly string[]): Promise<void> {
-    return this.#admin.known(
+  #deletionPropagated(topicIds: readonly string[]): Promise<void> {
+    return this.#admin.propagated(
       image => topicIds.every(id => !image.topicsById.has(id)),
       'the topic deletion did not propagate to all nodes',
     )

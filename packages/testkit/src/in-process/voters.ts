@@ -28,7 +28,7 @@ async function change<K extends 'addRaftVoter' | 'removeRaftVoter'>(
   const outcome = await admin.waits.until(async () => {
     const { controller } = admin.members
     if (controller === null || admin.members.connectedTo(controller).length === 0) return null
-    const response = await admin.ask(kind, request)
+    const response = await admin.request(kind, request)
     return response.errorCode === errorCodes.REQUEST_TIMED_OUT ? null : response
   }, 'the voters did not change')
   mustSucceed(kind, outcome)

@@ -1,6 +1,6 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
 import { systemClock } from '@trimaran/runtime/clock'
-import { timersMove } from './fake-timers.ts'
+import { requireRunningTimers } from './fake-timers.ts'
 
 const defaultTimeoutMs = 30_000
 /** The cause of a failed attempt is usually over within a few round trips. */
@@ -36,7 +36,7 @@ export class Waits {
       reject(this.error('RPC_TIMEOUT', `${what} within ${timeoutMs} ms`))
     })
     if (this.#isStopped) reject(stoppedError())
-    timersMove().catch(reject)
+    requireRunningTimers().catch(reject)
     this.#waiting.add(reject)
     const end = (): void => {
       cancel()
