@@ -114,7 +114,7 @@ test("an action that is invalid in a node's state is rejected with the reason", 
   await cluster.kill(2)
   expect(() => cluster.pause(2)).toThrow('node 2 is down')
   expect(() => cluster.partition([4])).toThrow('there is no node 4; the nodes are 1, 2, 3')
-  expect(() => cluster.partition([1, 2], [2])).toThrow('node 2 is named twice')
+  expect(() => cluster.partition([1, 2], [2])).toThrow('node 2 is listed twice')
   await cluster.restart(2)
 })
 

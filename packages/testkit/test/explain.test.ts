@@ -48,7 +48,7 @@ test('explain shows the faults of nodes, links, requests and the clock', async (
   const text = String(account)
   expect(text).toMatch(new RegExp(`^ +${paused}  paused `, 'm'))
   expect(text).toMatch(new RegExp(`^ +${killed}  killed +- `, 'm'))
-  expect(text).toContain(`Cut: ${leader} → ${paused}.`)
+  expect(text).toContain(`Blocked links: ${leader} → ${paused}.`)
   expect(text).toContain('The next Fetch request of topic orders: OFFSET_NOT_AVAILABLE.')
   expect(text).toContain('The next 3 Produce requests to node 2: NOT_LEADER_OR_FOLLOWER.')
   expect(text).toContain('The clock is 100 ms ahead.')

@@ -204,9 +204,9 @@ test('failNext rejects invalid options immediately', async () => {
   const bad: [Parameters<typeof cluster.failNext>[0], string][] = [
     [{ api: 'producer' as never, error }, 'unknown API producer; the APIs are produce, fetch'],
     [{ api: 999, error }, 'unknown API 999'],
-    [{ api: 'produce', error: 'OUT_OF_COFFEE' as never }, 'OUT_OF_COFFEE is none of Kafka'],
-    [{ api: 'produce', error: 0 }, '0 is none of Kafka'],
-    [{ api: 'produce', error: 4711 }, '4711 is none of Kafka'],
+    [{ api: 'produce', error: 'OUT_OF_COFFEE' as never }, 'OUT_OF_COFFEE is not a Kafka error'],
+    [{ api: 'produce', error: 0 }, '0 is not a Kafka error'],
+    [{ api: 'produce', error: 4711 }, '4711 is not a Kafka error'],
     [{ api: 'produce', error, times: 0 }, 'times must be a positive integer, got 0'],
     [{ api: 'heartbeat', error, topic: 'orders' }, 'Heartbeat has no per-topic errors'],
     [{ api: 'produce', error, nodeId: 7 }, 'there is no node 7'],

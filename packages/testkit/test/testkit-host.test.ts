@@ -108,7 +108,7 @@ test('remote errors keep their class and code, and their stack points to the cal
 test('a host that cannot start reports the reason', async () => {
   await expect(startHost({ nodes: 0 })).rejects.toMatchObject({
     code: 'BAD_CONFIG',
-    message: expect.stringContaining('nodes: 0'),
+    message: expect.stringContaining('nodes must be a positive integer, got 0'),
   })
 })
 
@@ -129,7 +129,7 @@ test('a failed test gets its handler errors and pending calls, and its cluster i
     },
   )
   const waiting = cluster.until.leader('never', 0).catch((error: Error) => error.message)
-  expect(await end(true)).toContainEqual(expect.stringContaining('waited for until.leader'))
+  expect(await end(true)).toContainEqual(expect.stringContaining('waiting for until.leader'))
   expect(await waiting).toContain('the cluster was stopped')
 })
 

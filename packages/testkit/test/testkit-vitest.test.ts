@@ -1,4 +1,4 @@
-/* oxlint-disable vitest/no-standalone-expect -- the linter does not know the `test` of `testWith` */
+/* oxlint-disable vitest/no-standalone-expect -- the linter does not recognize testWith */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { testWith } from 'trimaran/vitest'
 import { describe, expect, vi } from 'vitest'

@@ -100,7 +100,7 @@ describe('records', () => {
     )
     const typo = { key: 'a', val: 'b' }
     await expect(cluster.produce('orders', typo)).rejects.toThrow(
-      'no "val"; it may have key, value',
+      'unknown record field "val"; valid fields are key, value',
     )
     const number = { value: 1 } as unknown as { value: string }
     await expect(cluster.produce('orders', number)).rejects.toThrow(
