@@ -162,8 +162,14 @@ test('a user is ignored with a warning on a cluster without security', async () 
 
 test.each([
   ['yes', 'security must be an object with the fields protocol, mechanism, users'],
-  [{ protocol: 'TLS' }, "security.protocol must be one of SASL_SSL, SASL_PLAINTEXT, SSL, got 'TLS'"],
-  [{ mechanism: 'GSSAPI' }, "security.mechanism must be one of SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER, got 'GSSAPI'"],
+  [
+    { protocol: 'TLS' },
+    "security.protocol must be one of SASL_SSL, SASL_PLAINTEXT, SSL, got 'TLS'",
+  ],
+  [
+    { mechanism: 'GSSAPI' },
+    "security.mechanism must be one of SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER, got 'GSSAPI'",
+  ],
   [{ protocol: 'SSL', mechanism: 'PLAIN' }, 'with SSL, users authenticate by certificate'],
   [{ protocol: 'SSL', users: { a: { password } } }, 'users.a.password: SSL does not use passwords'],
   [{ protocol: 'SSL', users: { 'a,O=b': {} } }, "'a,O=b' is not a valid user name"],
@@ -174,7 +180,10 @@ test.each([
   ],
   [{ users: { a: { password: [password] } } }, 'users.a.password must be a non-empty string'],
   [{ users: { a: { acl: [] } } }, "security.users.a: unknown option 'acl', use 'acls'"],
-  [{ users: { a: { acls: [{ allow: 'produce', topic: 't' }] } } }, 'security.users.a.acls[0].allow must be one of all'],
+  [
+    { users: { a: { acls: [{ allow: 'produce', topic: 't' }] } } },
+    'security.users.a.acls[0].allow must be one of all',
+  ],
   [{ users: { a: { acls: [{ allow: 'read' }] } } }, 'acls[0] needs topic, group'],
   [{ users: { a: { acls: [{ topic: 't' }] } } }, 'acls[0] needs allow or deny'],
   [

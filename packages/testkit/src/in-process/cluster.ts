@@ -33,9 +33,7 @@ import {
   checkContacts,
   checkCut,
   checkDate,
-  checkLeaderOf,
   checkName,
-  checkNewTopic,
   checkStart,
 } from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
@@ -456,9 +454,7 @@ export class Cluster implements AsyncDisposable {
    * is no leader or it is down.
    */
   leaderOf(topic: string, partition: number): NodeId | null {
-    checkLeaderOf(topic, partition)
-    const leader = this.#members.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
-    return this.#members.liveNode(leader) === null ? null : leader
+    return this.#topics.leaderOf(topic, partition)
   }
 
   /**
@@ -493,7 +489,6 @@ export class Cluster implements AsyncDisposable {
    * controller.
    */
   async createTopic(options: NewTopicOptions): Promise<void> {
-    checkNewTopic(options)
     await this.#topics.create(options)
   }
 
@@ -502,7 +497,6 @@ export class Cluster implements AsyncDisposable {
    * the controller.
    */
   async deleteTopic(name: string): Promise<void> {
-    checkName('deleteTopic', 'topic', name)
     await this.#topics.delete(name)
   }
 
@@ -511,7 +505,6 @@ export class Cluster implements AsyncDisposable {
    * see only the latest value of each key.
    */
   async compact(topic: string): Promise<void> {
-    checkName('compact', 'topic', topic)
     await this.#maintenance.compact(topic)
   }
 
@@ -520,7 +513,6 @@ export class Cluster implements AsyncDisposable {
    * Unlike normal retention, it is not limited to whole segments.
    */
   async expire(topic: string): Promise<void> {
-    checkName('expire', 'topic', topic)
     await this.#maintenance.expire(topic)
   }
 
@@ -560,7 +552,6 @@ export class Cluster implements AsyncDisposable {
 
   /** Returns the group's member count, as reported by its coordinator. */
   membersOf(group: string): number {
-    checkName('membersOf', 'group', group)
     return this.#groups.membersOf(group)
   }
 
@@ -570,8 +561,6 @@ export class Cluster implements AsyncDisposable {
    * leader is down, the topic does not exist, or the group has no offsets or subscriptions yet.
    */
   lagOf(group: string, topic?: string): number {
-    checkName('lagOf', 'group', group)
-    if (topic !== undefined) checkName('lagOf', 'topic', topic)
     return this.#groups.lagOf(group, topic)
   }
 
@@ -585,7 +574,6 @@ export class Cluster implements AsyncDisposable {
 
   /** Deletes a group and its offsets, removing its members first. */
   async deleteGroup(group: string): Promise<void> {
-    checkName('deleteGroup', 'group', group)
     await this.#groups.delete(group)
   }
 

@@ -8,6 +8,7 @@ import { mustSucceed } from './admin.ts'
 import { committedLag, mayHaveBegun, queueLag } from './lag.ts'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
+import { checkName } from './option-rules.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */
 export class Groups {
@@ -43,10 +44,13 @@ export class Groups {
   }
 
   membersOf(groupId: string): number {
+    checkName('membersOf', 'group', groupId)
     return this.#coordinator(groupId)?.summaryOf(groupId)?.size ?? 0
   }
 
   lagOf(groupId: string, topic?: string): number {
+    checkName('lagOf', 'group', groupId)
+    if (topic !== undefined) checkName('lagOf', 'topic', topic)
     const coordinator = this.#coordinator(groupId)
     // Until the first group is created, the offsets topic does not exist and nothing is committed.
     if (coordinator === null && this.#offsetsTopic !== undefined) return Infinity
@@ -56,6 +60,7 @@ export class Groups {
   }
 
   async delete(groupId: string): Promise<void> {
+    checkName('deleteGroup', 'group', groupId)
     const errorCode = await this.#forceDelete(groupId)
     const known = this.ids.length === 0 ? 'there are none' : `the groups are ${this.ids.join(', ')}`
     const isMissing = errorCode === errorCodes.GROUP_ID_NOT_FOUND

@@ -4,6 +4,7 @@ import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Admin } from './admin.ts'
 import { SerialQueue } from './serial-queue.ts'
 import type { Topics } from './topics.ts'
+import { checkName } from './option-rules.ts'
 
 /** How long a leader waits for its followers to advance their log start offsets. */
 const requestTimeoutMs = 10_000
@@ -21,6 +22,7 @@ export class Maintenance {
 
   /** Concurrent passes over one log would restart each other forever. */
   compact(name: string): Promise<void> {
+    checkName('compact', 'topic', name)
     return this.#compactions.run(() => this.#compact(name))
   }
 
@@ -38,6 +40,7 @@ export class Maintenance {
   }
 
   async expire(name: string): Promise<void> {
+    checkName('expire', 'topic', name)
     const topic = this.#topic('expire', name, 'delete')
     const expired = topic.partitions.map(({ partition }) =>
       this.#admin.waits.until(async () => {

@@ -1,9 +1,10 @@
 import { internalTopics } from '@trimaran/broker'
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, type NodeId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { type Admin, mustSucceed } from './admin.ts'
 import { asText, type NewTopicOptions } from './options.ts'
+import { checkLeaderOf, checkName, checkNewTopic } from './option-rules.ts'
 
 export class Topics {
   readonly #admin: Admin
@@ -29,7 +30,16 @@ export class Topics {
     })
   }
 
-  async create({ name, partitions, replicationFactor, configs }: NewTopicOptions): Promise<void> {
+  leaderOf(topic: string, partition: number): NodeId | null {
+    checkLeaderOf(topic, partition)
+    const { members } = this.#admin
+    const leader = members.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
+    return members.liveNode(leader) === null ? null : leader
+  }
+
+  async create(options: NewTopicOptions): Promise<void> {
+    checkNewTopic(options)
+    const { name, partitions, replicationFactor, configs } = options
     const { topics } = await this.#admin.request('createTopics', {
       validateOnly: false,
       client: null,
@@ -53,6 +63,7 @@ export class Topics {
   }
 
   async delete(name: string): Promise<void> {
+    checkName('deleteTopic', 'topic', name)
     this.named('deleteTopic', name)
     const { topics } = await this.#admin.request('deleteTopics', {
       topics: [{ name, topicId: null }],
