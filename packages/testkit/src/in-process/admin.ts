@@ -1,6 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
-import type { ControllerRequests, Outcome } from '@trimaran/metadata'
+import type { ControllerRequests, Image, Outcome } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterNode } from '@trimaran/server/node'
 import type { Members } from './members.ts'
