@@ -207,7 +207,7 @@ export async function readHistory(path: string): Promise<History> {
       if (broken !== null) throw new UsageError(broken)
       number++
       try {
-        reader.take(line)
+        reader.parseLine(line)
       } catch (error) {
         if (!(error instanceof HistoryFormatError)) throw error
         broken = `${path}:${number}: ${error.message}. See docs/reference/history-format.md for the format.`

@@ -26,32 +26,32 @@ export class Nemesis {
   }
 
   /** The active faults of each node. */
-  get troubles(): ReadonlyMap<number, ReadonlySet<Fault>> {
+  get activeFaults(): ReadonlyMap<number, ReadonlySet<Fault>> {
     return this.#faults
   }
 
   kill(node: number): Promise<void> {
-    return this.strike('kill', node)
+    return this.inject('kill', node)
   }
 
   pause(node: number): Promise<void> {
-    return this.strike('pause', node)
+    return this.inject('pause', node)
   }
 
   stop(node: number): Promise<void> {
-    return this.strike('stop', node)
+    return this.inject('stop', node)
   }
 
   resume(node: number): Promise<void> {
-    return this.help('resume', node)
+    return this.revert('resume', node)
   }
 
   start(node: number): Promise<void> {
-    return this.help('start', node)
+    return this.revert('start', node)
   }
 
   reconnect(node: number): Promise<void> {
-    return this.help('reconnect', node)
+    return this.revert('reconnect', node)
   }
 
   /** Backs up the files of a stopped node, for `restore-data` and `restore-quorum`. */
@@ -91,7 +91,8 @@ export class Nemesis {
     return this.#target.view()
   }
 
-  async strike(fault: Fault, node: number): Promise<void> {
+  /** Injects a fault into a node. */
+  async inject(fault: Fault, node: number): Promise<void> {
     this.#report(fault, node)
     const faults = this.#faults.get(node) ?? new Set()
     // Terminating the process also clears its pause.
@@ -100,7 +101,8 @@ export class Nemesis {
     await this.#target.act(fault, node)
   }
 
-  async help(remedy: Remedy, node: number): Promise<void> {
+  /** Applies a remedy to a node, which reverts the corresponding faults. */
+  async revert(remedy: Remedy, node: number): Promise<void> {
     this.#report(remedy, node)
     await this.#target.act(remedy, node)
     const faults = this.#faults.get(node)
@@ -112,12 +114,32 @@ export class Nemesis {
    * Reverts all active faults. Stopped nodes are started concurrently, because they may need a
    * quorum to become ready.
    */
-  async bringBack(): Promise<void> {
+  async revertAll(): Promise<void> {
     for (const remedy of remedyOrder) {
       const inNeed = [...this.#faults].filter(([, faults]) =>
         [...faults].some(fault => remedyOf(fault) === remedy),
       )
-      await Promise.all(inNeed.map(([node]) => this.help(remedy, node)))
+      await Promise.all(inNeed.map(([node]) => this.revert(remedy, node)))
     }
+  }
+
+  /** An alias of `activeFaults`. */
+  get troubles(): ReadonlyMap<number, ReadonlySet<Fault>> {
+    return this.activeFaults
+  }
+
+  /** An alias of `inject`. */
+  strike(fault: Fault, node: number): Promise<void> {
+    return this.inject(fault, node)
+  }
+
+  /** An alias of `revert`. */
+  help(remedy: Remedy, node: number): Promise<void> {
+    return this.revert(remedy, node)
+  }
+
+  /** An alias of `revertAll`. */
+  bringBack(): Promise<void> {
+    return this.revertAll()
   }
 }

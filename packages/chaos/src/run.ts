@@ -67,7 +67,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     }),
   })
   const rescueAll = (): void => {
-    for (const [node, faults] of nemesis.troubles)
+    for (const [node, faults] of nemesis.activeFaults)
       options.rescue?.(node, [...faults].map(remedyOf).includes('start'))
   }
   process.once('exit', rescueAll)
@@ -140,7 +140,7 @@ async function runRounds(
     doubt(error)
   }
   try {
-    await nemesis.bringBack()
+    await nemesis.revertAll()
     await nemesis.healed()
     await rest('the run to end', quietPeriodMs)
   } catch (error) {
@@ -150,10 +150,12 @@ async function runRounds(
 }
 
 /** Returns the progress text for a pause within a round. */
-function nextStepOf({ troubles }: Nemesis): string {
-  const [node] = troubles.keys()
+function nextStepOf({ activeFaults }: Nemesis): string {
+  const [node] = activeFaults.keys()
   if (node === undefined) return 'the next fault'
-  return troubles.size > 1 ? `${troubles.size} nodes' faults to end` : `node ${node}'s fault to end`
+  return activeFaults.size > 1
+    ? `${activeFaults.size} nodes' faults to end`
+    : `node ${node}'s fault to end`
 }
 
 /** Runs one round of the scenario, then reverts any faults that are still active. */
@@ -165,13 +167,14 @@ export async function runRound(
   pause: (ms: number) => Promise<void>,
 ): Promise<void> {
   const scene: Scene = {
+    nemesis,
     torture: nemesis,
     random,
     partitions,
     wait: (minMs, maxMs) => pause(random.between(minMs, maxMs)),
   }
   await scenario.round(scene)
-  await nemesis.bringBack()
+  await nemesis.revertAll()
 }
 
 /**

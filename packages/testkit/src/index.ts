@@ -16,7 +16,7 @@ export type {
 } from './in-process/options.ts'
 export type { Failure } from './in-process/request-faults.ts'
 export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'
-export type { Refusal } from './in-process/refusals.ts'
+export type { Refusal, SecurityFailure } from './in-process/refusals.ts'
 export type { Credentials, Login, Mechanism } from '@trimaran/local-cluster/secure/credentials'
 export type {
   AclOperation,

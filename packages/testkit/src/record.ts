@@ -17,6 +17,9 @@ export interface Seed {
   readonly timestamp?: number | Date
 }
 
+/** An alias of `Seed`. */
+export type NewRecord = Seed
+
 /**
  * A record read from a topic. `bytes` is non-enumerable, so assertions and `console.log` ignore it.
  */

@@ -80,7 +80,13 @@ export class HistoryReader {
     this.#history = history
   }
 
+  /** An alias of `parseLine`. */
   take(source: string): void {
+    this.parseLine(source)
+  }
+
+  /** Adds one line to the history. Throws a `HistoryFormatError` if it is malformed. */
+  parseLine(source: string): void {
     if (source.trim() === '') return
     const line = parse(source)
     const history = this.#history
@@ -126,11 +132,11 @@ export class HistoryReader {
       case 'note':
         break
       default:
-        this.#takeMore(line)
+        this.#parseOther(line)
     }
   }
 
-  #takeMore(line: Line): void {
+  #parseOther(line: Line): void {
     const history = this.#history
     switch (line['f']) {
       case 'list-offset':

@@ -92,7 +92,7 @@ const evidencePerNameMax = 3
  * Checks a history for every kind of anomaly, and determines whether it has enough data to be
  * conclusive.
  */
-export function judge(history: History, options: VerdictOptions): Verdict {
+export function checkHistory(history: History, options: VerdictOptions): Verdict {
   const anomalies: Partial<Record<AnomalyName, number>> = {}
   const shown: Anomaly[] = []
   const logs = seenLogs(history)
@@ -125,6 +125,11 @@ export function judge(history: History, options: VerdictOptions): Verdict {
     stalest: worstRealtimeLag(history),
     evidence: shown.map(anomaly => evidenceOf(history, anomaly)),
   }
+}
+
+/** An alias of `checkHistory`. */
+export function judge(history: History, options: VerdictOptions): Verdict {
+  return checkHistory(history, options)
 }
 
 function countTransactions({ transactions }: History): Verdict['transactions'] {

@@ -104,7 +104,7 @@ export class Lab implements LabControls {
 
   get state(): LabState {
     const nodes = this.#nemesis.nodes.map(id => {
-      const faults = this.#nemesis.troubles.get(id) ?? new Set<Fault>()
+      const faults = this.#nemesis.activeFaults.get(id) ?? new Set<Fault>()
       return { id, faults: [...faults], can: actionsFor(faults) }
     })
     return {
@@ -196,12 +196,12 @@ export class Lab implements LabControls {
   }
 
   async #act(action: Action, node: number): Promise<void> {
-    if (isFault(action)) await this.#nemesis.strike(action, node)
-    else if (action !== 'back-up') await this.#nemesis.help(action, node)
+    if (isFault(action)) await this.#nemesis.inject(action, node)
+    else if (action !== 'back-up') await this.#nemesis.revert(action, node)
   }
 
   async #recover(): Promise<void> {
-    await this.#nemesis.bringBack()
+    await this.#nemesis.revertAll()
     await this.#nemesis.healed()
     await this.#configure(topicSettings)
     this.setPace({ ...this.#orders.pace, acks: 'all' })

@@ -6,7 +6,7 @@ export const allKill: Scenario = {
   words: 'all nodes are killed at nearly the same time, then restart from their disks',
   needs: ['kill'],
   compacts: true,
-  async round({ torture: nemesis, random, wait }) {
+  async round({ nemesis, random, wait }) {
     for (const node of shuffled(random, nemesis.nodes)) {
       await nemesis.kill(node)
       await wait(0, 50)

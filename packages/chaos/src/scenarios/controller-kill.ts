@@ -4,7 +4,7 @@ export const controllerKill: Scenario = {
   name: 'controller-kill',
   words: 'the active controller is killed and restarts shortly afterwards',
   needs: ['kill'],
-  async round({ torture: nemesis, wait }) {
+  async round({ nemesis, wait }) {
     const controller = await nemesis.controller()
     await nemesis.kill(controller)
     await wait(500, 3000)

@@ -16,11 +16,11 @@ export const diskFull: Scenario = {
   needs: ['fill-disk'],
   compacts: true,
   async round(scene) {
-    const { torture: nemesis, random, wait } = scene
+    const { nemesis, random, wait } = scene
     const nodes = random.chance(1, 3) ? nemesis.nodes : [await anyLeader(scene)]
-    await Promise.all(nodes.map(node => nemesis.strike('fill-disk', node)))
+    await Promise.all(nodes.map(node => nemesis.inject('fill-disk', node)))
     await wait(500, 5000)
-    await Promise.all(nodes.map(node => nemesis.help('repair-disk', node)))
+    await Promise.all(nodes.map(node => nemesis.revert('repair-disk', node)))
   },
 }
 
@@ -42,8 +42,8 @@ export const blackout: Scenario = {
   needs: ['cut-power'],
   compacts: true,
   settings: { 'log.flush.interval.messages': '1' },
-  async round({ torture: nemesis, wait }) {
-    await Promise.all(nemesis.nodes.map(node => nemesis.strike('cut-power', node)))
+  async round({ nemesis, wait }) {
+    await Promise.all(nemesis.nodes.map(node => nemesis.inject('cut-power', node)))
     await wait(0, 1000)
     await Promise.all(nemesis.nodes.map(node => nemesis.start(node)))
   },

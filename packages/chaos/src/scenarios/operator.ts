@@ -2,14 +2,14 @@ import { harms, restores, type Harm } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
 import { anyLeader, shuffled } from './steps.ts'
 
-const takeDown = ({ torture: nemesis, random }: Scene, node: number): Promise<void> =>
-  nemesis.strike(random.pick(['stop', 'kill'] as const), node)
+const takeDown = ({ nemesis, random }: Scene, node: number): Promise<void> =>
+  nemesis.inject(random.pick(['stop', 'kill'] as const), node)
 
 /**
  * A restore needs an outdated backup. Half of the time, a backup from an earlier round is reused.
  */
 async function prepare(scene: Scene, harm: Harm, node: number): Promise<void> {
-  const { torture: nemesis, random, wait } = scene
+  const { nemesis, random, wait } = scene
   if (!restores.includes(harm) || (nemesis.hasBackup(node) && random.chance(1, 2))) return
   await takeDown(scene, node)
   await nemesis.backUp(node)
@@ -20,11 +20,11 @@ async function prepare(scene: Scene, harm: Harm, node: number): Promise<void> {
 
 /** Applies a file fault to a leader or the controller while the other nodes keep running. */
 export async function harmOne(scene: Scene, harm: Harm): Promise<void> {
-  const { torture: nemesis, random, wait } = scene
+  const { nemesis, random, wait } = scene
   const node = await (random.chance(1, 3) ? nemesis.controller() : anyLeader(scene))
   await prepare(scene, harm, node)
   await takeDown(scene, node)
-  await nemesis.strike(harm, node)
+  await nemesis.inject(harm, node)
   await wait(0, 1500)
   await nemesis.start(node)
 }
@@ -35,7 +35,7 @@ export async function harmOne(scene: Scene, harm: Harm): Promise<void> {
  * furthest behind. These two then form a majority without the most complete replica.
  */
 export async function harmLast(scene: Scene, harm: Harm): Promise<void> {
-  const { torture: nemesis, random, wait } = scene
+  const { nemesis, random, wait } = scene
   const order = shuffled(random, nemesis.nodes)
   const others = order.slice(0, -1)
   const last = order.at(-1) as number
@@ -44,7 +44,7 @@ export async function harmLast(scene: Scene, harm: Harm): Promise<void> {
     await takeDown(scene, node)
     await wait(0, 2000)
   }
-  await nemesis.strike(harm, last)
+  await nemesis.inject(harm, last)
   const starts: Promise<void>[] = []
   for (const node of [last, ...(random.chance(3, 4) ? others : others.toReversed())]) {
     if (starts.length > 0) await (starts.length === 1 ? wait(0, 2000) : wait(3000, 7000))

@@ -4,8 +4,8 @@ import { anyLeader, injectIntoLeader, waitAroundSession } from './steps.ts'
 
 /** Isolates a node temporarily, using one of the given faults that the target supports. */
 async function isolate(scene: Scene, node: number, ways: readonly Fault[]): Promise<void> {
-  const { torture: nemesis, random } = scene
-  await nemesis.strike(random.pick(ways.filter(way => nemesis.can.has(way))), node)
+  const { nemesis, random } = scene
+  await nemesis.inject(random.pick(ways.filter(way => nemesis.can.has(way))), node)
   await waitAroundSession(scene)
   await nemesis.reconnect(node)
 }
@@ -31,7 +31,7 @@ export const controllerPartition: Scenario = {
   words: 'the active controller is isolated by a network partition',
   needs: ['unplug'],
   wants: ['cut'],
-  round: async scene => isolate(scene, await scene.torture.controller(), ['unplug', 'cut']),
+  round: async scene => isolate(scene, await scene.nemesis.controller(), ['unplug', 'cut']),
 }
 
 export const slowLinks: Scenario = {

@@ -6,7 +6,7 @@ export const rollingRestart: Scenario = {
   words: 'each node is shut down gracefully and restarted, one at a time',
   needs: ['stop'],
   compacts: true,
-  async round({ torture: nemesis, random, wait }) {
+  async round({ nemesis, random, wait }) {
     for (const node of shuffled(random, nemesis.nodes)) {
       await nemesis.stop(node)
       await wait(0, 500)

@@ -5,6 +5,8 @@ import type { Fault } from '../faults.ts'
 /** The context passed to each round of a scenario. */
 export interface Scene {
   /** Injects and reverts faults. */
+  readonly nemesis: Nemesis
+  /** An alias of `nemesis`. */
   readonly torture: Nemesis
   /** The source of all random choices, so that one seed gives one order of events. */
   readonly random: Prng
@@ -14,6 +16,9 @@ export interface Scene {
   wait(minMs: number, maxMs: number): Promise<void>
 }
 
+/** An alias of `Scene`. */
+export type ScenarioContext = Scene
+
 type Settings = Readonly<Record<string, string>>
 
 /** A repeatable failure pattern: the steps of one round, and the faults that they require. */
@@ -22,7 +27,7 @@ export interface Scenario {
   /** Describes the scenario in `--help` and in the report. */
   readonly words: string
   readonly needs: readonly Fault[]
-  /** Optional faults, used only if `torture.can` contains them. */
+  /** Optional faults, used only if `nemesis.can` contains them. */
   readonly wants?: readonly Fault[]
   /**
    * The minimum cluster size. With fewer nodes, the scenario would destroy the only replica or the

@@ -14,7 +14,7 @@ export function shuffled<T>(random: Prng, items: readonly T[]): T[] {
   return order
 }
 
-export const anyLeader = ({ torture: nemesis, random, partitions }: Scene): Promise<number> =>
+export const anyLeader = ({ nemesis, random, partitions }: Scene): Promise<number> =>
   nemesis.leader(random.between(0, partitions - 1))
 
 /**
@@ -29,7 +29,7 @@ export const injectIntoLeader =
   (fault: Fault, wait: (scene: Scene) => Promise<void>): Scenario['round'] =>
   async scene => {
     const leader = await anyLeader(scene)
-    await scene.torture.strike(fault, leader)
+    await scene.nemesis.inject(fault, leader)
     await wait(scene)
-    await scene.torture.help(remedyOf(fault), leader)
+    await scene.nemesis.revert(remedyOf(fault), leader)
   }

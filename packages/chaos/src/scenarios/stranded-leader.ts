@@ -11,7 +11,7 @@ export const strandedLeader: Scenario = {
   needs: ['kill', 'pause'],
   // With fast failure detection, an isolated leader does not acknowledge acks=1 writes.
   settings: { 'silence.detection.enable': 'false' },
-  async round({ torture: nemesis, random, partitions, wait }) {
+  async round({ nemesis, random, partitions, wait }) {
     const leader = await nemesis.leader(random.between(0, partitions - 1))
     const others = nemesis.nodes.filter(node => node !== leader)
     for (const node of others) await nemesis.pause(node)

@@ -9,7 +9,7 @@ export const uncleanElection: Scenario = {
     'the last in-sync replica is killed and an out-of-sync one is elected (the topic allows it)',
   needs: ['kill', 'stop'],
   topicConfigs: { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' },
-  async round({ torture: nemesis, random, partitions, wait }) {
+  async round({ nemesis, random, partitions, wait }) {
     const leader = await nemesis.leader(random.between(0, partitions - 1))
     const others = nemesis.nodes.filter(node => node !== leader)
     // Stop them sequentially, so that each leaves the ISR while a controller can still record the

@@ -131,7 +131,7 @@ export class NodeFiles {
     const [data, backup] = [this.#data(node), this.#backup(node)]
     const saved = (await namesIn(backup)).filter(matches)
     if (saved.length === 0)
-      throw new CliError(`Node ${node} has no backup to restore; call torture.backUp first.`)
+      throw new CliError(`Node ${node} has no backup to restore; call nemesis.backUp first.`)
     await each((await namesIn(data)).filter(matches), name => remove(join(data, name)))
     return each(saved, name => copy(join(backup, name), join(data, name)))
   }

@@ -18,7 +18,7 @@ import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
-import { type Refusal, securityFailureText } from './refusals.ts'
+import { type SecurityFailure, securityFailureText } from './refusals.ts'
 import { groupColumns, groupRows } from './group-rows.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, transactionsOf } from './transactions.ts'
@@ -53,7 +53,7 @@ export interface ClusterReport {
   /**
    * The most recent ACL denials and authentication failures since the start or the last `reset`.
    */
-  readonly refusals: readonly Refusal[]
+  readonly refusals: readonly SecurityFailure[]
   /** The last 100 events of the journal since the start or the last `reset`. */
   readonly events: readonly ClusterEvent[]
   /** How far the cluster's wall clock is ahead of system time. Negative if it is behind. */
@@ -114,7 +114,7 @@ export function explain(sources: {
   readonly members: Members
   readonly cuts: readonly Cut[]
   readonly requests: RequestFaults
-  readonly refusals: readonly Refusal[]
+  readonly refusals: readonly SecurityFailure[]
   readonly events: readonly ClusterEvent[]
   readonly clockAheadMs: number
 }): ClusterReport {

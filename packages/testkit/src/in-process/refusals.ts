@@ -2,7 +2,7 @@ import type { LogEvent } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 
 /** An ACL denial or an authentication failure, as listed in `explain()`. */
-export type Refusal =
+export type SecurityFailure =
   | {
       readonly kind: 'denied'
       /** For example, `User:alice`. */
@@ -15,6 +15,9 @@ export type Refusal =
       readonly reason: string
     }
   | { readonly kind: 'login'; readonly reason: string }
+
+/** An alias of `SecurityFailure`. */
+export type Refusal = SecurityFailure
 
 /** Clients control the names in these entries, so the list must be bounded. */
 const failuresMax = 20
@@ -36,10 +39,10 @@ const tlsMessages = new Set([
  * log level.
  */
 export class SecurityFailures {
-  readonly #seen = new Map<string, Refusal>()
+  readonly #seen = new Map<string, SecurityFailure>()
 
   /** Deduplicated, with the most recent last. */
-  get all(): Refusal[] {
+  get all(): SecurityFailure[] {
     return [...this.#seen.values()]
   }
 
@@ -58,7 +61,7 @@ export class SecurityFailures {
     }
   }
 
-  #record(failure: Refusal): void {
+  #record(failure: SecurityFailure): void {
     const key = JSON.stringify(failure)
     this.#seen.delete(key)
     this.#seen.set(key, failure)
@@ -67,7 +70,10 @@ export class SecurityFailures {
   }
 }
 
-function failureOf(phrase: string, fields: Readonly<Record<string, unknown>>): Refusal | null {
+function failureOf(
+  phrase: string,
+  fields: Readonly<Record<string, unknown>>,
+): SecurityFailure | null {
   const text = (name: string): string => String(fields[name])
   if (authenticationMessages.has(phrase)) return { kind: 'login', reason: text('reason') }
   if (tlsMessages.has(phrase)) {
@@ -85,7 +91,7 @@ function failureOf(phrase: string, fields: Readonly<Record<string, unknown>>): R
   }
 }
 
-export const securityFailureText = (failure: Refusal): string =>
+export const securityFailureText = (failure: SecurityFailure): string =>
   printable(
     failure.kind === 'login'
       ? `Authentication failed: ${failure.reason}.`
