@@ -77,7 +77,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     load.start()
     await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
     doubts.push(...(await runRounds(options, nemesis)))
-    if (!hasInjected) doubts.push('no fault was injected')
+    if (!hasInjected) doubts.push('no node was struck')
     progress.event('starting the final read of all partitions')
     doubts.push(
       ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),

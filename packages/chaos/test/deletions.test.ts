@@ -74,5 +74,5 @@ test('the completion of a deletion that was never invoked is rejected', () => {
   ).toThrow('operation 9 completes but was never invoked')
   expect(() =>
     anomalies([...deletion(1, 1, null), { f: 'delete-records', type: 'ok', op: 1, time: 3 }]),
-  ).toThrow('"lowWatermark" must be a whole number')
+  ).toThrow('"lowWatermark" must be an integer')
 })

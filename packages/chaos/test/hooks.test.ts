@@ -78,7 +78,7 @@ test('a hooks file lists its faults, and is called with action and node', async 
   expect(readFileSync(told, 'utf8')).toBe('unplug 3\nreconnect 3\nstart 1\n')
   await hooked.close()
   write('dance')
-  await expect(commandsOfFile(file)).rejects.toThrow('said "dance"')
+  await expect(commandsOfFile(file)).rejects.toThrow('printed "dance"')
   write("''")
   await expect(commandsOfFile(file)).rejects.toThrow('must print one or more of: kill')
 })

@@ -34,7 +34,7 @@ test('a failed wait reports the recent events with their causes', async () => {
     .until('records.lost', { timeoutMs: 1 })
     .catch(error => error)
   expect(message).toMatch(
-    /for an event with .*records\.lost.*, but none fits; the kinds are .*broker\.fenced/,
+    /for an event with .*records\.lost.*, but none matches; the kinds are .*broker\.fenced/,
   )
   expect(message).toMatch(
     new RegExp(`Recent events.*node ${leader} stopped.*└ orders.* moved`, 's'),
@@ -51,7 +51,7 @@ test("a test does not see the previous test's events", async () => {
 test.for([
   ['partition.leeder', /must be an event kind/],
   [{ partition: 0 }, /partition number, given together with topic/],
-  [{ after: 'm1.1' }, /is no event/],
+  [{ after: 'm1.1' }, /after must be an event/],
 ])('the filter %j is rejected immediately', async ([filter, message]) => {
   await expect(cluster.events.until(filter)).rejects.toThrow(message)
 })

@@ -171,7 +171,7 @@ test('with one shared cluster, tests take turns, and the host exits when the run
   expect(next.cluster.topicNames()).toEqual([])
   child.kill('SIGKILL')
   await expect.poll(() => existsSync(address.split('@')[1] ?? '')).toBe(false)
-  await expect(next.cluster.records('orders')).rejects.toThrow('has ended')
+  await expect(next.cluster.records('orders')).rejects.toThrow('has exited')
 })
 
 test('a secured remote cluster provides its credentials and reports its denials', async () => {

@@ -103,7 +103,7 @@ export class GroupLoad {
       let done: boolean
       while (!(done = await isDone(type)) && performance.now() < deadlineMs)
         await sleep(errorPauseMs)
-      if (!done) behind.push(`group ${group} did not reach the end of the topic`)
+      if (!done) behind.push(`group ${group} did not get to the end`)
       for (let partition = 0; done && partition < topic.partitions; partition++) {
         const limit = type === 'share' ? { deliveryLimit } : {}
         file.drained({ group, partition: `${topic.name}/${partition}`, ...limit })

@@ -72,7 +72,7 @@ export class TransactionWriter {
   #idNumber = 1
   #nextDueMs = 0
   #hasCommitted = false
-  #lastError = 'no error was reported'
+  #lastError = 'it had no error'
 
   constructor(options: TransactionWriterOptions) {
     this.#options = options
