@@ -53,7 +53,7 @@ export class SecurityFailures {
   watching(logEvent: LogEvent): LogEvent {
     return (level, phrase, fields = {}) => {
       const failure = failureOf(
-        phrase === 'line left out' ? String(fields['line']) : phrase,
+        phrase === 'log line suppressed' ? String(fields['line']) : phrase,
         fields,
       )
       if (failure !== null) this.#record(failure)
