@@ -91,15 +91,15 @@ test('a leaderless partition shows which node it waits for, and what an unclean 
   await cluster.restart(follower)
   // The follower's records are known once its logs are open. It becomes electable when the
   // controller unfences it.
-  await until(() => /records up to offset 0\.\n +To go on/.test(String(cluster.explain())))
+  await until(() => /records up to offset 0\.\n +To elect/.test(String(cluster.explain())))
   const command = `trimaran elect --type unclean --topic orders --partition 0 -b ${cluster.bootstrapServers}`
   expect(partition()?.leaderless).toMatchObject({ state: 'waitsForWhole', choice: { command } })
   const text = String(cluster.explain())
   expect(text).toContain(
-    `\n\norders-0 has no leader: it waits for node ${leader}, the only one known to have all of its records. Node ${follower} has records up to offset 0.\n`,
+    `\n\norders-0 has no leader: it is waiting for node ${leader}, the only replica known to have all of its records. Node ${follower} has records up to offset 0.\n`,
   )
   expect(text).toContain(
-    `  To go on with what node ${follower} has, and without what only node ${leader} has: ${command}`,
+    `  To elect node ${follower} and lose the records stored only on node ${leader}: ${command}`,
   )
 })
 

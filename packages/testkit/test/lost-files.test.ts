@@ -27,7 +27,7 @@ test('the last in-sync replica does not lead after losing its directory, and ref
   rmSync(join(directory, `node-${last}`, 'orders-0'), { recursive: true })
   await cluster.restart(last)
   await until(() => /has lost at least \d offset/.test(state()?.leaderless?.why ?? ''))
-  expect(state()?.leaderless?.why).toContain(`it waits for node ${other}`)
+  expect(state()?.leaderless?.why).toContain(`it is waiting for node ${other}`)
   await cluster.restart(other)
   await until(() => state()?.isr.length === 2)
   expect(state()?.logEndOffsets.map(each => each.logEndOffset)).toEqual([3, 3])

@@ -37,7 +37,7 @@ test('a failed wait reports the recent events with their causes', async () => {
     /for an event with .*records\.lost.*, but none matches; the kinds are .*broker\.fenced/,
   )
   expect(message).toMatch(
-    new RegExp(`Recent events.*node ${leader} stopped.*└ orders.* moved`, 's'),
+    new RegExp(`Recent events.*node ${leader} crashed or was killed.*└ orders.* moved`, 's'),
   )
 })
 
