@@ -37,7 +37,10 @@ test('a failed wait reports the recent events with their causes', async () => {
     /for an event with .*records\.lost.*, but none matches; the kinds are .*broker\.fenced/,
   )
   expect(message).toMatch(
-    new RegExp(`Recent events.*node ${leader} crashed or was killed.*└ orders.* moved`, 's'),
+    new RegExp(
+      `Recent events.*node ${leader} crashed or was killed.*└ the leadership of orders.* moved`,
+      's',
+    ),
   )
 })
 
