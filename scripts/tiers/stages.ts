@@ -268,14 +268,14 @@ export const stages: readonly Stage[] = [
     name: 'mutations',
     alias: 'bank',
     about: 'mutation tests: deliberately injected bugs must be detected',
-    command: sim('--bank'),
+    command: sim('--mutations'),
   },
   {
     tier: 'extended',
     name: 'coverage-points',
     alias: 'marks',
     about: 'simulator seeds until every coverage point is reached',
-    command: sim('--seeds', '500', '--marks'),
+    command: sim('--seeds', '500', '--coverage-points'),
   },
   {
     tier: 'extended',
