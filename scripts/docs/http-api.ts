@@ -1,6 +1,6 @@
 import type { Field } from '../../packages/console/src/input.ts'
 import { labRoutes } from '../../packages/console/src/lab.ts'
-import { Refusal } from '../../packages/console/src/refusal.ts'
+import { HttpError } from '../../packages/console/src/refusal.ts'
 import type { RouteTable } from '../../packages/console/src/route.ts'
 import { routes } from '../../packages/console/src/routes.ts'
 import { code, codeList, type Regions, table } from './markdown.ts'
@@ -14,7 +14,7 @@ function parameterText([name, field]: [string, Field<unknown, never>]): string {
     const fallback = field.read(undefined, name)
     return fallback === undefined ? `${name}?` : `${name}=${JSON.stringify(fallback)}`
   } catch (error) {
-    if (error instanceof Refusal) return name
+    if (error instanceof HttpError) return name
     throw error
   }
 }

@@ -69,7 +69,7 @@ describe('a secured cluster', () => {
     expect((await apiOf(url, null).ask('groups')).status).toBe(401)
     expect(await (await fetch(`${url}/api/health`)).text()).toBe('healthy')
     await expect(logIn(url, { user: 'bob', password: 'wrong' })).rejects.toThrow(
-      /password is wrong/,
+      /Incorrect username or password/,
     )
     const [bob, admin] = [
       await logIn(url, passwordOf('bob')),

@@ -81,5 +81,3 @@ export const failureOf = ({ message, status, missing }: HttpError): Failure => (
   status,
   ...(missing !== undefined && { missing }),
 })
-
-export { HttpError as Refusal }
