@@ -182,7 +182,7 @@ describe.each([
     expect(await shell('npx vitest run')).toContain('1 passed')
     expect(await shell('npx jest kill-leader')).toContain('1 passed')
     expect(await shell('npx jest fixtures --testTimeout 40000 || true')).toMatch(
-      /● times out.*The test ended while it waited for until.members.*1 failed, 5 passed/s,
+      /● times out.*The test ended while waiting for until.members.*1 failed, 5 passed/s,
     )
     expect(await shell('node --test kill-leader.node.mjs')).toMatch(/pass 1\b/)
   })

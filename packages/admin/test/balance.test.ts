@@ -137,7 +137,7 @@ test('the status is available without a quorum', async () => {
   await Promise.all([cluster.kill(2), cluster.kill(3)])
   await expect
     .poll(async () => (await run('cluster status')).stdout, patience)
-    .toContain('NO QUORUM: 1 of 3 voters answers')
+    .toContain('NO QUORUM: 1 of 3 voters is responding')
 }, 40_000)
 
 test('in a secured cluster, a user who does not see every topic cannot drain a node', async () => {

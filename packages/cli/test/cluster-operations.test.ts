@@ -63,7 +63,9 @@ test('stopping nodes warns of the impact, and status and health report it', asyn
   await vi.waitFor(
     async () => {
       const { stdout } = await cluster('status')
-      expect(stdout).toMatch(/^NO QUORUM: 1 of 3 voters answers \(node 1 is down, node 2 is down\)/)
+      expect(stdout).toMatch(
+        /^NO QUORUM: 1 of 3 voters is responding \(node 1 is down, node 2 is down\)/,
+      )
       expect(stdout).toContain('controller none')
       const health = await fetch(`http://127.0.0.1:${port + 2002}/healthz`)
       expect([health.status, await health.text()]).toEqual([

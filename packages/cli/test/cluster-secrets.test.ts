@@ -41,14 +41,14 @@ test('existing files are not overwritten, and a user name cannot be a path', asy
   writeFileSync(join(directory, 'client.properties'), 'mine')
   expect((await trimaran('cluster', 'secrets', directory)).stderr).toContain('it is not empty')
   expect((await trimaran('cluster', 'secrets', directory, '--user', '../a')).code).toBe(2)
-  expect(() => requireRoomForSecrets(directory)).toThrow('client.properties, which exists')
+  expect(() => requireRoomForSecrets(directory)).toThrow('client.properties, which already exists')
   expect(contentOf(directory)).toEqual({ 'client.properties': 'mine' })
 })
 
 test('secrets are not regenerated for a cluster that has lost them', () => {
   const directory = join(scratch, 'lost')
   mkdirSync(join(directory, 'node-1', 'data'), { recursive: true })
-  expect(() => prepareSecurity(directory, newCluster(1, 9092))).toThrow('Put it back')
+  expect(() => prepareSecurity(directory, newCluster(1, 9092))).toThrow('Restore the file')
 })
 
 test('--secure does not start a cluster that was created without it', async () => {

@@ -131,7 +131,7 @@ test('a hanging Docker engine times out, and a client falls back to the ports in
     docker.trimaran('cluster status'),
     docker.trimaran('topics list', ports),
   ])
-  expect(status.stderr).toContain('Could not list containers: docker ps did not answer within 5 s.')
+  expect(status.stderr).toContain('Could not list containers: docker ps timed out after 5 s.')
   expect(list).toMatchObject({
     code: 0,
     stdout: 'orders\n',

@@ -18,6 +18,7 @@ export type {
   PartitionReport,
   QuotaOptions,
   Refusal,
+  SecurityFailure,
   SecurityOptions,
   StartClusterOptions,
   TransactionReport,
@@ -25,7 +26,7 @@ export type {
 } from '@trimaran/testkit'
 export type { Connect } from '@trimaran/testkit/clients'
 export { LocalCluster, startCluster } from '@trimaran/testkit/local-cluster'
-export type { Content, RecordBytes, Seed, StoredRecord } from '@trimaran/testkit/record'
+export type { Content, NewRecord, RecordBytes, Seed, StoredRecord } from '@trimaran/testkit/record'
 export type { EventFilter } from '@trimaran/testkit/in-process/event-log'
 export type {
   Events,

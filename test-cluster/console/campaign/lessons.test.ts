@@ -32,12 +32,12 @@ beforeAll(async () => {
 afterAll(() => lab[Symbol.asyncDispose]())
 
 test.for([
-  [1, 'A leader dies', false, 'partition.leader'],
-  [2, 'Too few in sync', false, 'writes.refused'],
+  [1, 'Leader failover', false, 'partition.leader'],
+  [2, 'Too few in-sync replicas', false, 'writes.refused'],
   [3, 'Two leaders', false, 'log.truncated'],
   [4, 'No quorum', false, 'quorum.lost'],
-  [5, 'acks=1 loses', true, 'log.truncated'],
-  [6, 'An unclean election', true, 'records.lost'],
+  [5, 'Data loss with acks=1', true, 'log.truncated'],
+  [6, 'Unclean leader election', true, 'records.lost'],
 ])(
   'lesson %i, %s, demonstrates what it describes',
   { timeout: 240_000 },
@@ -58,7 +58,7 @@ test.for([
 test('every button works, and an invalid action is rejected', { timeout: 240_000 }, async () => {
   const { lost } = (await call('lab')).tally
   expect((await call('actions/lab-act', { input: { action: 'start', node: 2 } })).error).toMatch(
-    /cannot be given start now/,
+    /Cannot apply start to node 2 in its current state/,
   )
   expect((await call('actions/lab-act', { input: { action: 'kill', node: 9 } })).error).toBe(
     'The lab has no node 9.',

@@ -110,10 +110,7 @@ export const compose: Chapter = {
     {
       id: 'compose-3',
       what: '`restart: always`',
-      proof: [
-        'packages/testkit/test/cluster.test.ts',
-        'a killed node on disk is recovered with what',
-      ],
+      proof: ['packages/testkit/test/cluster.test.ts', 'a killed on-disk node recovers its data'],
     },
     {
       id: 'compose-6',

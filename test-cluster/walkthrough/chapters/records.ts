@@ -60,7 +60,7 @@ export const records: Chapter = {
     {
       id: 'records-3',
       what: 'records are there after a restart of all brokers',
-      proof: ['packages/testkit/test/cluster.test.ts', 'a cluster on disk keeps its records'],
+      proof: ['packages/testkit/test/cluster.test.ts', 'an on-disk cluster keeps its records'],
     },
     {
       id: 'records-7',

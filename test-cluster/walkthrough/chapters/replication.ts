@@ -20,7 +20,7 @@ export const replication: Chapter = {
     {
       id: 'replication-2',
       what: 'another broker takes over when the controller dies',
-      proof: [cluster, 'killing the node that leads and controls loses no acknowledged record'],
+      proof: [cluster, 'killing the leader and controller loses no acknowledged record'],
     },
     {
       id: 'replication-3',
@@ -119,7 +119,7 @@ export const replication: Chapter = {
     {
       id: 'replication-18',
       what: 'with three replicas no acknowledged record is lost when a broker is',
-      proof: [cluster, 'killing the node that leads and controls loses no acknowledged record'],
+      proof: [cluster, 'killing the leader and controller loses no acknowledged record'],
     },
   ],
 }
