@@ -56,7 +56,7 @@ function rowOf({ name, kind, help, samples }: PrometheusFamily): string[] {
 
 export async function metricRegions(): Promise<Regions> {
   const families = [...(await scrapeSampleNode()).values()]
-    .filter(({ name, help }) => !linuxOnly.test(name) && !help.startsWith('Another name of'))
+    .filter(({ name, help }) => !linuxOnly.test(name) && !help.startsWith('Alias of'))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   return Object.fromEntries(
     Array.from(Map.groupBy(families, regionOf), ([region, members]) => [

@@ -221,7 +221,7 @@ test('bit flips on a running leader reach no consumer or follower, and other rep
   expect([...errors].filter(code => !allowed.includes(code))).toEqual([])
   await until(
     'the leader logs the damage',
-    () => leader.logged('damaged replica begins anew').length > 0,
+    () => leader.logged('rebuilding corrupt replica').length > 0,
   )
   expect((await scene.leaderOf('filled')).nodeId).not.toBe(leader.nodeId)
   expect(await readFilled()).toEqual(filled)

@@ -38,7 +38,7 @@ test('after the last intact replica loses its disk, the printed command recovers
 
   const described = (): Promise<string> => cluster.trimaran('topics', 'describe', 'orders')
   await until('the partition waits for node 1', async () =>
-    (await described()).includes('orders-0 has no leader: it waits for node 1,'),
+    (await described()).includes('orders-0 has no leader: it is waiting for node 1,'),
   )
   await cluster.one('restart', 1)
   await until('the disk is missed', async () =>
@@ -50,7 +50,7 @@ test('after the last intact replica loses its disk, the printed command recovers
     'orders-0 has no leader. Node 1, which had all of its records, came back with an empty disk. Node 2 has records up to offset 2.',
   )
   const [, command = ''] =
-    /^ {2}To go on with what node 2 has, and without what only node 1 had: (.*)$/m.exec(
+    /^ {2}To elect node 2 and lose the records that only node 1 had: (.*)$/m.exec(
       await described(),
     ) ?? []
   expect(status).toContain(command)

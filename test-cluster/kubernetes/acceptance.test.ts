@@ -103,7 +103,7 @@ const steps = {
     const write = await run(tool, cli('produce counted', guest), { input: 'forbidden\n' })
     expect([write.code > 0, write.stderr]).toEqual([
       true,
-      expect.stringMatching(/AUTHORIZATION|may not|not allowed/),
+      expect.stringMatching(/AUTHORIZATION|may not|not authorized|not allowed/),
     ])
     expect((await run(tool, cli('topics list', guest.slice(0, 2)))).code).not.toBe(0)
   },
@@ -189,7 +189,7 @@ const steps = {
     try {
       await eventually(async () => {
         for (const pod of ['kafka-0', 'kafka-1'])
-          expect(await kubectl(`logs ${pod}`)).toContain('disk is full, producers are refused')
+          expect(await kubectl(`logs ${pod}`)).toContain('disk is full, writes are rejected')
       })
     } finally {
       await filler.kill()

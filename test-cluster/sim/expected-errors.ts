@@ -44,14 +44,14 @@ const ofHarm: ReadonlySet<string> = new Set([
   'log damaged',
   'partition offline',
   // Only this node had these records. The checkers verify that none was committed.
-  'partition goes on without its missing records',
+  'partition continues without its missing records',
 ])
 
 const missingPrefix = 'oldest segments of a log are missing'
 /** A new replica inherits a missing prefix from its leader. */
 const ofPrefix: ReadonlySet<string> = new Set([
   missingPrefix,
-  'partition goes on without its missing records',
+  'partition continues without its missing records',
 ])
 
 /** A follower whose log ends inside its leader's deleted prefix must quarantine its records. */
@@ -65,7 +65,7 @@ const isQuarantinedBelow = (
   Number(endOffset) < erasedTo
 
 const ofSmallVolume: ReadonlySet<string> = new Set([
-  'disk is full, producers are refused',
+  'disk is full, writes are rejected',
   'disk is full, its reserve is used up',
   'not enough disk space to quarantine records',
   'not enough disk space to salvage a log',

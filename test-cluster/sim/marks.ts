@@ -67,7 +67,7 @@ const groupPhrases = [
   'share session evicted',
   'state snapshot written',
   'share state pruned',
-  'poison archived',
+  'records archived at delivery limit',
 ]
 
 /** The log messages to count, each with the fields whose values are counted separately. */
@@ -92,10 +92,10 @@ const namesByPhrase = new Map<string, readonly string[]>([
   ['storage error', ['code']],
   ['disk is hung', ['doing']],
   ['disk has resumed', []],
-  ['damaged replica begins anew', []],
+  ['rebuilding corrupt replica', []],
   ['isr change rejected', []],
   ['isr changes are waiting for a controller', []],
-  ['disk is full, producers are refused', []],
+  ['disk is full, writes are rejected', []],
   ['disk is full, its reserve is used up', []],
   ['transferring leadership because the disk is full', []],
   ['group is stable', []],
@@ -178,7 +178,7 @@ export const requiredCoveragePoints: readonly string[] = [
   'log recovered: true',
   'log recovered: false',
   'isr changes are waiting for a controller',
-  'disk is full, producers are refused',
+  'disk is full, writes are rejected',
   'disk is full, its reserve is used up',
   'transferring leadership because the disk is full',
   'produce: KAFKA_STORAGE_ERROR',

@@ -412,7 +412,7 @@ export class Simulation {
     if (phrase === 'segment compacted') {
       this.#oracle.compacted(node.id, String(fields['directory']))
     }
-    if (phrase === 'partition goes on without its missing records') this.#oracle.skips(fields)
+    if (phrase === 'partition continues without its missing records') this.#oracle.skips(fields)
     if (phrase === 'group coordinator loaded') {
       this.#oracle.offsetsLoaded(node.id, Number(fields['partition']))
     }

@@ -35,7 +35,7 @@ test('an unclean election reports what the only replica keeps and loses, and ret
   expect(await run('elect', '--type', 'unclean')).toEqual({
     code: 0,
     stderr:
-      'orders-0 has no leader. Node 1 has lost at least 2 offsets to missing or damaged files.\n' +
+      'orders-0 has no leader. Node 1 has lost at least 2 offsets to missing or corrupt files.\n' +
       '  This will elect node 1 with its intact records and lose the missing records.\n',
     stdout: 'Elected a leader for orders-0.\n',
   })
@@ -44,7 +44,7 @@ test('an unclean election reports what the only replica keeps and loses, and ret
   writeFileSync(segment(0), readFileSync(segment(0)).fill(0, 4096, 8192), { flag: 'r+' })
   expect((await read(0)).errorCode).toBe(errorCodes.CORRUPT_MESSAGE)
   expect((await run('topics', 'describe', 'orders')).stdout).toContain(
-    'orders-0 has damaged records on node 1',
+    'orders-0 has corrupt records on node 1',
   )
   expect(await run('elect', '--type', 'unclean', '--topic', 'orders')).toMatchObject({ code: 0 })
   expect((await read(0)).values[0]?.[0]).toBe('1')

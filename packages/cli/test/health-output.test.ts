@@ -22,8 +22,8 @@ test('a degraded cluster with a warning is not described as working', () => {
     verdictLines(
       verdictOf(snapshotOf({ warnings }, {}, { answers: false, isFenced: true }), []),
     ).join(' ')
-  expect(textWith([])).toMatch(/^Everything works/)
-  expect(textWith(['Node 1 lacks the oldest records.'])).toMatch(/^Node 3 is away.*oldest records/)
+  expect(textWith([])).toMatch(/^The cluster is available/)
+  expect(textWith(['Node 1 lacks the oldest records.'])).toMatch(/^Node 3 is down.*oldest records/)
 })
 
 test('each warning starts a line, and its command is not wrapped', () => {

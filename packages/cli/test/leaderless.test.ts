@@ -32,9 +32,9 @@ test('a cluster that supports only Metadata gets a shorter explanation', async (
       topic: 'orders',
       partition: 0,
       state: 'waitsForWhole',
-      why: 'orders-0 has no leader: it waits for node 1, the only one known to have all of its records.',
+      why: 'orders-0 has no leader: it is waiting for node 1, the only replica known to have all of its records.',
       choice: {
-        means: 'To go on with what node 2 has, and without what only node 1 has',
+        means: 'To elect node 2 and lose the records stored only on node 1',
         command: 'trimaran elect --type unclean --topic orders --partition 0 -b old:9092',
       },
     },

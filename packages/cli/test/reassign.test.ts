@@ -151,7 +151,7 @@ test('an impossible reassignment is rejected with the reason and advice', async 
 
 test.each([
   ['{', 'is not a reassignment file'],
-  ['{}', 'it has no list "partitions"'],
+  ['{}', 'it has no "partitions" array'],
   ['{"partitions":[{"partition":0,"replicas":[1]}]}', 'partitions[0] has no topic'],
   [
     '{"partitions":[{"topic":"a","partition":0,"replicas":["1"]}]}',
@@ -159,7 +159,7 @@ test.each([
   ],
   [
     '{"partitions":[{"topic":"a","partition":0,"replicas":[1]},{"topic":"a","partition":0,"replicas":[2]}]}',
-    'a-0 is there twice',
+    'a-0 is listed twice',
   ],
 ])('an invalid plan file is rejected: %s', (text, why) => {
   const file = join(directory, 'bad.json')
@@ -198,7 +198,7 @@ test('a proposal spreads leaders and followers evenly, across racks where possib
     true,
   )
   expect(() => propose(current, [1, 7], { brokers })).toThrow('There is no live broker 7')
-  expect(() => propose(current, [1], { brokers })).toThrow('is to have 2 replicas')
+  expect(() => propose(current, [1], { brokers })).toThrow('needs 2 replicas')
   expect(parseBrokers('--brokers', '3,1')).toEqual([3, 1])
   expect(planJson(currentMoves([]))).toBe('{"version":1,"partitions":[]}')
 })

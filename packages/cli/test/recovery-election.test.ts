@@ -33,12 +33,12 @@ test('an empty partition waits for a dead node only while it may have lost recor
   // Without an inventory the data is like that of an older release. A second reboot must not help.
   for (const lostFiles of [['.trimaran_logs'], []]) {
     await reboot(...lostFiles)
-    await until(() => state()?.leaderless?.why.includes(`it waits for node ${other}`) === true)
+    await until(() => state()?.leaderless?.why.includes(`it is waiting for node ${other}`) === true)
     const describe = async () =>
       (await trimaran('topics', 'describe', 'orders', '-b', cluster.bootstrapServers)).stdout
     await expect
       .poll(describe, { timeout: 30_000 })
-      .toMatch(new RegExp(`it waits for node ${other}, .*elect --type unclean`, 's'))
+      .toMatch(new RegExp(`it is waiting for node ${other}, .*elect --type unclean`, 's'))
   }
 
   await cluster.restart(other)

@@ -175,7 +175,7 @@ test.each([
   ['nobody', 'configs describe topic orders', 'topics: [orders]'],
   ['nobody', 'groups describe g', 'group: g'],
   ['nobody', 'transactions describe t', 'transactional id: t'],
-  ['nobody', 'quorum status', 'with the cluster'],
+  ['nobody', 'quorum status', 'on the cluster'],
   ['viewer', 'produce orders', 'write to topic orders'],
   ['viewer', 'produce orders --acks 1', 'topics: [orders]'],
   ['viewer', 'consume orders --from-beginning', 'topics: [orders]'],

@@ -56,10 +56,10 @@ describe('acls', () => {
 })
 
 test.each([
-  ['acls allow ann write --group g', 'A group has the operations read,'],
-  ['acls allow ann read,write --group g', 'None of these resources has the operation write'],
-  ['acls allow ann eat --topic t', '"eat" is no operation'],
-  ['acls allow ann read', 'Name a resource'],
+  ['acls allow ann write --group g', 'A group supports the operations read,'],
+  ['acls allow ann read,write --group g', 'None of these resources supports the operation write'],
+  ['acls allow ann eat --topic t', '"eat" is not a valid operation'],
+  ['acls allow ann read', 'Specify a resource'],
   ['acls deny ann read --topic t --host 10.0.0.0/8', 'a single IP address'],
   ['acls delete', 'Specify the ACLs to delete'],
   ['users set ann --iterations 10', '4096 to 16384'],

@@ -22,7 +22,9 @@ test('it explains a topic, a partition, a node or one event, and --check reports
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   await cluster.createTopic({ name: 'orders-1' })
   await expect.poll(async () => (await why('--check')).code, patience).toBe(0)
-  expect((await why()).stdout).toMatch(/^All is well\. Any one node may fail\.\n/)
+  expect((await why()).stdout).toMatch(
+    /^The cluster is healthy\. It can tolerate the failure of any one node\.\n/,
+  )
 
   const victim = cluster.nodeIds.find(id => id !== cluster.controller())
   const led = [0, 1, 2].find(partition => cluster.leaderOf('orders', partition) === victim)
@@ -33,7 +35,7 @@ test('it explains a topic, a partition, a node or one event, and --check reports
   expect((await why('--check')).code).toBe(4)
   const { stdout } = await why(`orders:${led}`)
   expect(stdout).toContain(`Node ${victim} is not in sync.`)
-  expect(stdout).toContain(`└ orders-${led} moved from node ${victim} to node`)
+  expect(stdout).toContain(`└ the leadership of orders-${led} moved from node ${victim} to node`)
   expect((await why('orders-1')).stdout).toContain('topic orders-1 was created')
   expect((await why('node', String(victim))).stdout).toContain(`node ${victim} was shut down`)
 
@@ -80,7 +82,7 @@ test('a user without permissions sees no events or names', async () => {
     .filter(line => line.includes('='))
   const { stdout, code } = await why('--since', '1h', ...login.flatMap(line => ['-X', line]))
   expect([code, stdout.includes('payroll')]).toEqual([0, false])
-  expect(stdout).toContain('Nothing that you may see is wrong.')
+  expect(stdout).toContain('No problem was found in the resources you are authorized')
 })
 
 test('--watch prints what happens, until it is stopped', async () => {
@@ -91,11 +93,11 @@ test('--watch prints what happens, until it is stopped', async () => {
       .mocked(process.stdout.write)
       .mock.calls.map(([text]) => String(text))
       .join('')
-  await until(() => printed().includes('All is well'))
+  await until(() => printed().includes('The cluster is healthy'))
   await cluster.createTopic({ name: 'late' })
   await until(() => printed().includes('topic late was created'))
   process.listeners('SIGINT').at(-1)('SIGINT')
-  expect((await watching).stdout.match(/All is well/g)).toHaveLength(1)
+  expect((await watching).stdout.match(/The cluster is healthy/g)).toHaveLength(1)
 })
 
 test("one node's files explain an incident, and list the missing journals", async () => {
@@ -103,7 +105,7 @@ test("one node's files explain an incident, and list the missing journals", asyn
   const { cluster } = await up({ directory: own, inMemory: false })
   await cluster.stop()
   const { stdout, code } = await command(['why', '--check', '--dir', join(own, 'node-1')])
-  expect(stdout).toContain('The journal shows nothing that was wrong.')
+  expect(stdout).toContain('The journal shows no problems.')
   expect(stdout).toContain('the journals of nodes 2 and 3 could not be read')
   expect(code).toBe(4)
 })

@@ -105,7 +105,10 @@ describe('before an upgrade', () => {
 
   test.each([
     [{ passwordSecret: { name: 'none' } }, 'users.shop.passwordSecret: there is no secret none'],
-    [{ acls: [{ allow: 'write', group: 'g' }] }, 'users.shop.acls: A group has the operations'],
+    [
+      { acls: [{ allow: 'write', group: 'g' }] },
+      'users.shop.acls: A group supports the operations',
+    ],
   ])('a user with %j is rejected', async (shop, words) => {
     await expect(prepare(emptyNamespace(), { ...usual, users: { shop } })).rejects.toThrow(words)
   })

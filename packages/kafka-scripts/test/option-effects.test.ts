@@ -187,7 +187,7 @@ describe('a file of offsets', () => {
 
 test.each([
   ['{"topics":["orders"]}', 'topics[0] has no topic'],
-  ['{"topic":[]}', 'it has no list "topics"'],
+  ['{"topic":[]}', 'it has no "topics" array'],
   ['orders', 'JSON'],
 ])('an invalid topics-to-move file is reported with the expected format: %s', async (text, why) => {
   const file = saved('move.json', text)

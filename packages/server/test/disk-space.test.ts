@@ -47,10 +47,10 @@ test('a disk that hovers at its reserve changes state once, and logs it', async 
   expect(await stateAt(29)).toBe('hasRoom')
   expect(phrases).toEqual([
     'disk nearly full',
-    'disk is full, producers are refused',
+    'disk is full, writes are rejected',
     'disk is full, its reserve is used up',
-    'disk is full, producers are refused',
-    'disk has room again',
+    'disk is full, writes are rejected',
+    'disk has free space again',
   ])
 })
 

@@ -257,7 +257,7 @@ test('compaction aborts before it fills the disk, and completes when there is fr
   expect([1, 2]).toContain(
     phrases().filter(phrase => phrase === 'not enough disk space to compact log').length,
   )
-  expect(phrases()).not.toContain('disk is full, producers are refused')
+  expect(phrases()).not.toContain('disk is full, writes are rejected')
   expect(await freeBytes(1)).toBeGreaterThan(16 * reserveBytes + 2600 * kibibyte)
   diskOf(1).foreignBytes = 0
   await nodes.run(2000)

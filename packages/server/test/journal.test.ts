@@ -15,7 +15,7 @@ test('a log line names its event and its cause, and only the log line has the de
   const eventId = tell({ kind: 'replica.reset', about: about('a', 3), facts: {} })
   expect(lines).toMatchObject([
     { level: 'error', phrase: 'replica damaged', topic: 'a', partition: 3, ...details },
-    { phrase: 'damaged replica begins anew', eventId, causeId },
+    { phrase: 'rebuilding corrupt replica', eventId, causeId },
   ])
   expect(journal.events()[0]).not.toHaveProperty('details')
 })

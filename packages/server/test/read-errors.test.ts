@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { BadDisks, recordCount } from './support/bad-disks.ts'
 
 const { KAFKA_STORAGE_ERROR } = errorCodes
-const repaired = nodes => nodes.lines('damaged replica begins anew').map(line => line.nodeId)
+const repaired = nodes => nodes.lines('rebuilding corrupt replica').map(line => line.nodeId)
 
 async function expectRepair(nodes, id) {
   await nodes.until(() => repaired(nodes).includes(id) && nodes.partition().isr.length === 3)

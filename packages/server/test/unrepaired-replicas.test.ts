@@ -34,7 +34,7 @@ test.each([
   expect(nodes.partition()).toEqual(settled)
   expect((await nodes.fetch(nodes.leader, 0)).errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   expect((await nodes.fetch(nodes.leader, 2)).values).toHaveLength(1)
-  expect(nodes.lines('partition goes on without its missing records')).toMatchObject([
+  expect(nodes.lines('partition continues without its missing records')).toMatchObject([
     { fromOffset: 0, logStartOffset: 2 },
   ])
   expect(warnings(nodes)).not.toMatch(/cannot read|lacks the oldest records/)

@@ -127,6 +127,8 @@ export function markRestored({ path, note }: Folder): void {
 /** Nodes check their stray folders every second. */
 const noticeTimeoutMs = 5000
 const noticePauseMs = 100
+/** Nodes poll older tails only once a minute, because those no longer affect the health status. */
+const recentTailMs = 3_600_000
 
 /**
  * Waits until the running nodes stop reporting these folders, so that the next `cluster status` is
@@ -138,7 +140,14 @@ export async function untilNoticed({ cluster }: Found, folders: readonly Folder[
   const deadlineMs = performance.now() + noticeTimeoutMs
   while (performance.now() < deadlineMs) {
     const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
-    if (!strays.some(({ path, isLoss }) => isLoss && paths.has(resolve(path)))) return
+    const watched = strays.filter(
+      ({ isLoss, reason, restoredAtMs, setAsideAtMs }) =>
+        isLoss ||
+        (reason === 'tail' &&
+          restoredAtMs === null &&
+          Date.now() - (setAsideAtMs ?? 0) < recentTailMs),
+    )
+    if (!watched.some(({ path }) => paths.has(resolve(path)))) return
     await sleep(noticePauseMs)
   }
 }

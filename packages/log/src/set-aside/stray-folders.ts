@@ -45,6 +45,8 @@ const expiringAgeMinMs = 24 * 3_600_000
 const pollIntervalMs = 1000
 const foldersPerPoll = 200
 const pollsPerSweep = 60
+/** The health rules report a data loss for this long, unless they see that it was restored. */
+const recentTailMs = 3_600_000
 /** Tails copied concurrently. Each holds three descriptors and a 1 MiB chunk. */
 const concurrentCopiesMax = 8
 
@@ -176,8 +178,14 @@ export class StrayFolders {
     const all = [...this.all()]
     const lasting = all.filter(stray => !expires(stray))
     const lossesFirst = lasting.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
-    for (const stray of isSweep ? all : lossesFirst.slice(0, foldersPerPoll))
-      await this.#refresh(stray)
+    // After an unclean election, a tail can hold the lost records.
+    const sinceMs = this.#context.clock.wallMs() - recentTailMs
+    const recentTails = all.filter(
+      ({ reason, restoredAtMs, setAsideAtMs }) =>
+        reason === 'tail' && restoredAtMs === null && (setAsideAtMs ?? 0) > sinceMs,
+    )
+    const watched = [...lossesFirst, ...recentTails].slice(0, foldersPerPoll)
+    for (const stray of isSweep ? all : watched) await this.#refresh(stray)
   }
 
   async #refresh(stray: Stray): Promise<void> {

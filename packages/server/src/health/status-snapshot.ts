@@ -65,6 +65,7 @@ function nodeOf(
     hasFullDisk: (status?.diskState ?? 'hasRoom') !== 'hasRoom',
     diskWaitMs: status?.diskWaitMs ?? 0,
     warnings: status?.warnings ?? [],
+    unreachable: status?.unreachable ?? [],
     replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? []),
   }
 }
