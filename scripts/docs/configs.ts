@@ -1,5 +1,5 @@
 import { fallbackBehaviorOf, inertKind } from '@trimaran/config/inert-keys'
-import { refusedKeys } from '@trimaran/config/known-keys'
+import { rejectedKeys } from '@trimaran/config/known-keys'
 import type { ConfigDef } from '../../packages/metadata/src/configs/config-def.ts'
 import {
   brokerConfigs,
@@ -30,7 +30,7 @@ const partlySupported: Readonly<Record<string, string>> = {
 }
 
 function brokerSupport({ name, type }: ConfigDef): string {
-  if (refusedKeys.includes(name)) return 'rejected'
+  if (rejectedKeys.includes(name)) return 'rejected'
   if (name === 'security.providers') return 'rejected with TLS'
   if (name in partlySupported) return `partial: ${partlySupported[name]}`
   switch (inertKind(name)) {

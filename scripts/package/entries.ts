@@ -25,7 +25,7 @@ export const publicEntries = (): ReadonlyMap<string, string> => {
 export const fileOf = (subpath: string): string =>
   subpath === '.' ? 'index' : subpath.slice('./'.length).replaceAll('/', '-')
 
-/** Finds the command line and the modules that are started by path, as in `beside(import.meta, 'node-process')`. */
+/** Finds the CLI, and the modules that are started by path with `siblingModuleUrl`. */
 function findProcesses(): ReadonlyMap<string, string> {
   const found = new Map([
     ['main', join(root, 'packages/cli/src/main.ts')],
@@ -34,7 +34,7 @@ function findProcesses(): ReadonlyMap<string, string> {
   ])
   for (const file of globSync(join(root, 'packages/*/src/**/*.ts'))) {
     const text = readFileSync(file, 'utf8')
-    for (const [, name = ''] of text.matchAll(/beside\(import\.meta, '([a-z-]+)'\)/g))
+    for (const [, name = ''] of text.matchAll(/siblingModuleUrl\(\s*import\.meta,\s*'([a-z-]+)'/g))
       found.set(name, join(dirname(file), `${name}.ts`))
   }
   return found

@@ -31,7 +31,7 @@ export class Histories {
     return true
   }
 
-  standsAside(nodeId: NodeId, why: string): void {
+  isWithdrawn(nodeId: NodeId, why: string): void {
     if (!this.#ofStore.has(nodeId) || this.isForeign(nodeId)) return
     violated(
       'R18',

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import zlib from 'node:zlib'
 import { ClusterClient, TransactionalProducer } from '@trimaran/client'
 import { serveConsole } from '@trimaran/console/serve'
-import { apis, encodeBatch, renewCrc } from '@trimaran/protocol'
+import { apis, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { apiOf, testConsole } from '../../packages/console/test/support/console-api.ts'
@@ -187,7 +187,7 @@ test(
     ])
     bomb.writeInt32BE(bomb.length - 12, 8)
     bomb.writeInt16BE(4, 21)
-    renewCrc(bomb, 0, bomb.length)
+    updateCrc(bomb, 0, bomb.length)
     for (const batch of [batchOf('a'), bomb, batchOf(Buffer.alloc(50_000_000, 'x')), batchOf('z')])
       await store('huge', 0, batch)
     // The worker of node 1 gets them from node 2, over the link.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { cliMain, type Outcome, run, runOk } from '../support/run.ts'
 import { type Cluster, type Product, stepTimeoutMs } from './cluster.ts'
 import type { Health } from './comparison.ts'
@@ -49,8 +49,8 @@ export async function checkHealth(cluster: Cluster): Promise<Health> {
     runCommand(cluster, 'trimaran why --check --json'),
     runCommand(cluster, 'trimaran cluster status --check --json'),
   ])
-  const { verdict } = JSON.parse(why.stdout) as { verdict: Verdict }
-  const { health } = JSON.parse(status.stdout) as { health: Pick<Verdict, 'status' | 'rule'> }
+  const { verdict } = JSON.parse(why.stdout) as { verdict: HealthVerdict }
+  const { health } = JSON.parse(status.stdout) as { health: Pick<HealthVerdict, 'status' | 'rule'> }
   const remedy = verdict.remedies.find(({ command }) => command?.startsWith('trimaran '))
   return {
     why: { exitCode: why.code, status: verdict.status, rule: verdict.rule },

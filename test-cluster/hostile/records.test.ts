@@ -1,7 +1,7 @@
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { apis, BATCH_OVERHEAD, encodeBatch, errorCodes, renewCrc } from '@trimaran/protocol'
+import { apis, BATCH_OVERHEAD, encodeBatch, errorCodes, updateCrc } from '@trimaran/protocol'
 import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { type FetchOptions, RawClient, requestBytes } from './support/raw-client.ts'
@@ -43,7 +43,7 @@ const [LAST_DELTA, PRODUCER_ID, COUNT] = [23, 43, 57]
 /** Returns a modified batch with a valid checksum. */
 function changed(change: (batch: Buffer) => void): Buffer {
   const batch = raw(change)
-  renewCrc(batch, 0, batch.length)
+  updateCrc(batch, 0, batch.length)
   return batch
 }
 const withInt32 = (at: number, value: number): Buffer =>
@@ -67,7 +67,7 @@ function compressed(codec: number, content: Uint8Array): Buffer {
   const batch = Buffer.concat([good().subarray(0, BATCH_OVERHEAD), content])
   batch.writeInt32BE(batch.length - 12, LENGTH)
   batch.writeInt16BE(codec, ATTRIBUTES)
-  renewCrc(batch, 0, batch.length)
+  updateCrc(batch, 0, batch.length)
   return batch
 }
 

@@ -1,12 +1,12 @@
 /** Asserts that every front end gives the same verdict for a running cluster. */
 import { serveConsole } from '@trimaran/console/serve'
-import type { Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 
 export const pollOptions = { timeout: 40_000, interval: 250 }
 
-type Summary = Pick<Verdict, 'status' | 'rule' | 'sentence' | 'why'>
+type Summary = Pick<HealthVerdict, 'status' | 'rule' | 'sentence' | 'why'>
 
 export interface FrontEnds {
   /** The arguments that select the cluster: `-b`, or `--dir` for a local one. */
@@ -20,14 +20,14 @@ export interface FrontEnds {
 }
 
 export interface ExpectedVerdict {
-  readonly status?: Verdict['status']
-  readonly rule: Verdict['rule']
+  readonly status?: HealthVerdict['status']
+  readonly rule: HealthVerdict['rule']
   readonly sentence: RegExp
   /** Must occur in the sentence or in its explanation. */
   readonly cause: RegExp
 }
 
-export async function verdictAt(url: string): Promise<Verdict> {
+export async function verdictAt(url: string): Promise<HealthVerdict> {
   const response = await fetch(`${url}/api/v1/overview`)
   if (!response.ok) throw new Error(await response.text())
   return (await response.json()).verdict

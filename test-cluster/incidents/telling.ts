@@ -5,7 +5,7 @@
 import { appendFileSync } from 'node:fs'
 import type { ClusterClient } from '@trimaran/client'
 import { serveConsole } from '@trimaran/console/serve'
-import type { Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
@@ -25,7 +25,7 @@ export interface Account {
 }
 
 export interface Incident extends Account {
-  readonly rule: Verdict['rule']
+  readonly rule: HealthVerdict['rule']
   /** The cause in the verdict's own text, if that is not the sentence of the first step. */
   readonly why?: RegExp
   readonly remedy: RegExp
@@ -37,7 +37,7 @@ export interface Incident extends Account {
   readonly inFiles?: Partial<Account>
 }
 
-const accountOf = ({ sentence, chain }: Verdict) => ({
+const accountOf = ({ sentence, chain }: HealthVerdict) => ({
   sentence,
   cause: chain[0]?.sentence,
   effect: chain.at(-1)?.event.kind,
@@ -54,7 +54,7 @@ async function why(...words: string[]): Promise<string> {
   return stdout + stderr
 }
 
-const verdictBy = async (words: readonly string[]): Promise<Verdict> =>
+const verdictBy = async (words: readonly string[]): Promise<HealthVerdict> =>
   JSON.parse(await why('--json', ...words)).verdict
 
 /**

@@ -55,7 +55,7 @@ async function consume(client: ClusterClient): Promise<void> {
     readCommitted: false,
     startAt: earliest,
     autoCommitMs: 1000,
-    onGone: ({ partition, nextOffset }) => say('gone', partition, nextOffset),
+    onOffsetReset: ({ partition, nextOffset }) => say('gone', partition, nextOffset),
   })
   for (;;) {
     for (const record of await subscription.poll()) {

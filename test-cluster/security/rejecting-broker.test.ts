@@ -1,6 +1,6 @@
 /** Tools keep working while TLS or SASL fails at one broker only. */
 import { diagnose } from '@trimaran/admin/diagnosis'
-import { askEveryNode } from '@trimaran/admin/every-node'
+import { queryAllNodes } from '@trimaran/admin/every-node'
 import { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
@@ -74,7 +74,7 @@ describe.each([
   test('is an error if no other broker responds', async () => {
     const faulty = await startFaulty()
     const options = { nodes: [{ ...faulty, nodeId: 0 }], patienceMs }
-    await expect(askEveryNode(clientOf(faulty), async () => 1, options)).rejects.toThrow(reason)
+    await expect(queryAllNodes(clientOf(faulty), async () => 1, options)).rejects.toThrow(reason)
   })
 })
 

@@ -351,8 +351,8 @@ export class SimNode {
     return this.node === null ? this.#lastVoterId : this.node.raft.status.directoryId
   }
 
-  get asideBecause(): string | null {
-    return this.node?.raft.status.asideBecause?.cause ?? null
+  get withdrawalReason(): string | null {
+    return this.node?.raft.status.withdrawalReason?.cause ?? null
   }
 
   #renewDirectory(): void {

@@ -68,7 +68,7 @@ class Ledger {
       startAt: earliest,
       autoCommitMs: 60_000,
       member: { protocol },
-      onGone: () => {},
+      onOffsetReset: () => {},
     })
     let next = this.#committed.get(groupId) ?? 0
     while (next < this.endOffset) {

@@ -4,7 +4,7 @@ import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestOfEach } from '@trimaran/journal/file-format'
 import { lossEvidenceAt } from '@trimaran/diagnostics/findings/unchecked'
 import { Story } from '@trimaran/diagnostics/story'
-import { verdictOf, type Setting, type Verdict } from '@trimaran/diagnostics/verdict'
+import { verdictOf, type RemedyContext, type HealthVerdict } from '@trimaran/diagnostics/verdict'
 import {
   knowsQuorumLeader,
   mostCurrent,
@@ -17,11 +17,16 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeConfigs, topicResource } from './configs.ts'
 import { describeEvents, type DescribedEvents, type EventQuery } from './events.ts'
-import { askEveryNode, registeredBrokers, silenceMs, type RegisteredBroker } from './every-node.ts'
+import {
+  queryAllNodes,
+  registeredBrokers,
+  nodeTimeoutMs,
+  type RegisteredBroker,
+} from './every-node.ts'
 import { describeNode, type NodeDescription } from './nodes.ts'
 import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
 
-export interface DiagnosisOptions extends Setting {
+export interface DiagnosisOptions extends RemedyContext {
   /** The node through which the client bootstraps. */
   readonly via?: NodeId | null | undefined
   /** Nodes whose processes are known to be suspended by a signal. */
@@ -48,7 +53,7 @@ export interface Responses {
 
 export interface Diagnosis {
   readonly responses: Responses
-  readonly verdict: Verdict
+  readonly verdict: HealthVerdict
   readonly view: HealthSnapshot
   /** The events as reported by the nodes. `story` is their merged form. */
   readonly events: readonly ClusterEvent[]
@@ -66,12 +71,12 @@ export async function diagnose(
   client: ClusterClient,
   options: DiagnosisOptions = {},
 ): Promise<Diagnosis> {
-  const { via = null, paused = [], eventsMax: limit = 2000, patienceMs = silenceMs } = options
+  const { via = null, paused = [], eventsMax: limit = 2000, patienceMs = nodeTimeoutMs } = options
   const brokers = await registeredBrokers(client)
   const asked = { nodes: brokers, patienceMs }
   const query = { topics: null, includeReplicas: options.includeReplicas === true }
   const [{ answers: descriptions, securityErrors }, journals] = await Promise.all([
-    askEveryNode(client, connection => describeNode(connection, query), asked),
+    queryAllNodes(client, connection => describeNode(connection, query), asked),
     eventsOf(client, { ...asked, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
   ])
   const [metadata, quorum] = await Promise.all([
@@ -217,7 +222,7 @@ async function metadataOf(
   if (broker === undefined) return client.metadata(null)
   try {
     const request = { topics: null, allowAutoTopicCreation: false }
-    return await (await client.nodeAt(broker)).request(apis.metadata, request, 3 * silenceMs)
+    return await (await client.nodeAt(broker)).request(apis.metadata, request, 3 * nodeTimeoutMs)
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
     return client.metadata(null)

@@ -10,7 +10,7 @@ import {
 } from '@trimaran/journal/file-format'
 import { privateApis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
-import { askEveryNode, type NodeAddress, silenceMs } from './every-node.ts'
+import { queryAllNodes, type NodeAddress, nodeTimeoutMs } from './every-node.ts'
 
 /** Events to look for beyond the limit. The other events on those pages are discarded. */
 interface EventSearch {
@@ -55,7 +55,7 @@ const defaultLimit = 5000
 /** A search reads at most this multiple of the limit. */
 const searchFactor = 5
 /** Longer than the first page's timeout, because later pages are read from disk. */
-const pageTimeoutMs = 5 * silenceMs
+const pageTimeoutMs = 5 * nodeTimeoutMs
 
 /** One stream of one node, read page by page. */
 class StreamReader {
@@ -120,7 +120,7 @@ export async function describeEvents(
     const asked = query.streams ?? streams
     return Promise.all(asked.map(stream => new StreamReader(connection, stream, query).readPage()))
   }
-  const { answers, silent } = await askEveryNode(client, begin, query)
+  const { answers, silent } = await queryAllNodes(client, begin, query)
   const readers = [...answers.values()].flatMap(each => each ?? [])
   await Promise.all(readers.map(reader => reader.readRest(query.limit ?? defaultLimit)))
   const nodeIds = [...answers.keys()]

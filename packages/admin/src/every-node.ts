@@ -25,7 +25,7 @@ export interface NodeResponses<T> {
 }
 
 /** Nodes respond from memory, so one that takes longer is paused, partitioned or overloaded. */
-export const silenceMs = 1000
+export const nodeTimeoutMs = 1000
 
 /** Lists the brokers, sorted by id. Kafka before 4.0 omits fenced brokers. */
 export async function registeredBrokers(client: ClusterClient): Promise<RegisteredBroker[]> {
@@ -40,7 +40,7 @@ export async function registeredBrokers(client: ClusterClient): Promise<Register
   const response = await client.request(
     apis.describeCluster,
     { includeClusterAuthorizedOperations: false, endpointType: 1, includeFencedBrokers: true },
-    3 * silenceMs,
+    3 * nodeTimeoutMs,
   )
   requireSuccess(response)
   return response.brokers
@@ -57,7 +57,7 @@ const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
  * A connection error marks the node as unresponsive. So does a TLS or SASL error, provided that
  * another node responds. Any other error is thrown.
  */
-export async function askEveryNode<T>(
+export async function queryAllNodes<T>(
   client: ClusterClient,
   ask: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
   options: { readonly nodes?: readonly NodeAddress[]; readonly patienceMs?: number } = {},
@@ -67,7 +67,7 @@ export async function askEveryNode<T>(
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
     const response = client.nodeAt(node).then(connection => ask(connection, node.nodeId))
     try {
-      const result = await awaitNode(client, node, response, options.patienceMs ?? silenceMs)
+      const result = await awaitNode(client, node, response, options.patienceMs ?? nodeTimeoutMs)
       return result.kind === 'response' ? [node.nodeId, result.value] : null
     } catch (error) {
       if (!isSecurityError(error)) throw error

@@ -1,7 +1,7 @@
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/greeting'
 import { apis, ownSoftwareName } from '@trimaran/protocol'
-import { silenceMs } from './every-node.ts'
+import { nodeTimeoutMs } from './every-node.ts'
 import { awaitNode } from './node-request.ts'
 
 /** The minimum probe timeout, for a node that is first contacted late in a round. */
@@ -49,7 +49,10 @@ export class NodeRound {
 
   /** Sends a cheap request, to distinguish a paused node from one with a large response. */
   #probe(nodeId: number): Promise<unknown> {
-    const timeoutMs = Math.max(probeTimeoutMsMin, this.#startedMs + silenceMs - performance.now())
+    const timeoutMs = Math.max(
+      probeTimeoutMsMin,
+      this.#startedMs + nodeTimeoutMs - performance.now(),
+    )
     return this.#within(timeoutMs, nodeId, node =>
       node.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName)),
     )

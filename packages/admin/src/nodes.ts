@@ -3,7 +3,12 @@ import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { privateApis, type IncomingResponseOf } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
-import { askEveryNode, registeredBrokers, silenceMs, type RegisteredBroker } from './every-node.ts'
+import {
+  queryAllNodes,
+  registeredBrokers,
+  nodeTimeoutMs,
+  type RegisteredBroker,
+} from './every-node.ts'
 
 type Page = IncomingResponseOf<typeof privateApis.describeNode>
 /** The fields are described in `protocol/src/apis/32001-describe-node.ts`. */
@@ -48,7 +53,7 @@ export async function describeNode(
   if (connection.versionOf(privateApis.describeNode) === null) return null
   const ask = async (cursor: Page['nextCursor']): Promise<Page> => {
     const request = { topics, range, includeReplicas, includeRates, includeClients, cursor }
-    const page = await connection.request(privateApis.describeNode, request, 5 * silenceMs)
+    const page = await connection.request(privateApis.describeNode, request, 5 * nodeTimeoutMs)
     requireSuccess(page)
     return page
   }
@@ -89,9 +94,9 @@ export async function describeNodes(
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
   const ask = (connection: KafkaConnection) => describeNode(connection, question)
-  const { answers, silent } = await askEveryNode(client, ask, { nodes: brokers })
+  const { answers, silent } = await queryAllNodes(client, ask, { nodes: brokers })
   const nodes = new Map<NodeId, NodeDescription>()
-  for (const [nodeId, answer] of answers) if (answer !== null) nodes.set(nodeId, answer)
+  for (const [nodeId, response] of answers) if (response !== null) nodes.set(nodeId, response)
   return {
     brokers,
     nodes,

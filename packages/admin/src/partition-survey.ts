@@ -29,7 +29,7 @@ export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, LedPart
  * Calls `ask` with each leader's partitions. Leaders are queried in parallel, and the chunks for
  * one leader sequentially.
  */
-export async function askLeaders<P extends LedPartition>(
+export async function queryLeaders<P extends LedPartition>(
   partitions: readonly P[],
   ask: (leaderId: number, partitions: P[]) => Promise<void>,
 ): Promise<void> {
@@ -61,7 +61,7 @@ export async function logBounds(
 ): Promise<Map<string, number>> {
   const { timestamp, readCommitted } = bounds[bound]
   const found = new Map<string, number>()
-  await askLeaders(partitions, async (leaderId, own) => {
+  await queryLeaders(partitions, async (leaderId, own) => {
     const results = await round.ask(leaderId, node =>
       requestOffsets(node, own, timestamp, { readCommitted, timeoutMs: 1000 }),
     )

@@ -7,7 +7,7 @@ import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { chunksOf, type NodeRound } from './node-round.ts'
 import { placeOf, producerOf, type PartitionProducer } from './partition-producers.ts'
-import { askLeaders, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
+import { queryLeaders, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
 import { byPartition, byTopic } from './partitions.ts'
 import {
   describedOf,
@@ -67,7 +67,7 @@ async function transactionsOf(round: NodeRound, coordinator: number): Promise<Tr
 export async function surveyProducers(round: NodeRound, partitions: readonly LedPartition[]) {
   const producers: PartitionProducer[] = []
   const deniedTopics = new Set<string>()
-  await askLeaders(partitions, async (leaderId, own) => {
+  await queryLeaders(partitions, async (leaderId, own) => {
     const topics = byTopic(own, each => each.partition).map(({ name, partitions: indexes }) => ({
       name,
       partitionIndexes: indexes,

@@ -119,7 +119,7 @@ export async function findTransaction(
   transactionalId: string,
 ): Promise<DescribedTransaction | null> {
   const link = new CoordinatorLink(client, transactionalId)
-  const { found, coordinator } = await link.ask(async (broker, nodeId) => {
+  const { found, coordinator } = await link.request(async (broker, nodeId) => {
     requireVersion(broker, apis.describeTransactions)
     const request = { transactionalIds: [transactionalId] }
     const { transactionStates } = await broker.request(apis.describeTransactions, request)

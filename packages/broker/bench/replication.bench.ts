@@ -78,7 +78,7 @@ class Trio {
       peers: { fetch: (leader, request) => this.#manager(leader).replicaFetches.fetch(request) },
       config,
       logEvent,
-      tell: () => '',
+      emit: () => '',
       brokerEpoch: () => this.#epochs.get(brokerId) ?? -1,
     })
     this.#controller.publishers.push(manager)

@@ -1,5 +1,5 @@
 import { type Clock, type LogEvent, within } from '@trimaran/common'
-import type { Asker, Image, MutatingClient } from '@trimaran/metadata'
+import type { ChangeOrigin, Image, MutatingClient } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import type { BrokerConfig, TopicToCreate } from './config.ts'
@@ -65,7 +65,11 @@ export class TopicAutoCreator {
    * the controller rejects it, or after a short timeout. The result is the error to return if the
    * topic is still unknown.
    */
-  create(name: string, asker: Asker | null, client: MutatingClient | null = null): Promise<number> {
+  create(
+    name: string,
+    asker: ChangeOrigin | null,
+    client: MutatingClient | null = null,
+  ): Promise<number> {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
@@ -76,7 +80,11 @@ export class TopicAutoCreator {
     return waited
   }
 
-  async #create(name: string, asker: Asker | null, client: MutatingClient | null): Promise<number> {
+  async #create(
+    name: string,
+    asker: ChangeOrigin | null,
+    client: MutatingClient | null,
+  ): Promise<number> {
     const topic = this.#fitted(this.#definition(name))
     const errorCode = await this.#send(topic, asker, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
@@ -109,7 +117,7 @@ export class TopicAutoCreator {
   /** Resolves with NONE if the topic exists now. */
   async #send(
     topic: TopicToCreate,
-    asker: Asker | null,
+    asker: ChangeOrigin | null,
     client: MutatingClient | null,
   ): Promise<number> {
     const response = await forward(

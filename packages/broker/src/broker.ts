@@ -9,7 +9,7 @@ import {
   type LogEvent,
   type Offset,
   type Random,
-  type Tell,
+  type EmitEvent,
   type Threads,
 } from '@trimaran/common'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
@@ -63,7 +63,7 @@ export interface BrokerOptions {
     readonly checkStores?: CheckStores | undefined
     readonly inspection: Inspection
     readonly logEvent: LogEvent
-    readonly tell: Tell
+    readonly emit: EmitEvent
     readonly readEvents: ReadEvents
   }
   readonly logs: LogDirectory
@@ -110,7 +110,7 @@ export class Broker implements MetadataPublisher {
 
   constructor(options: BrokerOptions) {
     const { nodeId, clusterId, config, ports, controller, peers } = options
-    const { clock, random, logEvent, tell } = ports
+    const { clock, random, logEvent, emit } = ports
     const image = (): Image => this.#image
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
     this.#options = options
@@ -124,7 +124,7 @@ export class Broker implements MetadataPublisher {
       clock,
       random,
       logEvent,
-      tell,
+      emit,
       image,
       brokerEpoch,
       replicas: this.#replicas,
@@ -312,7 +312,7 @@ function replicaManagerOf(
   lifecycle: BrokerLifecycle,
 ): ReplicaManager {
   const { nodeId, config, ports, logs, controller, peers, replicasPerTurn } = options
-  const { clock, random, logEvent, tell } = ports
+  const { clock, random, logEvent, emit } = ports
   return new ReplicaManager({
     brokerId: nodeId,
     clock,
@@ -327,7 +327,7 @@ function replicaManagerOf(
       rates: at => ioRates(at, config, nodeId),
     },
     logEvent,
-    tell,
+    emit,
     metrics: metrics.replication,
     lease: options.lease,
     brokerEpoch: () => lifecycle.brokerEpoch,
@@ -377,7 +377,7 @@ function lifecycleOptions({
     previousBrokerEpoch: logs.previousBrokerEpoch,
     diskReport,
     hungDisk,
-    onRegistered: brokerEpoch => logs.beginLife(brokerEpoch),
+    onRegistered: brokerEpoch => logs.beginIncarnation(brokerEpoch),
     heartbeatIntervalMs,
     idleHeartbeatIntervalMs: config.idleHeartbeatIntervalMs,
     sessionTimeoutMs,

@@ -3,7 +3,7 @@ import type { SaslSession } from './sasl/session.ts'
 import type { Ceiling } from './access/caller.ts'
 
 /** A connection's share of the node-wide memory budget for fetched records. */
-export interface RecordRoom {
+export interface RecordMemory {
   /**
    * Reserves memory before a read, and returns how many record bytes the response may have. The
    * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
@@ -50,7 +50,7 @@ export interface ConnectionContext {
    * further requests.
    */
   mutedForMs?: (() => number) | undefined
-  readonly recordRoom?: RecordRoom | undefined
+  readonly recordMemory?: RecordMemory | undefined
   /** Calls `gone` once when the connection closes. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void
   /** The client names its software in ApiVersions v3 and later (KIP-511). */

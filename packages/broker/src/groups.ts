@@ -1,4 +1,4 @@
-import type { BrokerId, LogEvent, Random, Tell } from '@trimaran/common'
+import type { BrokerId, LogEvent, Random, EmitEvent } from '@trimaran/common'
 import {
   GroupCoordinator,
   outdatesView,
@@ -15,7 +15,7 @@ export interface GroupsOptions extends ReplicatedLogOptions {
   readonly persister: Persister
   readonly random: Random
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
 }
 
 /** Runs the group coordinator for the `__consumer_offsets` partitions that this broker leads. */
@@ -26,13 +26,13 @@ export class Groups {
   #topics: TopicsView | null = null
 
   constructor(options: GroupsOptions) {
-    const { nodeId, persister, clock, random, config, image, logEvent, tell } = options
+    const { nodeId, persister, clock, random, config, image, logEvent, emit } = options
     this.#log = new ReplicatedLog(consumerOffsetsTopic, options)
     this.coordinator = new GroupCoordinator({
       clock,
       random,
       logEvent,
-      tell,
+      emit,
       log: this.#log,
       config: {
         ...config.groups,

@@ -8,7 +8,7 @@ import {
   type apis,
   type BatchHeader,
   type BatchRules,
-  type BatchVerdict,
+  type BatchCheckResult,
   checkBatches,
   errorCodes,
   needsCodec,
@@ -25,13 +25,13 @@ import { internalTopics, partitionOf } from './topics.ts'
 type Request = RequestOf<typeof apis.produce>
 type Partitions = Request['topicData'][number]['partitionData']
 
-interface Refused {
+interface Rejected {
   readonly errorCode: number
   readonly errorMessage?: string
   readonly recordErrors?: readonly RecordError[]
 }
 
-export type BatchOutcome = AppendPartition | Refused
+export type BatchOutcome = AppendPartition | Rejected
 
 /** A topic of the request, with an outcome for each of its partitions. */
 export interface TopicCheck {
@@ -84,9 +84,9 @@ function checkTopic(
   const image = context.image()
   const byId = context.header.apiVersion >= 13
   const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-  const refusal = refusalOf(request, topic)
-  if (refusal !== null || topic === undefined) {
-    const outcome = refusal ?? (byId ? unknownTopicId : unknownPartition)
+  const rejection = rejectionOf(request, topic)
+  if (rejection !== null || topic === undefined) {
+    const outcome = rejection ?? (byId ? unknownTopicId : unknownPartition)
     return { name, topicId, topic, partitionData, outcomes: partitionData.map(() => outcome) }
   }
   const outcomes: BatchOutcome[] = []
@@ -108,12 +108,12 @@ function checkTopic(
   return { name, topicId, topic, partitionData, outcomes }
 }
 
-const unknownTopicId: Refused = { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
-const unknownPartition: Refused = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
+const unknownTopicId: Rejected = { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
+const unknownPartition: Rejected = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
 /** A placeholder until the job returns. */
-const unchecked: Refused = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
+const unchecked: Rejected = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
 
-function refusalOf({ acks }: Request, topic: TopicImage | undefined): Refused | null {
+function rejectionOf({ acks }: Request, topic: TopicImage | undefined): Rejected | null {
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return { errorCode: errorCodes.INVALID_REQUIRED_ACKS }
   if (topic === undefined || !internalTopics.has(topic.name)) return null
@@ -142,11 +142,11 @@ function rulesOf(topic: TopicImage, context: HandlerContext): BatchRules {
 function enterVerdicts(
   request: Request,
   deferred: readonly Deferred[],
-  { data, bytes }: Parcel<readonly BatchVerdict[]>,
+  { data, bytes }: Parcel<readonly BatchCheckResult[]>,
 ): void {
   let changedCount = 0
   for (const [index, { batch: sent, topicId, partition, outcomes, at }] of deferred.entries()) {
-    const verdict = data[index] as BatchVerdict
+    const verdict = data[index] as BatchCheckResult
     if (typeof verdict !== 'string') outcomes[at] = verdict
     else {
       const batch = verdict === 'same' ? sent : (bytes[changedCount++] as Uint8Array)

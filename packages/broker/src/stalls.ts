@@ -1,4 +1,12 @@
-import type { About, BrokerId, Clock, EventId, Offset, ProducerId, Tell } from '@trimaran/common'
+import type {
+  About,
+  BrokerId,
+  Clock,
+  EventId,
+  Offset,
+  ProducerId,
+  EmitEvent,
+} from '@trimaran/common'
 import type { GroupCoordinator, GroupOffsets } from '@trimaran/coordinator'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
 import type { Image } from '@trimaran/metadata'
@@ -11,7 +19,7 @@ export interface StallsOptions {
   readonly nodeId: BrokerId
   readonly config: { readonly stalledAfterMs: number }
   readonly clock: Clock
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly image: () => Image
   readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions'>
   readonly groups: Pick<GroupCoordinator, 'committed'>
@@ -83,7 +91,7 @@ export class Stalls {
   }
 
   *#check(): Generator<void> {
-    const { replicas, groups, tell } = this.#options
+    const { replicas, groups, emit } = this.#options
     for (const partition of new Set([...this.#open.keys(), ...replicas.partitions()]))
       yield this.#checkTransactions(partition)
     const before = this.#waiting
@@ -106,14 +114,14 @@ export class Stalls {
         type: 'classic',
         reason: withMembers.has(groupId) ? 'committed' : gone,
       } as const
-      tell({ kind: 'group.resumed', about, cause: eventId, facts })
+      emit({ kind: 'group.resumed', about, cause: eventId, facts })
     }
     before.clear()
   }
 
   /** Removes the topic's entry from `before`, unless its stall has ended. */
   #checkGroup(group: GroupOffsets, name: string, before: Map<string, TopicLag>): void {
-    const { clock, config, image, replicas, tell } = this.#options
+    const { clock, config, image, replicas, emit } = this.#options
     const key = `${name} ${group.groupId}`
     const known = before.get(key)
     const topicId = image().topicsByName.get(name)?.id ?? ''
@@ -141,13 +149,13 @@ export class Stalls {
       const about = { group: group.groupId, topics }
       const idleMs = Math.round(nowMs - stalled.sinceMs)
       const facts = { type: group.type, members: group.memberCount, lag: stalled.lag, idleMs }
-      const eventId = isStalled ? tell({ kind: 'group.stalled', about, facts }) : null
+      const eventId = isStalled ? emit({ kind: 'group.stalled', about, facts }) : null
       this.#waiting.set(key, { about, partitions, eventId })
     }
   }
 
   #checkTransactions(partition: HostedPartition): void {
-    const { nodeId, clock, config, tell } = this.#options
+    const { nodeId, clock, config, emit } = this.#options
     const isLeader = partition.role === 'leader'
     const [oldest] = isLeader ? partition.openTransactions() : []
     const known = this.#open.get(partition)
@@ -157,11 +165,11 @@ export class Stalls {
       if (nowMs - sinceMs < config.stalledAfterMs) return
       const facts = { producerId, firstOffset, openMs: Math.round(nowMs - sinceMs) }
       const about = aboutReplica(nodeId, partition)
-      known.eventId ??= tell({ kind: 'transaction.hanging', about, facts })
+      known.eventId ??= emit({ kind: 'transaction.hanging', about, facts })
       return
     }
     if (known !== undefined && known.eventId !== null) {
-      tell({
+      emit({
         kind: 'transaction.released',
         about: aboutReplica(nodeId, partition),
         cause: known.eventId,

@@ -24,7 +24,7 @@ function ask(
   return withFeatureGate(handler).handle({}, context)
 }
 
-const refusedKeys = (situation): number[] =>
+const rejectedKeys = (situation): number[] =>
   Object.values(apis)
     .filter(api => ask(api, situation).errorCode === UNSUPPORTED_VERSION)
     .map(({ key }) => key)
@@ -33,11 +33,11 @@ const consumerKeys = [68, 69]
 const shareKeys = [76, 77, 78, 79, 90, 91, 92]
 
 test('a disabled feature rejects its own APIs and no others', () => {
-  expect(refusedKeys({})).toEqual([])
-  expect(refusedKeys({ off: ['group.version'] })).toEqual(consumerKeys)
-  expect(refusedKeys({ servesConsumerProtocol: false })).toEqual(consumerKeys)
-  expect(refusedKeys({ off: ['share.version'] })).toEqual(shareKeys)
-  expect(refusedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys])
+  expect(rejectedKeys({})).toEqual([])
+  expect(rejectedKeys({ off: ['group.version'] })).toEqual(consumerKeys)
+  expect(rejectedKeys({ servesConsumerProtocol: false })).toEqual(consumerKeys)
+  expect(rejectedKeys({ off: ['share.version'] })).toEqual(shareKeys)
+  expect(rejectedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys])
 })
 
 test('the error explains how to enable the feature, also for each described group', () => {

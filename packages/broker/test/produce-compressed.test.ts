@@ -3,7 +3,7 @@ import {
   apis,
   encodeBatch,
   errorCodes,
-  renewCrc,
+  updateCrc,
   type OutgoingRequestOf,
 } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -33,7 +33,7 @@ async function outcomes(cluster: TestCluster, ...batches: Uint8Array[]): Promise
 function unreadable(): Uint8Array {
   const bytes = batchOf(['a'], { compression: 'gzip' })
   bytes.fill(0xee, BATCH_OVERHEAD)
-  renewCrc(bytes, 0, bytes.length)
+  updateCrc(bytes, 0, bytes.length)
   return bytes
 }
 

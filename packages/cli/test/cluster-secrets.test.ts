@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { prepareSecurity, requireRoomForSecrets } from '@trimaran/local-cluster/processes/secured'
+import { prepareSecurity, requireNoSecrets } from '@trimaran/local-cluster/processes/secured'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { writeState } from '@trimaran/local-cluster/processes/state'
 import { expect, test } from 'vitest'
@@ -41,7 +41,7 @@ test('existing files are not overwritten, and a user name cannot be a path', asy
   writeFileSync(join(directory, 'client.properties'), 'mine')
   expect((await trimaran('cluster', 'secrets', directory)).stderr).toContain('it is not empty')
   expect((await trimaran('cluster', 'secrets', directory, '--user', '../a')).code).toBe(2)
-  expect(() => requireRoomForSecrets(directory)).toThrow('client.properties, which already exists')
+  expect(() => requireNoSecrets(directory)).toThrow('client.properties, which already exists')
   expect(contentOf(directory)).toEqual({ 'client.properties': 'mine' })
 })
 

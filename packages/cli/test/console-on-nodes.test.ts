@@ -1,6 +1,6 @@
 import { startCluster } from '@trimaran/testkit'
 import { apis, decodeResponse, encodeRequest, errorCodes, responseReader } from '@trimaran/protocol'
-import { ConsoleDoor } from '@trimaran/server/console/door'
+import { LazyConsole } from '@trimaran/server/console/door'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { apiOf } from '../../console/test/support/console-api.ts'
@@ -147,7 +147,7 @@ describe('a secured cluster', () => {
 
 test('the worker starts on the first visit and exits when idle or on failure, and sessions survive', async () => {
   const lines = []
-  const door = new ConsoleDoor({
+  const door = new LazyConsole({
     config: { nodeId: 1, roles: {} },
     own: { admits: 'nobody', account: { user: 'a', password: 'b' }, mechanisms: [] },
     host: { endpoints: [], node: null },

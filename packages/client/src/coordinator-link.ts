@@ -29,7 +29,7 @@ export class CoordinatorLink {
    * Retries a request until it succeeds or the client's retry timeout expires.
    * @throws ClientError on a non-retriable error
    */
-  ask<Result extends { readonly errorCode: number }>(
+  request<Result extends { readonly errorCode: number }>(
     request: (coordinator: KafkaConnection, nodeId: number) => Promise<Result>,
   ): Promise<Result> {
     const client = this.#client
@@ -54,7 +54,7 @@ export class CoordinatorLink {
    */
   async nextIdentity(transactionTimeoutMs: number, previous = noIdentity): Promise<Identity> {
     const request = { transactionalId: this.#transactionalId, transactionTimeoutMs, ...previous }
-    const { producerId, producerEpoch } = await this.ask(coordinator =>
+    const { producerId, producerEpoch } = await this.request(coordinator =>
       coordinator.request(apis.initProducerId, request),
     )
     return { producerId, producerEpoch }

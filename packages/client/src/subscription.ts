@@ -50,7 +50,7 @@ export interface SubscriptionOptions {
   readonly member?: GroupOptions
   /** If null, offsets are committed only by `commit` and before a rebalance. */
   readonly autoCommitMs: number | null
-  readonly onGone: NonNullable<ReaderOptions['whenGone']>['tell']
+  readonly onOffsetReset: NonNullable<ReaderOptions['whenGone']>['tell']
   /**
    * The classic protocol revokes and reassigns all partitions in a rebalance. With the `consumer`
    * protocol, these callbacks receive only the changes.
@@ -99,14 +99,14 @@ export class Subscription {
   constructor(client: ClusterClient, options: SubscriptionOptions) {
     this.#client = client
     this.#options = options
-    const { groupId, readCommitted, startAt, onGone, member } = options
+    const { groupId, readCommitted, startAt, onOffsetReset, member } = options
     if (groupId !== null) {
       this.#member =
         member?.protocol === 'consumer'
           ? new ConsumerMember(client, groupId, this.#names, member.remoteAssignor)
           : new GroupMember(client, groupId, this.#names, member)
     }
-    const whenGone = { to: startAt === latest ? latest : earliest, tell: onGone } as const
+    const whenGone = { to: startAt === latest ? latest : earliest, tell: onOffsetReset } as const
     const mayReset = startAt !== 'none'
     this.#reader = new PartitionReader(client, { readCommitted, ...(mayReset && { whenGone }) })
   }
@@ -121,7 +121,7 @@ export class Subscription {
    * Like `isAtEnd`, but also checks with the coordinator that no more partitions are due to be
    * assigned.
    */
-  async hasReadItsShare(): Promise<boolean> {
+  async hasConsumedAssignment(): Promise<boolean> {
     const member = this.#member
     if (!this.isAtEnd) return false
     return !(member instanceof ConsumerMember) || this.#client.retry(() => member.isSettled())

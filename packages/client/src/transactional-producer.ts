@@ -116,7 +116,7 @@ export class TransactionalProducer {
   async #sendEnd(committed: boolean): Promise<number> {
     const request = { transactionalId: this.#options.transactionalId, ...this.#identity, committed }
     let attempts = 0
-    const { producerId, producerEpoch } = await this.#coordinator.ask(coordinator => {
+    const { producerId, producerEpoch } = await this.#coordinator.request(coordinator => {
       attempts++
       return coordinator.requestUpTo(apis.endTxn, requestVersionsMax[this.version].endTxn, request)
     })
@@ -144,7 +144,7 @@ export class TransactionalProducer {
       v3AndBelowProducerEpoch: this.#identity.producerEpoch,
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     }
-    await this.#coordinator.ask(async coordinator => {
+    await this.#coordinator.request(async coordinator => {
       const response = await coordinator.requestUpTo(
         apis.addPartitionsToTxn,
         addPartitionsVersionMax,

@@ -3,5 +3,5 @@
  * caller's extension: TypeScript in the repository, JavaScript in the package. Start it with an
  * empty `execArgv`, because inherited options such as `--input-type` would make it fail.
  */
-export const beside = ({ url }: { readonly url: string }, name: string): string =>
+export const siblingModuleUrl = ({ url }: { readonly url: string }, name: string): string =>
   url.replace(/[^/]+(\.\w+)$/, `${name}$1`)

@@ -12,10 +12,10 @@ export const diskStates = ['hasRoom', 'full', 'exhausted'] as const
  * - `compaction`: rewritten segments, which will free space.
  * - `repair`: files that a replica needs in order to recover.
  */
-export type RoomUse = 'replication' | 'compaction' | 'repair'
+export type CapacityUse = 'replication' | 'compaction' | 'repair'
 
 /** The space available on a node's log volume. All values are cached and need no disk access. */
-export interface DiskRoom {
+export interface DiskCapacity {
   readonly state: DiskState
   /** True if the volume is full or nearly full, so pending deletions should run immediately. */
   readonly isLow: boolean
@@ -26,13 +26,13 @@ export interface DiskRoom {
    */
   readonly segmentBytesMax: number
   /** Returns the bytes still available for this use. Negative if it has exceeded its share. */
-  spareBytes(use: RoomUse): number
+  spareBytes(use: CapacityUse): number
   /** The listener may be called in the middle of a write. */
   onStateChange?(listener: () => void): void
 }
 
 /** For a disk whose free space is not monitored. */
-export const unlimitedRoom: DiskRoom = {
+export const unlimitedCapacity: DiskCapacity = {
   state: 'hasRoom',
   isLow: false,
   refusal: '',

@@ -100,4 +100,4 @@ export type NewEvent = {
  * Emits an event to the node's journal. Never throws or blocks. The returned id can be used as the
  * cause of a later event.
  */
-export type Tell = (event: NewEvent) => EventId
+export type EmitEvent = (event: NewEvent) => EventId

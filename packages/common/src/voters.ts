@@ -26,7 +26,7 @@ export type VoterChange =
   | { readonly kind: 'add'; readonly voter: Voter }
   | { readonly kind: 'remove'; readonly nodeId: NodeId; readonly directoryId: Uuid | null }
 
-export type VoterRefusal =
+export type VoterChangeError =
   /** This node is not the leader, or has not committed an entry in its epoch yet. */
   | 'notLeading'
   /** Another change is not committed yet. */

@@ -18,7 +18,7 @@ export interface DirectoryIdentity {
  * joiner never bootstraps a quorum, even if its log is still empty. These values are stored.
  */
 const roles = ['alone', 'founder', 'joiner'] as const
-export type MeetingRole = (typeof roles)[number]
+export type DiscoveryRole = (typeof roles)[number]
 const roleKey = 'zookeeper.role'
 
 /** The file has the format of Kafka's meta.properties, version 1. */
@@ -32,9 +32,9 @@ export function claimDirectory(
   directory: string,
   own: { readonly clusterId: string | null; readonly nodeId: NodeId },
   random: Random,
-  role: MeetingRole | null = null,
+  role: DiscoveryRole | null = null,
 ): DirectoryIdentity {
-  refuseKafkasData(directory)
+  rejectKafkaDataDirectory(directory)
   const path = join(directory, identityFile)
   const stored = readIdentity(path)
   const newUuid = (): Uuid => randomUuid(random)
@@ -57,7 +57,7 @@ const kafkaMarkerFiles = ['__cluster_metadata-0', 'bootstrap.checkpoint']
  * format is the same, but Trimaran does not read Kafka's metadata log or checkpoints. All topics
  * would appear to be deleted, and their directories would become strays.
  */
-export function refuseKafkasData(directory: string): void {
+export function rejectKafkaDataDirectory(directory: string): void {
   const sign = kafkaMarkerFiles.find(name => fs.existsSync(join(directory, name)))
   const hasBrokerId =
     sign === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
@@ -73,7 +73,7 @@ export function refuseKafkasData(directory: string): void {
 export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 
-export function storedRole(directory: string): MeetingRole | null {
+export function storedRole(directory: string): DiscoveryRole | null {
   const role = readIdentity(join(directory, identityFile))?.get(roleKey)
   return roles.find(known => known === role) ?? null
 }
@@ -127,7 +127,7 @@ function checkOwner(
 function writeIdentity(
   directory: string,
   { clusterId, nodeId, directoryId }: DirectoryIdentity,
-  role: MeetingRole | null,
+  role: DiscoveryRole | null,
 ): void {
   fs.mkdirSync(directory, { recursive: true })
   const lines = [

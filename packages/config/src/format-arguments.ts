@@ -24,7 +24,7 @@ export function formatArgumentsOf(settings: ReadonlyMap<string, string>): string
 export const hasJoinedQuorum = (settings: ReadonlyMap<string, string>): boolean =>
   existsSync(join(dataDirectoryOf(settings), quorumCheckpointFileName))
 
-export function keepFormatArguments(directory: string, text: string): void {
+export function saveFormatArguments(directory: string, text: string): void {
   // `rm -r DIRECTORY/*` leaves this hidden file behind. It is invalid with the new directory id.
   rmSync(join(directory, quorumCheckpointFileName), { force: true })
   writeFileSync(join(directory, fileName), `${text}\n`)

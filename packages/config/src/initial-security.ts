@@ -40,7 +40,7 @@ export function initialSecurityOf(
 }
 
 /** Adds the users that `kafka-storage format` stored in the data directory. */
-export function withKeptCredentials<
+export function withSavedCredentials<
   C extends { readonly dataDirectory: string; readonly initialSecurity: InitialSecurity },
 >(config: C): C {
   const { credentials, acls } = config.initialSecurity

@@ -177,7 +177,7 @@ export function credentialTextOf(
 /** A file next to meta.properties that stores the credentials of `kafka-storage format`. */
 const fileName = 'initial-scram-credentials'
 
-export function keepCredentials(
+export function saveCredentials(
   dataDirectory: string,
   credentials: readonly InitialCredential[],
 ): void {

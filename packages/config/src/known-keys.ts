@@ -22,7 +22,7 @@ const legacyKeys: ReadonlySet<string> = new Set([
  * Keys that name Java classes, which cannot be loaded. They are rejected because ignoring one would
  * silently skip its checks.
  */
-export const refusedKeys: readonly string[] = [
+export const rejectedKeys: readonly string[] = [
   'create.topic.policy.class.name',
   'alter.config.policy.class.name',
   'client.quota.callback.class',
@@ -61,7 +61,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   const inert = { unsupported: [] as string[], tuning: [] as string[] }
   const clientKeys: string[] = []
   for (const [key, text] of given) {
-    if (refusedKeys.includes(key) && text !== '') {
+    if (rejectedKeys.includes(key) && text !== '') {
       throw badConfig(
         `${key}: ${text} is a Java class and cannot be loaded; remove the key to start without it`,
       )

@@ -15,7 +15,7 @@ import { badConfig } from './notices.ts'
 import { controllerNames } from './quorum-config.ts'
 import { acceptsUnsignedTokens } from './sasl-oauth.ts'
 import { hasSecret } from './secrets.ts'
-import type { MeetingConfig } from './zookeeper.ts'
+import type { DiscoveryConfig } from './zookeeper.ts'
 
 const modes = ['auto', 'none', 'accept', 'require'] as const
 
@@ -41,7 +41,7 @@ export interface LinkPlan {
    * Whether link security is enabled, either by `mode` or, with `auto`, by the listeners or a
    * secret.
    */
-  readonly isAsked: boolean
+  readonly isEnabled: boolean
   /** The links or a listener are secured, or there is an authorizer. */
   readonly isAnythingSecured: boolean
   /**
@@ -65,7 +65,7 @@ export interface LinkPlan {
 interface NodeTopology extends NodeAddresses {
   readonly isSoleVoter: boolean
   readonly controllers: readonly HostPort[]
-  readonly discovery: MeetingConfig | null
+  readonly discovery: DiscoveryConfig | null
 }
 
 export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopology): LinkPlan {
@@ -104,7 +104,7 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopolo
     mode,
     interBroker,
     controller,
-    isAsked: isEnabled,
+    isEnabled,
     isAnythingSecured: isEnabled || isImplied || place.isSecured || hasAuthorizer,
     peers: peersOf(place),
     controllerHosts: place.controllers.map(({ host }) => host),
@@ -161,7 +161,7 @@ function usesUnsignedTokens(given: ReadonlyMap<string, string>, listener: NodeLi
 function peersOf({ isSoleVoter, discovery }: NodeTopology): LinkPlan['peers'] {
   if (discovery === null) return isSoleVoter ? 'unknown' : 'some'
   if (discovery.ensemble === null) return 'none'
-  return discovery.signOfOthers === null ? 'unknown' : 'some'
+  return discovery.multiBrokerHint === null ? 'unknown' : 'some'
 }
 
 function principalsOf(text: string): readonly Principal[] | null {

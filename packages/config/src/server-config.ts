@@ -27,7 +27,7 @@ import { addressesOf, type NodeAddresses, withLegacyDefaultPort } from './node-a
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
-import { type MeetingConfig, discoveryConfigOf, zookeeperNotices } from './zookeeper.ts'
+import { type DiscoveryConfig, discoveryConfigOf, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
 import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
@@ -45,7 +45,7 @@ export interface ServerConfig extends NodeAddresses {
   /** The quorum addresses for a joining node; otherwise empty. */
   readonly bootstrapServers: readonly HostPort[]
   /** Settings for ZooKeeper-based discovery; null if a quorum is configured. */
-  readonly meeting: MeetingConfig | null
+  readonly discovery: DiscoveryConfig | null
   /**
    * The client listener whose port also accepts inter-node connections. Only ZooKeeper-based
    * discovery sets it.
@@ -155,7 +155,7 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
     isClusterIdGiven: givenClusterId !== null,
     voters: ownVoters,
     bootstrapServers: joins,
-    meeting: discovery,
+    discovery,
     sharedListenerName: null,
     ...addresses,
     listeners:

@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { HostPort, NodeId } from '@trimaran/common'
-import { type MeetingRole, storedIdentity, storedRole } from './data-directory.ts'
+import { type DiscoveryRole, storedIdentity, storedRole } from './data-directory.ts'
 import { itemsOf, type NamedAddress } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import type { ConfigNotice } from './notices.ts'
@@ -24,7 +24,7 @@ export interface EnsembleAddress {
  * Settings for a broker without a configured quorum, which may discover other brokers through
  * ZooKeeper.
  */
-export interface MeetingConfig {
+export interface DiscoveryConfig {
   /** The value of `zookeeper.connect`. */
   readonly connect: string
   readonly ensemble: EnsembleAddress | null
@@ -33,11 +33,11 @@ export interface MeetingConfig {
   readonly isIdGiven: boolean
   readonly isContainer: boolean
   /** The setting that implies a multi-broker cluster; null if there is none. */
-  readonly signOfOthers: string | null
+  readonly multiBrokerHint: string | null
   /**
    * Only the node id implies other brokers, so the broker with id 1 may believe that it is alone.
    */
-  readonly mayHaveLoneNeighbour: boolean
+  readonly mayHaveStandalonePeer: boolean
   /** A suggested `controller.quorum.voters` setting that would replace ZooKeeper. */
   readonly votersLine: string
   /**
@@ -84,7 +84,7 @@ export function discoveryConfigOf(
   given: ReadonlyMap<string, string>,
   place: NodeContext,
   properties: ReadonlyMap<string, string>,
-): MeetingConfig {
+): DiscoveryConfig {
   const { nodeId, isIdGiven, isContainer } = place
   const connect = given.get('zookeeper.connect') ?? ''
   const countKey = countKeys.find(each => Number(given.get(each)) > 1)
@@ -96,8 +96,8 @@ export function discoveryConfigOf(
       timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
     isContainer,
-    signOfOthers: countKey === undefined ? idHint : `${countKey}=${given.get(countKey)}`,
-    mayHaveLoneNeighbour: countKey === undefined && idHint !== null,
+    multiBrokerHint: countKey === undefined ? idHint : `${countKey}=${given.get(countKey)}`,
+    mayHaveStandalonePeer: countKey === undefined && idHint !== null,
     votersLine: votersLine(given, place),
     ...interBrokerAddresses(given, place),
     properties,
@@ -134,7 +134,7 @@ export function parseEnsemble(connect: string): EnsembleAddress | null {
 function interBrokerAddresses(
   given: ReadonlyMap<string, string>,
   { listeners, advertised: alone, nodeAdvertised }: NodeAddresses,
-): Pick<MeetingConfig, 'sharedListener' | 'nodeAdvertised' | 'advertised'> {
+): Pick<DiscoveryConfig, 'sharedListener' | 'nodeAdvertised' | 'advertised'> {
   const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
   const keys = ['inter.broker.listener.name', 'security.inter.broker.protocol'].filter(isGiven)
   const wanted = (given.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
@@ -165,21 +165,21 @@ function interBrokerAddresses(
 }
 
 /** The discovery state that is stored in the broker's data directory. */
-export interface StoredMeeting {
+export interface StoredDiscoveryState {
   /** The directory has never been in a cluster. It may have been formatted. */
   readonly isNew: boolean
   /**
    * Null for a new directory, and for one that was initialized without ZooKeeper-based discovery.
    */
-  readonly role: MeetingRole | null
+  readonly role: DiscoveryRole | null
   readonly nodeId: NodeId | null
   readonly clusterId: string | null
 }
 
-export function storedMeeting(place: {
+export function storedDiscoveryState(place: {
   readonly dataDirectory: string
   readonly metadataDirectory: string
-}): StoredMeeting {
+}): StoredDiscoveryState {
   const role = storedRole(place.dataDirectory)
   const { nodeId = null, clusterId = null } = storedIdentity(place.dataDirectory) ?? {}
   // Every LevelDB database has this file.
@@ -190,7 +190,7 @@ export function storedMeeting(place: {
 /** Returns a notice about ZooKeeper keys that have no effect. */
 export function zookeeperNotices(
   given: ReadonlyMap<string, string>,
-  discovery: MeetingConfig | null,
+  discovery: DiscoveryConfig | null,
 ): readonly ConfigNotice[] {
   const used = discovery?.ensemble == null ? [] : ['zookeeper.connect', ...timeoutKeys]
   const ignored = [...given]

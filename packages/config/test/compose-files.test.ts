@@ -219,7 +219,7 @@ describe('ZooKeeper-mode configurations', () => {
     { KAFKA_BROKER_ID: '1', KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' },
     { KAFKA_CFG_MIN_INSYNC_REPLICAS: '2' },
   ])('of several brokers suggest the voters setting that replaces ZooKeeper: %j', environment => {
-    expect(started({ ...zookeeper, ...environment }).meeting?.votersLine).toMatch(
+    expect(started({ ...zookeeper, ...environment }).discovery?.votersLine).toMatch(
       /^KAFKA_CONTROLLER_QUORUM_VOTERS=1@[^,]+:9193,2@[^,]+:9193,3@[^,]+:9193$/,
     )
   })
@@ -237,7 +237,10 @@ describe('ZooKeeper-mode configurations', () => {
   ])(
     'with %j route inter-node connections to the listener %s, at %s',
     (environment, name, address) => {
-      const { sharedListener, nodeAdvertised } = started({ ...zookeeper, ...environment }).meeting!
+      const { sharedListener, nodeAdvertised } = started({
+        ...zookeeper,
+        ...environment,
+      }).discovery!
       expect(sharedListener?.name).toBe(name)
       expect(`${nodeAdvertised.host}:${nodeAdvertised.port}`).toBe(address)
     },

@@ -221,10 +221,10 @@ describe('a node', () => {
   })
 
   test('with a ZooKeeper-mode file reports its servers, chroot, and the keys without effect', () => {
-    const { meeting, notices } = loadConfig({
+    const { discovery, notices } = loadConfig({
       file: 'zookeeper.connect=a:2182, b,[::1]:2183/apps/kafka/\nzookeeper.connection.timeout.ms=6000\nzookeeper.set.acl=false',
     })
-    expect(meeting?.ensemble).toEqual({
+    expect(discovery?.ensemble).toEqual({
       usesTls: false,
       servers: [
         { host: 'a', port: 2182 },
@@ -239,8 +239,8 @@ describe('a node', () => {
   test.each(['a:port', 'a:70000', '/kafka'])(
     'with zookeeper.connect=%s starts with a warning',
     text => {
-      const { meeting, notices } = load({ 'zookeeper.connect': text })
-      expect(meeting?.ensemble).toBeNull()
+      const { discovery, notices } = load({ 'zookeeper.connect': text })
+      expect(discovery?.ensemble).toBeNull()
       expect(notices).toMatchObject([
         { level: 'warn', fields: { hint: expect.stringContaining(text) } },
       ])

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { keepFormatArguments } from '../src/format-arguments.ts'
+import { saveFormatArguments } from '../src/format-arguments.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const voters = [1, 2, 3].map(id => `${id}@node${id}:9093:${'A'.repeat(22)}`).join()
-const format = directory => keepFormatArguments(directory, `--initial-controllers ${voters}`)
+const format = directory => saveFormatArguments(directory, `--initial-controllers ${voters}`)
 const joinQuorum = directory => writeFileSync(join(directory, '.trimaran_quorum'), '{}')
 
 function voterIds(overrides, steps = [format]) {

@@ -30,7 +30,7 @@ function isPasswordOf({ mechanism, salt, iterations, storedKey, serverKey }, pas
   )
 }
 
-function refusalOf(parse) {
+function rejectionOf(parse) {
   try {
     parse()
     return null
@@ -94,7 +94,9 @@ test.each([
   ['SCRAM-SHA-256=[name=a,salt=MARK,saltedpassword=MARK]', '32 bytes'],
   ['SCRAM-SHA-256=[name=a,salt=MARK!,password=x]', 'not base64'],
 ])('%s prevents startup with an error that has the key but not the password', (text, why) => {
-  const message = refusalOf(() => loadConfig({ overrides: { 'initial.scram.credentials': text } }))
+  const message = rejectionOf(() =>
+    loadConfig({ overrides: { 'initial.scram.credentials': text } }),
+  )
   expect(message).toMatch(/^initial\.scram\.credentials, credential 1: /)
   expect(message).toContain(why)
   expect(message).not.toContain('MARK')
@@ -121,12 +123,12 @@ test.each([
   ['DENY User:a READ Topic:t 10.0.0.0/8', 'must be an IP address'],
   ['ALLOW "User:a READ Topic:t', 'close the quotes'],
 ])('initial.acls=%s prevents startup', (text, why) => {
-  expect(refusalOf(() => parseInitialAcls(text))).toContain(why)
+  expect(rejectionOf(() => parseInitialAcls(text))).toContain(why)
 })
 
 test('initial ACLs without an authorizer prevent startup', () => {
   const overrides = { 'initial.acls': 'DENY User:* ALL Cluster' }
-  expect(refusalOf(() => loadConfig({ overrides }))).toContain('set authorizer.class.name')
+  expect(rejectionOf(() => loadConfig({ overrides }))).toContain('set authorizer.class.name')
 })
 
 test('more initial ACLs than fit in one metadata entry prevent startup', () => {
@@ -134,7 +136,7 @@ test('more initial ACLs than fit in one metadata entry prevent startup', () => {
     ...authorizer,
     KAFKA_INITIAL_ACLS: `DENY User:* ${'READ,'.repeat(5000)}READ Cluster`,
   }
-  expect(refusalOf(() => loadConfig({ environment }))).toContain('more than 5000 items')
+  expect(rejectionOf(() => loadConfig({ environment }))).toContain('more than 5000 items')
 })
 
 test('principals and names with any characters round-trip through a rule', () => {
@@ -156,8 +158,8 @@ test('any input either parses or throws BAD_CONFIG', () => {
   const texts = fc.array(fc.constantFrom(...pieces.split('|')), { maxLength: 12 })
   const isReadOrRefused = fc.property(texts, parts => {
     const text = parts.join('')
-    refusalOf(() => parseCredentials('x', text))
-    refusalOf(() => parseInitialAcls(text))
+    rejectionOf(() => parseCredentials('x', text))
+    rejectionOf(() => parseInitialAcls(text))
     expect(addScramOf(text).filter(value => !text.includes(value))).toEqual([])
   })
   fc.assert(isReadOrRefused, { ...seeded, numRuns: 2000 })

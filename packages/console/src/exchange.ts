@@ -2,7 +2,7 @@
  * HTTP requests and responses as plain data, so that they can be passed between a node's threads.
  */
 
-export interface Question {
+export interface HttpRequest {
   readonly method: string
   readonly url: string
   readonly authorization: string
@@ -25,14 +25,14 @@ export interface Question {
   readonly isPrivate: boolean
 }
 
-export interface Reply {
+export interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | Uint8Array | AsyncIterable<string>
 }
 
 /** Never rejects. `signal` is aborted when the response is complete or the client disconnects. */
-export type RequestHandler = (request: Question, signal: AbortSignal) => Promise<Reply>
+export type RequestHandler = (request: HttpRequest, signal: AbortSignal) => Promise<HttpResponse>
 
 /** Each chunk of such a body consists of complete lines. Empty lines are keep-alives. */
 export const linesType = 'application/x-ndjson'
@@ -40,14 +40,14 @@ export const linesType = 'application/x-ndjson'
 export const jsonText = (value: unknown): string =>
   JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each))
 
-export const jsonResponse = (status: number, value: unknown): Reply => ({
+export const jsonResponse = (status: number, value: unknown): HttpResponse => ({
   status,
   headers: { 'content-type': 'application/json' },
   body: `${jsonText(value)}\n`,
 })
 
-export const failedReply = (status: number, error: string): Reply =>
+export const errorResponse = (status: number, error: string): HttpResponse =>
   jsonResponse(status, { error, status })
 
-export const isWhole = (body: Reply['body']): body is string | Uint8Array =>
+export const isBuffered = (body: HttpResponse['body']): body is string | Uint8Array =>
   typeof body === 'string' || body instanceof Uint8Array

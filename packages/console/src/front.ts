@@ -7,11 +7,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/sites'
 import {
   type RequestHandler,
-  failedReply,
-  isWhole,
+  errorResponse,
+  isBuffered,
   linesType,
-  type Question,
-  type Reply,
+  type HttpRequest,
+  type HttpResponse,
 } from './exchange.ts'
 
 /** Leaves half of a node's HTTP connections for probes and monitoring. */
@@ -36,7 +36,7 @@ const commonHeaders = {
   'cache-control': 'no-store',
 }
 
-export class Front {
+export class HttpAdapter {
   readonly #handle: RequestHandler
   readonly #hasAnonymousWrite: boolean
   #requests = 0
@@ -59,8 +59,8 @@ export class Front {
     if (response.destroyed) return
     const ended = new AbortController()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
-    const refusal = this.#rejectionOf(request, sizeBytes)
-    const share = refusal === null ? 1 : 0
+    const rejection = this.#rejectionOf(request, sizeBytes)
+    const share = rejection === null ? 1 : 0
     this.#requests += share
     this.#bodyBytes += share * sizeBytes
     response.once('close', () => {
@@ -70,25 +70,26 @@ export class Front {
     })
     try {
       const reply =
-        refusal ?? (await this.#handle(await httpRequestOf(request, trustsLoopback), ended.signal))
+        rejection ??
+        (await this.#handle(await httpRequestOf(request, trustsLoopback), ended.signal))
       await send(response, reply, ended.signal)
     } catch {
       response.destroy()
     }
   }
 
-  #rejectionOf({ headers }: IncomingMessage, sizeBytes: number): Reply | null {
+  #rejectionOf({ headers }: IncomingMessage, sizeBytes: number): HttpResponse | null {
     const mayWrite = headers.authorization !== undefined || this.#hasAnonymousWrite
     const bytesMax = mayWrite ? bodyBytesMax : guestBodyBytesMax
     if (headers['transfer-encoding'] !== undefined)
-      return failedReply(411, 'A request with a body requires a Content-Length header.')
+      return errorResponse(411, 'A request with a body requires a Content-Length header.')
     if (sizeBytes > bytesMax)
-      return failedReply(
+      return errorResponse(
         413,
         `The request body is ${sizeBytes} bytes, which exceeds the limit of ${bytesMax}.`,
       )
     if (this.#requests >= requestsMax || this.#bodyBytes + sizeBytes > allBodiesBytesMax)
-      return failedReply(
+      return errorResponse(
         503,
         'The console has too many concurrent requests. Try again in a moment.',
       )
@@ -106,7 +107,10 @@ function isPrivate(request: IncomingMessage): boolean {
   return isEncrypted(request) || isHttps || isAddressedToLocalhost(request)
 }
 
-async function httpRequestOf(request: IncomingMessage, trustsLoopback: boolean): Promise<Question> {
+async function httpRequestOf(
+  request: IncomingMessage,
+  trustsLoopback: boolean,
+): Promise<HttpRequest> {
   const { headers, method = 'GET', url = '/', socket } = request
   const address = (socket.remoteAddress ?? '').replace(/^::ffff:(?=\d+\.)/, '')
   return {
@@ -129,7 +133,7 @@ async function httpRequestOf(request: IncomingMessage, trustsLoopback: boolean):
 
 export async function send(
   response: ServerResponse,
-  { status, headers, body }: Reply,
+  { status, headers, body }: HttpResponse,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<void> {
   if (response.destroyed) return
@@ -139,7 +143,7 @@ export async function send(
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
     ...headers,
   })
-  if (!isWhole(body)) {
+  if (!isBuffered(body)) {
     response.flushHeaders()
     if (headers['content-type'] === linesType) {
       const alive = setInterval(() => response.writableEnded || response.write('\n'), keepAliveMs)
@@ -151,5 +155,5 @@ export async function send(
       await once(response, 'drain', { signal }).finally(() => clearTimeout(stalled))
     }
   }
-  response.setTimeout(stalledMs).end(isWhole(body) ? body : undefined)
+  response.setTimeout(stalledMs).end(isBuffered(body) ? body : undefined)
 }

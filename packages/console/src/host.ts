@@ -27,7 +27,7 @@ export interface Account {
 /**
  * The console's authentication policy. Without `key`, `account` or `hasSasl`, login is impossible.
  */
-export interface Policy {
+export interface AuthPolicy {
   /** The clients that have guest access without logging in. */
   readonly admits: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
@@ -41,7 +41,7 @@ export interface Policy {
 }
 
 /** Session state that survives a restart of a node's console worker. It is plain data. */
-export interface Memory {
+export interface SessionStore {
   /** Older login codes are rejected, since a previous process may already have redeemed them. */
   readonly sinceMs: number
   /** Sessions by token digest, oldest first. */
@@ -50,7 +50,7 @@ export interface Memory {
   readonly usedCodes: Map<string, number>
 }
 
-export const newMemory = (sinceMs = Date.now()): Memory => ({
+export const newSessionStore = (sinceMs = Date.now()): SessionStore => ({
   sinceMs,
   sessions: new Map(),
   usedCodes: new Map(),
@@ -67,8 +67,8 @@ export type Assets = ReadonlyMap<string, Asset>
 /** The environment of the console: embedded in a node's worker, or standalone. */
 export interface Host {
   readonly settings: ConsoleSettings
-  readonly policy: Policy
-  readonly memory: Memory
+  readonly policy: AuthPolicy
+  readonly memory: SessionStore
   /** Called after each change to `memory`. */
   remember?(): void
   assets(): Promise<Assets>
@@ -83,7 +83,7 @@ export interface Host {
    */
   logIn(account: Account, address: string): Promise<Login | null>
   /** Reports an internal error, which indicates a bug in the console. */
-  onMistake(path: string, error: unknown): void
+  onInternalError(path: string, error: unknown): void
   readonly moreRoutes?: RouteTable | undefined
   readonly moreEvents?: (() => readonly ClusterEvent[]) | undefined
   readonly isLab?: boolean | undefined

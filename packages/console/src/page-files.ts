@@ -1,16 +1,20 @@
 import { createHash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
-import { failedReply, type Question, type Reply } from './exchange.ts'
+import { errorResponse, type HttpRequest, type HttpResponse } from './exchange.ts'
 import type { Asset, Assets } from './host.ts'
 
 const prepared = new WeakMap<Asset, { readonly etag: string; readonly gzipped: Uint8Array }>()
 
 /** Serves a static file. The path is only a key into `assets`, so path traversal is impossible. */
-export function staticFileResponse(assets: Assets, path: string, request: Question): Reply {
+export function staticFileResponse(
+  assets: Assets,
+  path: string,
+  request: HttpRequest,
+): HttpResponse {
   const asset = assets.get(path === '/' ? 'index.html' : path.slice(1))
-  if (asset === undefined) return failedReply(404, 'There is no such file. The console is at /.')
+  if (asset === undefined) return errorResponse(404, 'There is no such file. The console is at /.')
   if (request.method !== 'GET' && request.method !== 'HEAD')
-    return failedReply(405, 'Static files accept only GET.')
+    return errorResponse(405, 'Static files accept only GET.')
   const { etag, gzipped } = prepared.get(asset) ?? {
     etag: `W/"${createHash('sha256').update(asset.body).digest('base64url').slice(0, 16)}"`,
     gzipped: gzipSync(asset.body),

@@ -1,5 +1,5 @@
 /** Matches a request to its route and extracts its input. */
-import type { Question } from './exchange.ts'
+import type { HttpRequest } from './exchange.ts'
 import { HttpError } from './refusal.ts'
 import type { Route, RouteTable } from './route.ts'
 
@@ -40,7 +40,7 @@ export function routeOf(table: RouteTable, path: string): [route: Route, segment
  * Requiring JSON prevents CSRF: another site can post a form without a CORS preflight, but not
  * JSON.
  */
-export function bodyOf({ method, contentType, body }: Question): object {
+export function bodyOf({ method, contentType, body }: HttpRequest): object {
   if (method !== 'POST') throw new HttpError(405, 'This path accepts only POST.')
   if (!/^application\/json\s*(?:;|$)/i.test(contentType))
     throw new HttpError(415, 'A POST requires the header Content-Type: application/json.')
@@ -55,7 +55,7 @@ export function bodyOf({ method, contentType, body }: Question): object {
 }
 
 /** Returns the input of a read-only route, merged from the query, the body and the path. */
-export function rawInputOf(request: Question, segments: Segments): object {
+export function rawInputOf(request: HttpRequest, segments: Segments): object {
   const { method, url } = request
   if (method !== 'GET' && method !== 'HEAD' && method !== 'POST')
     throw new HttpError(405, 'This path accepts only GET and POST.')

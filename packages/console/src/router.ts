@@ -4,7 +4,13 @@
  */
 import type { ClusterClient } from '@trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
-import { jsonResponse, jsonText, linesType, type Question, type Reply } from './exchange.ts'
+import {
+  jsonResponse,
+  jsonText,
+  linesType,
+  type HttpRequest,
+  type HttpResponse,
+} from './exchange.ts'
 import type { Host } from './host.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
 import { staticFileResponse } from './page-files.ts'
@@ -29,7 +35,7 @@ const loginBody = shape({ code: credential, user: credential, password: credenti
 /** The state of one request in the router. */
 interface Call {
   readonly path: string
-  readonly request: Question
+  readonly request: HttpRequest
   readonly signal: AbortSignal
   /** Set once the input has been parsed. */
   needs: readonly Permission[]
@@ -50,7 +56,7 @@ export class Router {
     if (host.settings.isAlwaysOn) for (const make of alwaysOn) this.#scopes.observer?.shared(make)
   }
 
-  readonly answer = async (request: Question, signal: AbortSignal): Promise<Reply> => {
+  readonly answer = async (request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> => {
     const call: Call = {
       path: request.url.split('?', 1)[0] ?? '',
       request,
@@ -72,11 +78,11 @@ export class Router {
   #failureOf({ path, needs, signal }: Call, error: unknown): Failure {
     const refusal = httpErrorOf(error, needs)
     if (refusal !== null) return failureOf(refusal)
-    if (!signal.aborted) this.#host.onMistake(path, error)
+    if (!signal.aborted) this.#host.onInternalError(path, error)
     return { status: 500, error: 'Internal error in the console. See its log for details.' }
   }
 
-  async #dispatch(call: Call): Promise<Reply> {
+  async #dispatch(call: Call): Promise<HttpResponse> {
     const { path, request } = call
     if (!path.startsWith('/api/'))
       return staticFileResponse(await this.#host.assets(), path, request)
@@ -113,7 +119,7 @@ export class Router {
     return { status: 200, headers, body: this.#chunksOf(call, chunks) }
   }
 
-  async #sessionOf(request: Question): Promise<Session> {
+  async #sessionOf(request: HttpRequest): Promise<Session> {
     const { settings, policy, isLab = false } = this.#host
     const sessions = this.#sessions
     // A user whose session has expired may still have guest access.
@@ -135,7 +141,7 @@ export class Router {
     }
   }
 
-  async #logIn(request: Question): Promise<Session & { readonly token: string }> {
+  async #logIn(request: HttpRequest): Promise<Session & { readonly token: string }> {
     const { code, user = '', password = '' } = loginBody.read(bodyOf(request), '')
     const token =
       code === undefined
@@ -228,7 +234,11 @@ export class Router {
     signal.addEventListener('abort', () => count(-1))
   }
 
-  async #stream(call: Call, identity: RequestUser, lines: AsyncIterable<unknown>): Promise<Reply> {
+  async #stream(
+    call: Call,
+    identity: RequestUser,
+    lines: AsyncIterable<unknown>,
+  ): Promise<HttpResponse> {
     const iterator = lines[Symbol.asyncIterator]()
     // The route's `finally` must run even if the body is never read.
     call.signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))

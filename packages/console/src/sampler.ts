@@ -4,7 +4,7 @@
  * `authorizedViewOf`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { askEveryNode, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
+import { queryAllNodes, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
 import { describedQuorum, type Quorum } from '@trimaran/admin/quorum'
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
@@ -127,7 +127,7 @@ export class Sampler {
       )
       return { ...now, isSilent: false, rates: ratesOf(now, this.#baseFor(nodeId, now)) }
     }
-    const { answers, silent } = await askEveryNode(client, ask, { nodes: brokers })
+    const { answers, silent } = await queryAllNodes(client, ask, { nodes: brokers })
     const nodes = new Map(answers)
     for (const nodeId of silent) {
       const earlier = before?.get(nodeId)

@@ -7,10 +7,17 @@ import { type ClientSecurity, parseBootstrap } from '@trimaran/client'
 import type { Dial } from '@trimaran/client/channel'
 import { anonymous, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { isFromForeignSite, isLoopback, isOwnHost, type Sites } from '@trimaran/security/sites'
-import { failedReply, type Reply } from './exchange.ts'
-import { Front, send } from './front.ts'
-import { type Account, type Assets, type Host, type Login, newMemory, type Policy } from './host.ts'
+import { isCrossSiteRequest, isLoopback, isOwnHost, type Sites } from '@trimaran/security/sites'
+import { errorResponse, type HttpResponse } from './exchange.ts'
+import { HttpAdapter, send } from './front.ts'
+import {
+  type Account,
+  type Assets,
+  type Host,
+  type Login,
+  newSessionStore,
+  type AuthPolicy,
+} from './host.ts'
 import { linkOf, newSecret } from '@trimaran/security/link-codes'
 import { logInOver, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'
@@ -32,7 +39,7 @@ export interface ConsoleOptions extends Pick<Host, 'moreRoutes' | 'moreEvents' |
   readonly dial?: Dial
   /** If omitted, only the API is served. */
   readonly assets?: () => Promise<Assets>
-  readonly onMistake?: Host['onMistake']
+  readonly onInternalError?: Host['onInternalError']
 }
 
 export interface ServedConsole {
@@ -50,7 +57,7 @@ export interface ServedConsole {
 const connectionsMax = 256
 const requestTimeoutMs = 10_000
 
-function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOptions): Policy {
+function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOptions): AuthPolicy {
   const { sasl, tls } = security
   // Guests would act with this console's credentials or certificate, and only a broker could
   // enforce their ceiling.
@@ -89,13 +96,13 @@ function hostOf(options: ConsoleOptions): Host {
       ...options.settings,
     },
     policy,
-    memory: newMemory(),
+    memory: newSessionStore(),
     assets: options.assets ?? (async () => new Map()),
     observer: policy.hasSasl ? null : { principal: policy.principal, address: '', ceiling: null },
     optionsOf: ({ security = options.security }) => ({ bootstrapServers, security, dial }),
     logIn: account => logIn(options, account),
-    onMistake:
-      options.onMistake ??
+    onInternalError:
+      options.onInternalError ??
       ((path, error) =>
         process.stderr.write(`${path}: ${(error as Error).stack ?? String(error)}\n`)),
     moreRoutes,
@@ -108,16 +115,16 @@ function hostOf(options: ConsoleOptions): Host {
  * Handles health checks and rejects disallowed hosts and origins. Returns null for requests that go
  * to the router.
  */
-function earlyResponseOf(request: IncomingMessage, sites: Sites): Reply | null {
+function earlyResponseOf(request: IncomingMessage, sites: Sites): HttpResponse | null {
   const path = request.url?.split('?', 1)[0] ?? ''
   if (path === '/api/health' || path === '/healthz' || path === '/livez') {
     const body = path === '/api/health' ? 'healthy' : 'ok\n'
     return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body }
   }
   if (!isOwnHost(request.headers.host, sites))
-    return failedReply(421, 'This host name is not allowed. Add it with --allowed-host.')
-  if (isFromForeignSite(request, sites, !path.startsWith('/api/')))
-    return failedReply(
+    return errorResponse(421, 'This host name is not allowed. Add it with --allowed-host.')
+  if (isCrossSiteRequest(request, sites, !path.startsWith('/api/')))
+    return errorResponse(
       403,
       'Cross-site requests are not allowed. Add the site with --allowed-host.',
     )
@@ -143,7 +150,7 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   const { address, port } = server.address() as AddressInfo
   const host = hostOf(options)
   const router = new Router(host)
-  const front = new Front(router.answer)
+  const front = new HttpAdapter(router.answer)
   server.on('request', (request, response) => {
     const reply = earlyResponseOf(request, sites)
     void (reply === null

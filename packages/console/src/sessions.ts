@@ -1,9 +1,9 @@
 /** Authenticates requests: logins, sessions, and the permission ceiling of guests. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Question } from './exchange.ts'
+import type { HttpRequest } from './exchange.ts'
 import type { Account, Host, Identity, Login } from './host.ts'
-import { madeMsOf, newSecret } from '@trimaran/security/link-codes'
+import { createdMsOf, newSecret } from '@trimaran/security/link-codes'
 import { LoginThrottle } from './login-throttle.ts'
 import { HttpError } from './refusal.ts'
 import { type Ceiling, ceilings } from './rights.ts'
@@ -88,7 +88,7 @@ export class Sessions {
   }
 
   /** @throws HttpError with status 401 or 429 */
-  async userOf(request: Question): Promise<RequestUser> {
+  async userOf(request: HttpRequest): Promise<RequestUser> {
     const { policy, memory } = this.#host
     const { authorization, address } = request
     if (authorization === '') return this.#guestOf(request)
@@ -115,7 +115,7 @@ export class Sessions {
     return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
   }
 
-  #guestOf({ isLocal, isAddressedToLocalhost, address }: Question): RequestUser {
+  #guestOf({ isLocal, isAddressedToLocalhost, address }: HttpRequest): RequestUser {
     const { admits, principal, hasAnonymousWrite = false } = this.#host.policy
     if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
       throw new HttpError(401, this.howToLogIn)
@@ -124,7 +124,7 @@ export class Sessions {
     return { principal, address, ceiling, isLoggedIn: false, hasEnded: () => false }
   }
 
-  #logInByBasic(id: string, value: string, request: Question): Promise<void> {
+  #logInByBasic(id: string, value: string, request: HttpRequest): Promise<void> {
     const [, user = '', password = ''] =
       /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? []
     const login =
@@ -137,7 +137,7 @@ export class Sessions {
   }
 
   /** Returns the token of a new session. */
-  async logInByPassword(account: Account, request: Question): Promise<string> {
+  async logInByPassword(account: Account, request: HttpRequest): Promise<string> {
     return this.#open(await this.#check(account, request))
   }
 
@@ -145,7 +145,7 @@ export class Sessions {
   logInByCode(code: string): string {
     const { policy, memory } = this.#host
     const nowMs = this.#now()
-    const madeMs = policy.key === null ? null : madeMsOf(code, policy.key)
+    const madeMs = policy.key === null ? null : createdMsOf(code, policy.key)
     if (madeMs === null)
       throw new HttpError(401, `This login link is not valid for this console. ${this.howToLogIn}`)
     for (const [used, endsMs] of memory.usedCodes)
@@ -159,12 +159,12 @@ export class Sessions {
     return this.#open({ principal: policy.principal, endsMs: Infinity })
   }
 
-  logOut({ authorization }: Question): void {
+  logOut({ authorization }: HttpRequest): void {
     if (this.#host.memory.sessions.delete(digestOf(schemeOf(authorization).join(' '))))
       this.#host.remember?.()
   }
 
-  async #check(given: Account, request: Question): Promise<Login> {
+  async #check(given: Account, request: HttpRequest): Promise<Login> {
     const { address, isPrivate } = request
     const { account, hasSasl, principal } = this.#host.policy
     if (this.login !== 'password')

@@ -71,7 +71,7 @@ async function start(options = {}) {
     bootstrapServers: 'kafka:9092',
     dial: fail(new ConnectionError('kafka:9092: connection refused')),
     assets: async () => new Map([['index.html', { type: 'text/html', body: '<p>page' }]]),
-    onMistake: path => seen.mistakes.push(path),
+    onInternalError: path => seen.mistakes.push(path),
     moreRoutes,
     ...options,
   })

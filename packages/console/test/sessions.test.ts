@@ -1,6 +1,6 @@
 import { newCode } from '@trimaran/security/link-codes'
 import { expect, test } from 'vitest'
-import { newMemory } from '../src/host.ts'
+import { newSessionStore } from '../src/host.ts'
 import { Sessions } from '../src/sessions.ts'
 
 const key = 'k'.repeat(43)
@@ -22,7 +22,7 @@ function start(policy = {}, settings = {}) {
       hasSasl: false,
       ...policy,
     },
-    memory: newMemory(world.nowMs),
+    memory: newSessionStore(world.nowMs),
     async logIn({ user, password }) {
       world.logins += 1
       return password === 'right'

@@ -4,7 +4,7 @@ import {
   type ControllerRequests,
   isBrokerActive,
   type MetadataRecord,
-  type Outcome,
+  type CallOutcome,
 } from '@trimaran/metadata'
 import {
   checkBrokerEpoch,
@@ -25,7 +25,10 @@ import { electOneStep, withBroker, withoutBroker } from './partition-changes.ts'
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
 
-const rejected = (outcome: Outcome): Registration['response'] => ({ ...outcome, brokerEpoch: -1 })
+const rejected = (outcome: CallOutcome): Registration['response'] => ({
+  ...outcome,
+  brokerEpoch: -1,
+})
 
 /**
  * Returns the response to a registration that changes nothing, or null if a new incarnation (broker
@@ -259,7 +262,7 @@ export function heartbeat(
 export function unregisterBroker(
   cluster: Cluster,
   { brokerId }: ControllerRequests['unregisterBroker']['request'],
-): Decision<Outcome> {
+): Decision<CallOutcome> {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined) {
     const outcome = failure(

@@ -5,7 +5,7 @@ import type {
   Random,
   TopicId,
   VoterChange,
-  VoterRefusal,
+  VoterChangeError,
 } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import {
@@ -16,7 +16,7 @@ import {
   type InitialSecurity,
   isBrokerActive,
   type MetadataRecord,
-  type Outcome,
+  type CallOutcome,
   type PartitionImage,
   type TopicConfig,
 } from '@trimaran/metadata'
@@ -29,7 +29,7 @@ export interface ControllerConfig {
   /** A broker is fenced after this long without a heartbeat. */
   readonly sessionTimeoutMs: number
   /** True if the failure detector reports unresponsive peers well before their sessions expire. */
-  readonly detectsSilence?: boolean
+  readonly detectsUnresponsiveNodes?: boolean
   readonly defaultPartitionCount: number
   readonly defaultReplicationFactor: number
   /** The node's static configuration, which applies where there is no dynamic override. */
@@ -49,7 +49,7 @@ export interface ControllerConfig {
    * Changes the quorum's voter set. Returns the end offset of the appended entry, or why the change
    * was rejected.
    */
-  readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
+  readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterChangeError
 }
 
 export type Command = {
@@ -147,16 +147,19 @@ export const recordsPerEntryMax = 500
  */
 export const partitionsPerStepMax = 1000
 
-export const success: Outcome = Object.freeze({ errorCode: errorCodes.NONE, errorMessage: null })
+export const success: CallOutcome = Object.freeze({
+  errorCode: errorCodes.NONE,
+  errorMessage: null,
+})
 
-export const failure = (error: keyof typeof errorCodes, errorMessage: string): Outcome => ({
+export const failure = (error: keyof typeof errorCodes, errorMessage: string): CallOutcome => ({
   errorCode: errorCodes[error],
   errorMessage,
 })
 
-export const isFailure = ({ errorCode }: Outcome): boolean => errorCode !== errorCodes.NONE
+export const isFailure = ({ errorCode }: CallOutcome): boolean => errorCode !== errorCodes.NONE
 
-export const tooManyRecords: Outcome = failure(
+export const tooManyRecords: CallOutcome = failure(
   'POLICY_VIOLATION',
   `Excessively large operation: it would write more than ${recordsPerOperationMax} records.`,
 )
@@ -190,7 +193,11 @@ export interface NamedPartition {
 }
 
 /** Rejects requests from a previous incarnation of the broker. */
-export function checkBrokerEpoch(image: Image, brokerId: BrokerId, brokerEpoch: number): Outcome {
+export function checkBrokerEpoch(
+  image: Image,
+  brokerId: BrokerId,
+  brokerEpoch: number,
+): CallOutcome {
   const broker = image.brokers.get(brokerId)
   if (broker === undefined) {
     return failure('BROKER_ID_NOT_REGISTERED', `Broker ${brokerId} is not registered.`)

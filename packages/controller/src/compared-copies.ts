@@ -31,7 +31,7 @@ const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map((
 const hasRecords = (log: ReplicaLog): boolean => !log.isDamaged && log.logEndOffset > 0
 
 const appearsComplete = (log: Candidate): boolean =>
-  log.isInDoubt && hasRecords(log) && log.formerEndOffset <= log.logEndOffset
+  log.isInDoubt && hasRecords(log) && log.previousEndOffset <= log.logEndOffset
 
 /**
  * Elects a leader when no replica is known to have every committed record, or returns what blocks
@@ -82,7 +82,7 @@ function awaitedReplicas(
 
   const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
   const showsLoss = (log: Candidate): boolean =>
-    log.isDamaged || (log.isInDoubt && log.formerEndOffset > restoredEnd)
+    log.isDamaged || (log.isInDoubt && log.previousEndOffset > restoredEnd)
   if (all.some(appearsComplete) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
@@ -116,7 +116,7 @@ const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
  * member ranks highest, because the others may be left over from an earlier recovery.
  */
 function authorityOf(log: Candidate): number {
-  const mayBeBackup = log.hasLostSyncedRecords ?? log.formerEndOffset > log.logEndOffset
+  const mayBeBackup = log.hasLostSyncedRecords ?? log.previousEndOffset > log.logEndOffset
   if (!log.isInDoubt || mayBeBackup) return 0
   return log.isLastInSync ? 2 : 1
 }

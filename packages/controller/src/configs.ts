@@ -14,7 +14,7 @@ import {
   effectiveBrokerConfig,
   type MetadataRecord,
   noConfigs,
-  type Outcome,
+  type CallOutcome,
   parseConfigValue,
   topicConfigs,
 } from '@trimaran/metadata'
@@ -44,7 +44,7 @@ const unclean = 'unclean.leader.election.enable'
 export function checkTopicConfigs(
   cluster: Cluster,
   configs: readonly { readonly name: string; readonly value: string | null }[],
-): Outcome {
+): CallOutcome {
   for (const { name, value } of configs) {
     const def = topicConfigs.get(name)
     if (def === undefined) return failure('INVALID_CONFIG', `Unknown topic config name: ${name}`)
@@ -58,7 +58,7 @@ export function checkTopicConfigs(
   return checkTogether(cluster, values)
 }
 
-function checkTogether(cluster: Cluster, overrides: ReadonlyMap<string, string>): Outcome {
+function checkTogether(cluster: Cluster, overrides: ReadonlyMap<string, string>): CallOutcome {
   const numberOf = (name: string): number => {
     const def = topicConfigs.get(name) as ConfigDef
     const [synonym] = def.brokerSynonyms
@@ -77,7 +77,7 @@ function checkTogether(cluster: Cluster, overrides: ReadonlyMap<string, string>)
   return success
 }
 
-function checkResource({ image, config }: Cluster, resource: Resource): Outcome {
+function checkResource({ image, config }: Cluster, resource: Resource): CallOutcome {
   const { resourceType, resourceName } = resource
   if (resourceType === 'group') return checkGroup(image, resourceName)
   if (resourceType === 'topic') {
@@ -103,7 +103,7 @@ function checkResource({ image, config }: Cluster, resource: Resource): Outcome 
 
 type Changed =
   | { readonly ok: true; readonly value: string | null }
-  | { readonly ok: false; readonly outcome: Outcome }
+  | { readonly ok: false; readonly outcome: CallOutcome }
 
 /**
  * Returns the key's new value, or null if it is deleted. Append and subtract start from the current
@@ -147,7 +147,7 @@ function checkBrokerKey(
   resource: Resource,
   name: string,
   value: string | null,
-): Outcome {
+): CallOutcome {
   const def = brokerConfigDef(name)
   const isDefault = resource.resourceName === ''
   if (name === minInsync) {
@@ -161,7 +161,7 @@ function checkBrokerKey(
       return failure('INVALID_CONFIG', message)
     }
   }
-  const reject = (why: string): Outcome =>
+  const reject = (why: string): CallOutcome =>
     failure(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${why}`,
@@ -193,7 +193,7 @@ function checkBrokerKey(
 
 interface ResourceDecision {
   readonly records: readonly MetadataRecord[]
-  readonly outcome: Outcome
+  readonly outcome: CallOutcome
 }
 
 function alterResource(
@@ -201,7 +201,7 @@ function alterResource(
   resource: Resource,
   budget: GroupConfigBudget,
 ): ResourceDecision {
-  const rejected = (outcome: Outcome): ResourceDecision => ({ records: [], outcome })
+  const rejected = (outcome: CallOutcome): ResourceDecision => ({ records: [], outcome })
   const exists = checkResource(cluster, resource)
   if (isFailure(exists)) return rejected(exists)
   const { resourceType, resourceName } = resource

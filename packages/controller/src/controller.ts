@@ -301,7 +301,7 @@ export class Controller {
    * Replaces the set of nodes that the failure detector suspects, and fences them without waiting
    * for their sessions to expire.
    */
-  peersSilent(suspects: PeerObservations['suspects']): void {
+  peersUnresponsive(suspects: PeerObservations['suspects']): void {
     this.#observations.suspects = new Map(suspects)
     if (this.#term?.hasTakenOver) for (const id of suspects.keys()) this.#fence(id, 'peerSilent')
   }
@@ -413,7 +413,7 @@ export class Controller {
       this.#cluster(term),
       term.sessions,
       request,
-      this.#config.detectsSilence === true,
+      this.#config.detectsUnresponsiveNodes === true,
     )
   }
 
@@ -460,7 +460,7 @@ export class Controller {
     term.hasTakenOver = true
     term.cancelTakeOverTimer?.()
     for (const nodeId of this.#gone) this.#fence(nodeId, 'peerGone')
-    this.peersSilent(this.#observations.suspects)
+    this.peersUnresponsive(this.#observations.suspects)
     this.#writeStep(term, takeOver, electLeaderless(this.#cluster(term)))
   }
 

@@ -3,7 +3,7 @@ import type {
   ControllerRequests,
   DelegationToken,
   MetadataRecord,
-  Outcome,
+  CallOutcome,
 } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
@@ -27,7 +27,7 @@ const mismatch = failure(
 const later = (nowMs: number, durationMs: number): number =>
   Math.min(nowMs + durationMs, Number.MAX_SAFE_INTEGER)
 
-const rejection = (outcome: Outcome): TokenDecision => ({
+const rejection = (outcome: CallOutcome): TokenDecision => ({
   records: [],
   response: { ...outcome, times: null },
 })

@@ -4,7 +4,7 @@ import {
   deletionKey,
   isBrokerActive,
   type MetadataRecord,
-  type Outcome,
+  type CallOutcome,
   type ReplicaDeletionImage,
   type ReplicaDeletionRecord,
   type TopicImage,
@@ -91,7 +91,7 @@ function succeed(cluster: Cluster, deletion: ReplicaDeletionImage): MetadataReco
 export function replicasDeleted(
   cluster: Cluster,
   request: ControllerRequests['replicasDeleted']['request'],
-): Decision<Outcome> {
+): Decision<CallOutcome> {
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   if (isFailure(epoch)) return { records: [], response: epoch }
   const records = [...new Set(request.topicIds)].flatMap(topicId => {

@@ -2,7 +2,7 @@ import { noLeader, type TopicId } from '@trimaran/common'
 import {
   type ControllerRequests,
   type MetadataRecord,
-  type Outcome,
+  type CallOutcome,
   type PartitionImage,
 } from '@trimaran/metadata'
 import {
@@ -53,7 +53,7 @@ function elect(
   cluster: Cluster,
   kind: Kind,
   { topicId, topicName, partition }: NamedPartition,
-): { readonly record: MetadataRecord | null; readonly outcome: Outcome } {
+): { readonly record: MetadataRecord | null; readonly outcome: CallOutcome } {
   if (kind === 'unclean' && isLedByCorruptReplica(cluster, topicId, partition)) {
     // A new leader epoch with `recovering` set makes the leader continue without the corrupt
     // records.

@@ -4,7 +4,7 @@ import {
   featuresOf,
   groupsFormatVersion,
   type MetadataRecord,
-  type Outcome,
+  type CallOutcome,
   Settings,
   switchedFeatures,
   untilAllAreUpgraded,
@@ -44,7 +44,7 @@ function problemOf(
 export function updateFeatures(
   cluster: Cluster,
   { updates, validateOnly }: Request,
-): Decision<Outcome> {
+): Decision<CallOutcome> {
   const [twice] = repeated(updates.map(({ name }) => name))
   if (twice !== undefined) {
     return {

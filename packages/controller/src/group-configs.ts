@@ -7,7 +7,7 @@ import {
   groupsFormatVersion,
   groupsWithSettings,
   type Image,
-  type Outcome,
+  type CallOutcome,
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, failure, success } from './cluster.ts'
@@ -22,7 +22,7 @@ const bytesOf = (groupId: string): number => 500 + 2 * groupId.length
 /** The longest valid value, a full ISO 8601 duration, has about 90 characters without padding. */
 const valueLengthMax = 128
 
-export function checkGroup(image: Image, groupId: string): Outcome {
+export function checkGroup(image: Image, groupId: string): CallOutcome {
   if (groupId === '') return failure('INVALID_REQUEST', 'Default group resources are not allowed.')
   if (image.formatVersion >= groupsFormatVersion) return success
   return failure('UNSUPPORTED_VERSION', `Groups cannot have settings ${untilAllAreUpgraded}.`)
@@ -35,7 +35,7 @@ export function checkGroupConfigs(
   { image, config }: Cluster,
   overrides: ReadonlyMap<string, string>,
   changed: readonly string[],
-): Outcome {
+): CallOutcome {
   const long = changed.find(name => (overrides.get(name)?.length ?? 0) > valueLengthMax)
   const problem =
     long === undefined
@@ -60,7 +60,7 @@ export class GroupConfigBudget {
     this.#image = image
   }
 
-  take(groupId: string): Outcome {
+  take(groupId: string): CallOutcome {
     this.#usedBytes ??= groupsWithSettings(this.#image).reduce((sum, id) => sum + bytesOf(id), 0)
     if (this.#usedBytes + bytesOf(groupId) > groupSettingsBytesMax) {
       const limit = `${groupSettingsBytesMax / 2 ** 20} MiB`

@@ -3,7 +3,7 @@
  * cluster.
  */
 import { securityFormatVersion } from '@trimaran/metadata'
-import type { ControllerRequests, MetadataRecord, Outcome } from '@trimaran/metadata'
+import type { ControllerRequests, MetadataRecord, CallOutcome } from '@trimaran/metadata'
 import { createAcls } from './acls.ts'
 import {
   type Cluster,
@@ -23,7 +23,7 @@ import { credentialRecordOf, missingDecoyKey } from './scram-credentials.ts'
 export function recordInitialSecurity(
   cluster: Cluster,
   { credentials, acls }: ControllerRequests['recordInitialSecurity']['request'],
-): Decision<Outcome> {
+): Decision<CallOutcome> {
   const { initialized, scramCredentials } = cluster.image
   const records: MetadataRecord[] = []
   const settlesUsers = credentials.length > 0 || acls.length === 0

@@ -1,12 +1,12 @@
 import { type Clock, TokenBucket, TokenBuckets } from '@trimaran/common'
-import { type MutatingClient, type Outcome, quotaInForce, Settings } from '@trimaran/metadata'
+import { type MutatingClient, type CallOutcome, quotaInForce, Settings } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
  * Charges the quota for the partitions that a request creates or deletes in one topic, or rejects
  * the topic.
  */
-export type CountMutations = (partitionCount: number) => Outcome
+export type CountMutations = (partitionCount: number) => CallOutcome
 
 /**
  * Enforces `controller_mutation_rate` (KIP-599) on the active controller, so the rate is

@@ -1,5 +1,5 @@
-import { type NodeId, type VoterChange, type VoterRefusal, zeroUuid } from '@trimaran/common'
-import type { ControllerRequests, Outcome } from '@trimaran/metadata'
+import { type NodeId, type VoterChange, type VoterChangeError, zeroUuid } from '@trimaran/common'
+import type { ControllerRequests, CallOutcome } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
@@ -10,7 +10,7 @@ import { type Cluster, type Decision, failure, success } from './cluster.ts'
 type AddRequest = ControllerRequests['addRaftVoter']['request']
 type RemoveRequest = ControllerRequests['removeRaftVoter']['request']
 
-export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<Outcome> {
+export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<CallOutcome> {
   const { nodeId, directoryId, host, port, waitsForCommit } = request
   const error = validationError(cluster, request)
   if (error !== null) return rejected(error)
@@ -25,7 +25,7 @@ export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<Ou
   return begin(cluster, { kind: 'add', voter }, waitsForCommit)
 }
 
-export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decision<Outcome> {
+export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decision<CallOutcome> {
   const { nodeId, directoryId } = request
   const error = validationError(cluster, request)
   if (error !== null) return rejected(error)
@@ -33,21 +33,25 @@ export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decis
   return begin(cluster, { kind: 'remove', nodeId, directoryId: known }, true)
 }
 
-function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<Outcome> {
+function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<CallOutcome> {
   const begun = cluster.config.changeVoters(change)
   if (typeof begun === 'string') return rejected(outcomeOf(begun, change))
   return { records: [], response: success, waitsFor: waits ? begun.endOffset : 0 }
 }
 
 /** Rejections do not wait for a commit, because the quorum may be unable to make progress. */
-const rejected = (response: Outcome): Decision<Outcome> => ({ records: [], response, waitsFor: 0 })
+const rejected = (response: CallOutcome): Decision<CallOutcome> => ({
+  records: [],
+  response,
+  waitsFor: 0,
+})
 
-const invalid = (message: string): Outcome => failure('INVALID_REQUEST', message)
+const invalid = (message: string): CallOutcome => failure('INVALID_REQUEST', message)
 
 function validationError(
   { config }: Cluster,
   { clusterId, nodeId }: { readonly clusterId: string | null; readonly nodeId: NodeId },
-): Outcome | null {
+): CallOutcome | null {
   if (clusterId !== null && clusterId !== config.clusterId) {
     const errorMessage = `The cluster id is ${config.clusterId}, not ${clusterId.slice(0, 64)}.`
     return failure('INCONSISTENT_CLUSTER_ID', errorMessage)
@@ -55,11 +59,11 @@ function validationError(
   return nodeId < 0 ? invalid(`${nodeId} is not a valid node id.`) : null
 }
 
-function outcomeOf(refusal: VoterRefusal, change: VoterChange): Outcome {
+function outcomeOf(rejection: VoterChangeError, change: VoterChange): CallOutcome {
   const { nodeId, directoryId } = change.kind === 'add' ? change.voter : change
   const key = `node ${nodeId} with directory ${directoryId ?? 'unknown'}`
-  const retriable = (message: string): Outcome => failure('REQUEST_TIMED_OUT', message)
-  switch (refusal) {
+  const retriable = (message: string): CallOutcome => failure('REQUEST_TIMED_OUT', message)
+  switch (rejection) {
     case 'notLeading':
       return retriable('The leader of the quorum has not committed anything in its epoch yet.')
     case 'changePending':

@@ -2,7 +2,7 @@ import type { BrokerId } from '@trimaran/common'
 import type {
   ControllerRequests,
   MetadataRecord,
-  Outcome,
+  CallOutcome,
   PartitionChangeRecord,
   PartitionImage,
 } from '@trimaran/metadata'
@@ -27,10 +27,10 @@ type Item = Alter['request']['partitions'][number]
 
 interface Decided {
   readonly record: PartitionChangeRecord | null
-  readonly outcome: Outcome
+  readonly outcome: CallOutcome
 }
 
-const rejected = (outcome: Outcome): Decided => ({ record: null, outcome })
+const rejected = (outcome: CallOutcome): Decided => ({ record: null, outcome })
 
 /** The replication factor after any ongoing reassignment completes. */
 const replicationFactorOf = ({ replicas, removingReplicas }: PartitionImage): number =>
@@ -123,7 +123,7 @@ export function alterPartitionReassignments(
   const twice = repeated(partitions.map(keyOf))
   const responses = partitions.map(item => {
     const { topic, partition } = item
-    const respond = (outcome: Outcome) => ({ ...outcome, topic, partition })
+    const respond = (outcome: CallOutcome) => ({ ...outcome, topic, partition })
     if (twice.has(keyOf(item))) {
       return respond(failure('INVALID_REQUEST', `${topic}-${partition} is listed more than once.`))
     }

@@ -1,5 +1,5 @@
 import { credentialProblem, scramMechanismOf } from '@trimaran/metadata'
-import type { ControllerRequests, Image, Outcome, SecurityRecord } from '@trimaran/metadata'
+import type { ControllerRequests, Image, CallOutcome, SecurityRecord } from '@trimaran/metadata'
 import {
   type Cluster,
   type Decision,
@@ -35,8 +35,8 @@ export function alterScramCredentials(
 ): Decision<Alteration['response']> {
   const { image } = cluster
   if (deletions.length + upsertions.length > recordsPerOperationMax) return rejected(tooManyRecords)
-  const byUser = new Map<string, SecurityRecord | Outcome>()
-  const note = (user: string, change: SecurityRecord | Outcome): void => {
+  const byUser = new Map<string, SecurityRecord | CallOutcome>()
+  const note = (user: string, change: SecurityRecord | CallOutcome): void => {
     const before = byUser.get(user)
     if (before === undefined) byUser.set(user, change)
     else if ('kind' in before) byUser.set(user, twice)
@@ -68,7 +68,7 @@ export const missingDecoyKey = ({ image, random }: Cluster): SecurityRecord[] =>
 function removalOf(
   image: Image,
   { name: user, mechanism: code }: Deletion,
-): SecurityRecord | Outcome {
+): SecurityRecord | CallOutcome {
   const mechanism = scramMechanismOf(code)
   if (user === '') return noName
   if (mechanism === undefined) return unknownMechanism
@@ -78,7 +78,7 @@ function removalOf(
 
 export function credentialRecordOf(
   upsertion: Upsertion,
-): Extract<SecurityRecord, { kind: 'scramCredential' }> | Outcome {
+): Extract<SecurityRecord, { kind: 'scramCredential' }> | CallOutcome {
   const { name: user, mechanism: code, ...credential } = upsertion
   const mechanism = scramMechanismOf(code)
   if (user === '') return noName

@@ -1,5 +1,5 @@
 /** Limits on security records, which every node keeps in memory. */
-import type { Outcome } from '@trimaran/metadata'
+import type { CallOutcome } from '@trimaran/metadata'
 import { type Decision, failure } from './cluster.ts'
 
 /**
@@ -8,14 +8,16 @@ import { type Decision, failure } from './cluster.ts'
  */
 export const securityItemsMax = 100_000
 
-export const tooManyItems = (what: string): Outcome =>
+export const tooManyItems = (what: string): CallOutcome =>
   failure(
     'POLICY_VIOLATION',
     `The cluster would have more than ${securityItemsMax} ${what}. Remove some first.`,
   )
 
 /** Rejects the entire request. */
-export const rejected = (outcome: Outcome): Decision<Outcome & { readonly results: never[] }> => ({
+export const rejected = (
+  outcome: CallOutcome,
+): Decision<CallOutcome & { readonly results: never[] }> => ({
   records: [],
   response: { ...outcome, results: [] },
 })

@@ -2,7 +2,7 @@ import type { BrokerId, TopicId } from '@trimaran/common'
 import {
   type Image,
   type MetadataRecord,
-  type Outcome,
+  type CallOutcome,
   type PartitionRecord,
 } from '@trimaran/metadata'
 import { failure, isActiveIn, isFailure, success } from './cluster.ts'
@@ -13,8 +13,8 @@ export function checkReplicas(
   partition: number,
   brokerIds: readonly BrokerId[],
   replicationFactor: number | null,
-): Outcome {
-  const invalid = (message: string): Outcome => failure('INVALID_REPLICA_ASSIGNMENT', message)
+): CallOutcome {
+  const invalid = (message: string): CallOutcome => failure('INVALID_REPLICA_ASSIGNMENT', message)
   if (brokerIds.length === 0) {
     return invalid(
       `The manual partition assignment of partition ${partition} includes an empty replica list.`,
@@ -46,7 +46,7 @@ export function checkAssignment(
   partition: number,
   brokerIds: readonly BrokerId[],
   replicationFactor: number | null,
-): Outcome {
+): CallOutcome {
   const outcome = checkReplicas(image, partition, brokerIds, replicationFactor)
   if (isFailure(outcome) || brokerIds.some(isActiveIn(image))) return outcome
   return failure(

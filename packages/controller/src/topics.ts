@@ -1,5 +1,10 @@
 import { type BrokerId, type TopicId, randomUuid, zeroUuid } from '@trimaran/common'
-import type { ControllerRequests, MetadataRecord, Outcome, TopicImage } from '@trimaran/metadata'
+import type {
+  ControllerRequests,
+  MetadataRecord,
+  CallOutcome,
+  TopicImage,
+} from '@trimaran/metadata'
 import {
   type Cluster,
   type Decision,
@@ -29,10 +34,14 @@ const uncounted: CountMutations = () => success
 const metadataTopic = '__cluster_metadata'
 
 type Planned =
-  | { readonly outcome: Outcome; readonly assignments?: undefined }
-  | { readonly outcome: Outcome; readonly assignments: readonly (readonly BrokerId[])[] }
+  | { readonly outcome: CallOutcome; readonly assignments?: undefined }
+  | { readonly outcome: CallOutcome; readonly assignments: readonly (readonly BrokerId[])[] }
 
-function checkName(cluster: Cluster, name: string, created: ReadonlyMap<string, string>): Outcome {
+function checkName(
+  cluster: Cluster,
+  name: string,
+  created: ReadonlyMap<string, string>,
+): CallOutcome {
   if (name === metadataTopic) {
     return failure('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
   }
@@ -110,7 +119,7 @@ function createTopic(
   created: ReadonlyMap<string, string>,
 ): {
   readonly records: readonly MetadataRecord[]
-  readonly outcome: Outcome
+  readonly outcome: CallOutcome
   readonly planned?: Planned
 } {
   const name = checkName(cluster, topic.name, created)
@@ -218,7 +227,7 @@ export function createPartitions(
   count = uncounted,
 ): Decision<Topics<CreatePartitions>> {
   const records: MetadataRecord[] = []
-  const outcomes = new Map<string, Outcome>()
+  const outcomes = new Map<string, CallOutcome>()
   const twice = repeated(topics.map(topic => topic.name))
   for (const request of topics) {
     const { name } = request
@@ -248,7 +257,7 @@ export function createPartitions(
 function findTopic(
   { image }: Cluster,
   { name, topicId }: DeleteTopics['request']['topics'][number],
-): TopicImage | Outcome {
+): TopicImage | CallOutcome {
   if ((name === null) === (topicId === null)) {
     return failure('INVALID_REQUEST', 'Specify either the name or the id of a topic, but not both.')
   }
@@ -275,7 +284,7 @@ export function deleteTopics(
   const responses = found.map(({ request, topic }) => {
     const name = request.name ?? ('id' in topic ? topic.name : null)
     const topicId = request.topicId ?? ('id' in topic ? topic.id : zeroUuid)
-    const respond = (outcome: Outcome) => ({ ...outcome, name, topicId })
+    const respond = (outcome: CallOutcome) => ({ ...outcome, name, topicId })
     if (!cluster.config.deleteTopicEnable) return respond(disabled)
     if (!('id' in topic)) return respond(topic)
     if (twice.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))

@@ -56,7 +56,7 @@ test('losses reported for an older incarnation leave every partition in doubt', 
 test('if a replica lost records, the election waits for every replica and the longest log leads', async () => {
   const cluster = await afterReports(
     3,
-    { logEndOffset: 50, formerEndOffset: 100 },
+    { logEndOffset: 50, previousEndOffset: 100 },
     { logEndOffset: 40 },
   )
   expect(cluster.describe('orders')).toBe('-1/1 last 1')
@@ -75,21 +75,21 @@ test.each([
   ['leads if its own are committed', { startOffset: 90, highWatermark: 95 }, '2/2 last 1'],
   [
     'is passed over if that one lost an unsynced tail',
-    { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: false },
+    { startOffset: 90, previousEndOffset: 120, hasLostSyncedRecords: false },
     '1/1',
   ],
   [
     'needs an operator if that one runs 0.3.0 and lost records',
-    { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: null },
+    { startOffset: 90, previousEndOffset: 120, hasLostSyncedRecords: null },
     '-1/1 last 1',
   ],
   [
     'needs an operator if that one may be a backup',
-    { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: true },
+    { startOffset: 90, previousEndOffset: 120, hasLostSyncedRecords: true },
     '-1/1 last 1',
   ],
 ])('a replica with a later epoch than the last ISR member %s', async (_, given, outcome) => {
-  const { startOffset, highWatermark = 0, formerEndOffset = 0, hasLostSyncedRecords } = given
+  const { startOffset, highWatermark = 0, previousEndOffset = 0, hasLostSyncedRecords } = given
   const epochStarts = [
     { epoch: 2, startOffset: 50 },
     { epoch: 3, startOffset },
@@ -97,14 +97,18 @@ test.each([
   ]
   const cluster = await afterReports(
     2,
-    { latestEpoch: 2, formerEndOffset, hasLostSyncedRecords },
+    { latestEpoch: 2, previousEndOffset, hasLostSyncedRecords },
     { latestEpoch: 4, logEndOffset: 120, highWatermark, epochStarts },
   )
   expect(cluster.describe('orders')).toBe(outcome)
 })
 
 test('the only replica leads even if it lost records', async () => {
-  const cluster = await afterReports(1, { latestEpoch: -1, logEndOffset: 0, formerEndOffset: 100 })
+  const cluster = await afterReports(1, {
+    latestEpoch: -1,
+    logEndOffset: 0,
+    previousEndOffset: 100,
+  })
   expect(cluster.describe('orders')).toBe('1/1')
 })
 

@@ -1,4 +1,4 @@
-import { ClusterError, type VoterRefusal } from '@trimaran/common'
+import { ClusterError, type VoterChangeError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { type ControllerRequests, encodeSnapshot } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
@@ -324,7 +324,7 @@ test('a change of voters whose leader is deposed has an unknown outcome', async 
 })
 
 test('a rejected voter change responds immediately with a Kafka error code', async () => {
-  const codes = new Map<VoterRefusal, number>([
+  const codes = new Map<VoterChangeError, number>([
     ['notLeading', errorCodes.REQUEST_TIMED_OUT],
     ['changePending', errorCodes.REQUEST_TIMED_OUT],
     ['duplicate', errorCodes.DUPLICATE_VOTER],

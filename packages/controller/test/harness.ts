@@ -7,7 +7,7 @@ import {
   type ControllerRequests,
   encodeRecords,
   type Image,
-  type IsrTrouble,
+  type IsrProblem,
   type MetadataEntry,
   MetadataLoader,
   type MetadataRecord,
@@ -234,7 +234,7 @@ export class TestCluster {
           logEndOffset: 100,
           isDamaged: false,
           highWatermark: 0,
-          formerEndOffset: 0,
+          previousEndOffset: 0,
           gaps: null,
           epochStarts: [],
           ...copy,
@@ -302,7 +302,7 @@ export class TestCluster {
       readonly recovering?: boolean
       readonly number?: number
       readonly successor?: number
-      readonly trouble?: IsrTrouble
+      readonly trouble?: IsrProblem
     } = {},
   ): Promise<string> {
     const image = this.partition(name, change.number ?? 0)

@@ -284,7 +284,7 @@ test('the election of an out-of-sync replica with the longest log is a recovery 
   const cluster = await TestCluster.withOrders([1, 2])
   cluster.kill(2, 1)
   for (const id of [1, 2]) await cluster.start(id)
-  await cluster.report(1, { logEndOffset: 50, formerEndOffset: 100 })
+  await cluster.report(1, { logEndOffset: 50, previousEndOffset: 100 })
   const events = await during(cluster, () => cluster.report(2, { logEndOffset: 90 }))
   expect(events[0].facts).toMatchObject({ to: [2], rule: 'compared' })
 })

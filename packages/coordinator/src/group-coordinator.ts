@@ -1,8 +1,8 @@
-import type { Clock, LeaderEpoch, LogEvent, Random, Tell } from '@trimaran/common'
+import type { Clock, LeaderEpoch, LogEvent, Random, EmitEvent } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
-import type { GroupFace, GroupTypeName } from './group/face.ts'
+import type { GroupSummary, GroupTypeName } from './group/face.ts'
 import { type Holding, holdingsOf } from './holdings.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'
@@ -59,7 +59,7 @@ export interface GroupCoordinatorOptions {
   readonly config: GroupConfig
   readonly log: OffsetsLog
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
 }
 
 export interface GroupOffsets {
@@ -334,7 +334,7 @@ export class GroupCoordinator {
   }
 
   /** Returns the summary of a group of any type, or null if it is not coordinated here. */
-  summaryOf(groupId: string): GroupFace | null {
+  summaryOf(groupId: string): GroupSummary | null {
     const shard = this.#shards.of(groupId)
     return shard?.availability === errorCodes.NONE ? shard.decisions.summaryOf(groupId) : null
   }

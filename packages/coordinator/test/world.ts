@@ -248,7 +248,7 @@ export class World {
           },
           log: this.log.of(node),
           logEvent,
-          tell: event => `0.0.${this.told.push(event)}`,
+          emit: event => `0.0.${this.told.push(event)}`,
         }),
     )
   }

@@ -1,10 +1,10 @@
 /** The part of the verdict that `cluster status` and `explain()` report. */
 import type { HealthSnapshot } from './health-snapshot.ts'
 import type { Story } from './story.ts'
-import { verdictOf, type Verdict } from './verdict.ts'
+import { verdictOf, type HealthVerdict } from './verdict.ts'
 
 export type Health = Pick<
-  Verdict,
+  HealthVerdict,
   'status' | 'rule' | 'sentence' | 'why' | 'risk' | 'conditions' | 'unchecked'
 >
 

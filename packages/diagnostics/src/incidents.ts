@@ -1,7 +1,7 @@
 /** An incident is a root cause together with the tree of its effects. */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
-import { tellingOf, type Severity, type EventDescription } from './sentences.ts'
+import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
 import { storyOf, type Story, type StoryEvent } from './story.ts'
 import { ascending } from './words.ts'
 
@@ -143,7 +143,7 @@ function incidentOf(
 }
 
 export const stepOf = (event: StoryEvent, depth: number, isOngoing: boolean): Step => ({
-  ...tellingOf(event),
+  ...describeEvent(event),
   event,
   depth,
   isProbable: depth > 0 && event.certainty === 'probable',

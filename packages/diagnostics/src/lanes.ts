@@ -3,7 +3,7 @@ import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { subjectOf } from './absences.ts'
 import type { Condition } from './conditions.ts'
 import { isAbout, severities, type Subject } from './incidents.ts'
-import { tellingOf, type Severity } from './sentences.ts'
+import { describeEvent, type Severity } from './sentences.ts'
 import { storyOf, type Story, type StoryEvent } from './story.ts'
 import { ascending, clause, figure, named, partitionCount } from './words.ts'
 
@@ -126,7 +126,7 @@ function spanOf({ kind, node, event, endMs }: Condition): Placed<Span> {
     hanging: ['groups', 'open transaction'],
     moving: ['changes', `${count} being reassigned`],
   }[kind] as [string, string]
-  const { severity } = tellingOf(event)
+  const { severity } = describeEvent(event)
   return [lane, { eventId: event.id, time: event.time, endMs, label, severity }]
 }
 
@@ -141,7 +141,7 @@ const markLanes: readonly (readonly [RegExp, string | null])[] = [
 function markOf(event: StoryEvent): Placed<Mark>[] {
   const found = markLanes.find(([kinds]) => kinds.test(event.kind))
   if (found === undefined) return []
-  const { sentence, severity } = tellingOf(event)
+  const { sentence, severity } = describeEvent(event)
   const label = shortLabelOf(event) ?? clause(sentence)
   return [
     [
@@ -158,7 +158,7 @@ function shortLabelOf(event: StoryEvent): string | null {
     case 'partition.leader':
       return `${figure(partitionCount(event.about.topics))} ${event.facts.from.length === 0 ? 'back online' : 'moved'}`
     case 'group.rebalanced':
-      return `${named(event.about.group ?? '')}: ${tellingOf(event).detail}`
+      return `${named(event.about.group ?? '')}: ${describeEvent(event).detail}`
     default:
       return null
   }

@@ -25,11 +25,11 @@ export interface LeaderlessPartition {
   readonly up: readonly BrokerId[]
   /** False if there is no active controller, in which case no leader can be elected. */
   readonly hasController?: boolean
-  readonly copies: readonly KnownCopy[]
+  readonly copies: readonly KnownReplica[]
 }
 
 /** A node's report of its own replica, available even without contact with the controller. */
-export interface KnownCopy {
+export interface KnownReplica {
   readonly nodeId: BrokerId
   /** Absent if only the size is known, as over the Kafka protocol. */
   readonly logEndOffset?: Offset
@@ -89,7 +89,7 @@ export function explainLeaderless(
 }
 
 /** Explains a partition whose leader has a corrupt log and no other in-sync replica. */
-export function explainDamagedLeader(
+export function explainCorruptLeader(
   {
     topic,
     partition,
@@ -118,7 +118,7 @@ export function explainStatus(options: {
     readonly inControlledShutdown: boolean
   }[]
   readonly hasController: boolean
-  readonly copies: readonly KnownCopy[]
+  readonly copies: readonly KnownReplica[]
   readonly bootstrapServers: string
 }): LeaderlessReport | null {
   const { partition, brokers, bootstrapServers, ...known } = options
@@ -381,7 +381,7 @@ function electionEffectOf(partition: LeaderlessPartition, loss: string): string 
   return `To elect ${kept} and lose ${loss}`
 }
 
-const replicaOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownCopy | undefined =>
+const replicaOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownReplica | undefined =>
   copies.find(({ nodeId }) => nodeId === id)
 
 /** Returns null if it is unknown whether the replica has records. */
@@ -401,7 +401,7 @@ function otherReplicasText(partition: LeaderlessPartition, except: readonly Brok
   return descriptions.length === 0 ? '' : ` ${capital(listed(descriptions))}.`
 }
 
-function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownCopy): string {
+function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownReplica): string {
   if (missingCount > 0) return `a replica that is missing ${offsets(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined

@@ -10,7 +10,7 @@ export interface Remedy {
 }
 
 /** How suggested commands should address the cluster. */
-export interface Setting {
+export interface RemedyContext {
   /**
    * `cluster up` covers every cluster that `trimaran cluster` can find, including the bundled
    * compose file.
@@ -27,9 +27,9 @@ const commandOf = (words: readonly (string | number)[]): string =>
 
 export class Remedies {
   readonly #situation: Situation
-  readonly #context: Setting
+  readonly #context: RemedyContext
 
-  constructor(situation: Situation, setting: Setting) {
+  constructor(situation: Situation, setting: RemedyContext) {
     this.#situation = situation
     this.#context = setting
   }

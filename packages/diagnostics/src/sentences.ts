@@ -23,7 +23,7 @@ const describers: Describers<StoryEvent['kind']> = {
 export const isKind = (kind: unknown): boolean =>
   typeof kind === 'string' && Object.hasOwn(describers, kind) && !/^fault\.|^node\.away$/.test(kind)
 
-export function tellingOf(event: StoryEvent): EventDescription {
+export function describeEvent(event: StoryEvent): EventDescription {
   const { sentence, detail, severity = 'plain', rule, loss, cost, next } = draftOf(event)
   const times = (event.count ?? 1) > 1 && !isSummed(event) ? [`${event.count} times`] : []
   return {

@@ -9,8 +9,8 @@ import { rackRiskOf, riskOf, type Finding, type Rule } from './findings/finding.
 import { uncheckedOf } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
 import { stepOf, summed, type Step } from './incidents.ts'
-import { Remedies, type Remedy, type Setting } from './remedies.ts'
-import { tellingOf, type Severity } from './sentences.ts'
+import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
+import { describeEvent, type Severity } from './sentences.ts'
 import { Story, storyOf, type StoryEvent } from './story.ts'
 import {
   openOf,
@@ -21,9 +21,9 @@ import {
 } from './view.ts'
 import { clause, counted, partitionCount, named } from './words.ts'
 
-export type { Remedy, Setting } from './remedies.ts'
+export type { Remedy, RemedyContext } from './remedies.ts'
 
-export interface Verdict {
+export interface HealthVerdict {
   readonly status: HealthStatus
   /** What could not be checked, and why. */
   readonly unchecked: readonly string[]
@@ -59,8 +59,8 @@ export interface Verdict {
 export const verdictOf = (
   view: HealthSnapshot,
   events: Story | Iterable<ClusterEvent>,
-  setting: Setting = {},
-): Verdict => evaluate(situationOfView(storyOf(events), view), setting)
+  setting: RemedyContext = {},
+): HealthVerdict => evaluate(situationOfView(storyOf(events), view), setting)
 
 /** When a whole cluster is stopped, all its nodes begin to stop within this time. */
 const stopSpanMs = 2000
@@ -70,9 +70,9 @@ const stopSpanMs = 2000
  */
 export function lastVerdictOf(
   events: readonly ClusterEvent[],
-  setting: Setting = {},
+  setting: RemedyContext = {},
   paused: readonly NodeId[] = [],
-): Verdict {
+): HealthVerdict {
   const lastMs = events.reduce((last, { time, lastTime }) => Math.max(last, lastTime ?? time), 0)
   const whole = new Story(events, { paused })
   const untilMs = finalStopOf(events, whole, lastMs)
@@ -119,7 +119,7 @@ const isMissed = (story: Story, timeMs: number): boolean =>
 const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
 const outages: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
-function evaluate(situation: Situation, setting: Setting): Verdict {
+function evaluate(situation: Situation, setting: RemedyContext): HealthVerdict {
   const { story, nowMs } = situation
   const findings = findingsOf(situation, new Remedies(situation, setting))
   const unchecked = uncheckedOf(situation)
@@ -189,7 +189,7 @@ function withoutFindings(
   situation: Situation,
   status: HealthStatus,
   unchecked: readonly string[],
-): Verdict {
+): HealthVerdict {
   const { view, nowMs } = situation
   const risk = riskOf(situation)
   const count = view?.nodes.length ?? 0
@@ -305,7 +305,7 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
     const away = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
     const isInferred = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
-    const { sentence, detail } = tellingOf(root)
+    const { sentence, detail } = describeEvent(root)
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
     const absence = chain[away]
     const back =
@@ -315,7 +315,7 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
     if (absence !== undefined && away > at) {
       causes.set(
         root.id,
-        `${tellingOf(absence).sentence}, ${isInferred(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
+        `${describeEvent(absence).sentence}, ${isInferred(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
       )
     } else if (
       !(causes.has(root.id) && isInferred(at)) &&

@@ -4,18 +4,18 @@ import {
   explainLeaderless,
   explainStatus,
   leaderlessLines,
-  type KnownCopy,
+  type KnownReplica,
   type LeaderlessPartition,
 } from '../src/leaderless.ts'
 import type { PartitionStatus } from '../../server/src/node/node-status.ts'
 
-const ends = (of: Readonly<Record<number, number>>): readonly KnownCopy[] =>
+const ends = (of: Readonly<Record<number, number>>): readonly KnownReplica[] =>
   Object.entries(of).map(([id, logEndOffset]) => ({
     nodeId: Number(id),
     logEndOffset,
     sizeBytes: logEndOffset * 70,
   }))
-const sizes = (of: Readonly<Record<number, number>>): readonly KnownCopy[] =>
+const sizes = (of: Readonly<Record<number, number>>): readonly KnownReplica[] =>
   Object.entries(of).map(([id, sizeBytes]) => ({ nodeId: Number(id), sizeBytes }))
 
 const orders = (what: Partial<LeaderlessPartition>): LeaderlessPartition => ({

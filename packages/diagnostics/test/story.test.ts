@@ -5,7 +5,7 @@ import { amended } from '../../journal/src/folding.ts'
 import { incidentsOf } from '../src/incidents.ts'
 import { lanesOf } from '../src/lanes.ts'
 import { merged } from '../src/merge.ts'
-import { tellingOf } from '../src/sentences.ts'
+import { describeEvent } from '../src/sentences.ts'
 import { Story } from '../src/story.ts'
 import { textOf } from '../src/text.ts'
 import { lastVerdictOf, verdictOf } from '../src/verdict.ts'
@@ -237,7 +237,7 @@ describe('the event history', () => {
   test('an event from a newer release is described by its kind', () => {
     const tell = journal()
     for (const kind of ['share.expired', 'constructor', 'partition.leader'])
-      expect(tellingOf(tell(2, 0, kind, {})).sentence).toBe(`Node 2 reported ${kind}`)
+      expect(describeEvent(tell(2, 0, kind, {})).sentence).toBe(`Node 2 reported ${kind}`)
   })
 
   test('causes precede their effects for any order, clock skew and cause links', () => {

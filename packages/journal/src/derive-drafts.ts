@@ -8,7 +8,7 @@ import type {
   Offset,
   ReplicatedFacts,
 } from '@trimaran/common'
-import { type Asker, type Motive, replicatedEventId, type Stamp } from '@trimaran/metadata'
+import { type ChangeOrigin, type Motive, replicatedEventId, type Stamp } from '@trimaran/metadata'
 import { rangesOf } from './partition-ranges.ts'
 
 type Kind = keyof ReplicatedFacts
@@ -75,7 +75,7 @@ const union = (list: readonly NodeId[], nodes: readonly NodeId[]): readonly Node
     : [...new Set([...list, ...nodes])].sort((a, b) => a - b)
 
 export class Drafts {
-  readonly asker: Asker | null
+  readonly asker: ChangeOrigin | null
   /** The facts that identify the requesting client. */
   readonly asked: Asked
   readonly #drafts = new Map<string, Draft>()
@@ -85,7 +85,7 @@ export class Drafts {
    */
   readonly #last = new Map<Kind, { origin: Origin; key: string; draft: Draft }>()
 
-  constructor(asker: Asker | null) {
+  constructor(asker: ChangeOrigin | null) {
     this.asker = asker
     this.asked = asker === null ? {} : { client: { id: asker.clientId, host: asker.host } }
   }

@@ -123,7 +123,7 @@ function deriveLeader(changed: Changed, image: Image, { origin, reason }: Why): 
 }
 
 function electionRule(
-  { isr, elr, lastKnownElr, recovering, leader: former }: PartitionImage,
+  { isr, elr, lastKnownElr, recovering, leader: previous }: PartitionImage,
   leader: NodeId,
   record: PartitionChangeRecord,
 ): ReplicatedFacts['partition.leader']['rule'] {
@@ -136,7 +136,7 @@ function electionRule(
   // a leader.
   if (recovering) return 'outOfSync'
   // A recovery election may also choose a replica that was out of sync.
-  return isComplete && former !== noLeader ? 'isr' : 'compared'
+  return isComplete && previous !== noLeader ? 'isr' : 'compared'
 }
 
 function deriveOffline({ drafts, topic, before, record }: Changed, image: Image, why: Why): void {

@@ -43,7 +43,7 @@ export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding 
  */
 const runsMax = 64
 
-export const mayTakeIn = ({ about }: ClusterEvent): boolean =>
+export const canAbsorbRepeats = ({ about }: ClusterEvent): boolean =>
   (about.topics?.[0]?.partitions?.length ?? 0) < runsMax
 
 /** Merges `later` into `earlier`, which keeps its id, time and cause. */

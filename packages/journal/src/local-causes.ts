@@ -46,9 +46,9 @@ export function causeOf(event: NewEvent, past: Past): Cause {
       return known(past.find('metadata', each => changesMinIsr(each, event.about, 'isr.shrunk')))
     }
     case 'writes.resumed': {
-      const refusal = ofPartition('node', 'writes.refused')
-      const end = endOfRefusal(event, past)
-      return known(end !== undefined && end.time >= (refusal?.time ?? 0) ? end : refusal)
+      const rejection = ofPartition('node', 'writes.refused')
+      const end = endOfRejection(event, past)
+      return known(end !== undefined && end.time >= (rejection?.time ?? 0) ? end : rejection)
     }
     case 'log.truncated':
       if (event.facts.reason !== 'diverged') return null
@@ -105,7 +105,7 @@ function fullDiskOf(nodeId: NodeId, past: Past): Cause {
     : probable(report)
 }
 
-function endOfRefusal(
+function endOfRejection(
   { facts, about }: Extract<NewEvent, { kind: 'writes.resumed' }>,
   past: Past,
 ): ClusterEvent | undefined {

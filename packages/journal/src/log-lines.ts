@@ -20,7 +20,7 @@ export interface LogLine {
 
 export const diskRemedy = 'delete topics or records, shorten their retention, or expand the volume'
 
-const damagePhrases = {
+const corruptionPhrases = {
   corrupt: 'replica damaged',
   unreadable: 'replica is unreadable',
   offline: 'partition offline',
@@ -93,7 +93,7 @@ const wordsOf: {
   'writes.refused': ['warn', 'writes are rejected'],
   'writes.resumed': ['info', 'writes are accepted again'],
   'log.truncated': ['info', 'follower truncated its log'],
-  'replica.damaged': ({ reason }, details) => [levelOfLoss(details), damagePhrases[reason]],
+  'replica.damaged': ({ reason }, details) => [levelOfLoss(details), corruptionPhrases[reason]],
   'replica.readable': ['info', 'replica is readable again'],
   'replica.reset': ['warn', 'rebuilding corrupt replica'],
   'replica.salvaged': ({ reason }, details) =>

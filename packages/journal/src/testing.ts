@@ -1,12 +1,12 @@
-import type { LogEvent, NewEvent, Tell } from '@trimaran/common'
+import type { LogEvent, NewEvent, EmitEvent } from '@trimaran/common'
 import { logLineOf } from './log-lines.ts'
 
 /**
  * An event port for testing a component without a node. It logs each event and appends it to the
  * array.
  */
-export const tellTo =
-  (logEvent: LogEvent, emitted: NewEvent[] = []): Tell =>
+export const emitToLog =
+  (logEvent: LogEvent, emitted: NewEvent[] = []): EmitEvent =>
   event => {
     const id = `0.0.${emitted.push(event)}`
     if (event.continues !== undefined) return event.continues

@@ -117,7 +117,7 @@ export interface RequestInFlight {
  * `fetch.max.bytes`. (In Kafka, every request waits for the previous response.)
  */
 export class Admission {
-  readonly recordRoom: Reservation
+  readonly recordMemory: Reservation
   readonly #socket: Socket
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
@@ -157,7 +157,7 @@ export class Admission {
     this.#nowMs = nowMs
     this.#recheck = recheck
     this.#readMs = nowMs()
-    this.recordRoom = new Reservation(shared.responses)
+    this.recordMemory = new Reservation(shared.responses)
   }
 
   get readMs(): number {
@@ -172,7 +172,7 @@ export class Admission {
     const { requests, responses } = this.#shared
     const holdsUpRequests = requests.hasWaiters && this.#heldBytes >= ownRequestBytes
     const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
-    if (isSlowReader && (holdsUpRequests || !responses.hasRoomForRecords))
+    if (isSlowReader && (holdsUpRequests || !responses.hasCapacityForRecords))
       return `the client has not read its response in ${unreadStallMs} ms while other clients wait for memory`
     const isSlowSender =
       this.#sendsSinceMs !== null &&
@@ -278,8 +278,8 @@ export class Admission {
       if (!this.#mayFetch && this.#waitsForAccepts()) return false
     }
     // Under memory pressure, a client must read its pending responses before it gets more.
-    if (!responses.hasRoomForRecords && this.#socket.writableNeedDrain) return false
-    if (responses.hasRoom || neverWaitingKeys.has(apiKey)) return true
+    if (!responses.hasCapacityForRecords && this.#socket.writableNeedDrain) return false
+    if (responses.hasCapacity || neverWaitingKeys.has(apiKey)) return true
     responses.wait(this, this.#recheck)
     return false
   }
@@ -334,7 +334,7 @@ export class Admission {
     if (this.#hasLeft) return
     this.#unwrittenBytes += responseBytes
     this.#shared.responses.change(responseBytes)
-    if (isFetch(request.apiKey)) this.recordRoom.keep(0)
+    if (isFetch(request.apiKey)) this.recordMemory.keep(0)
     this.#inFlightBytes -= request.heldBytes
     this.#heldBytes -= request.heldBytes
     this.#completeBytes -= request.heldBytes
@@ -355,7 +355,7 @@ export class Admission {
     requests.release(this.#heldBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.leave(this)
-    this.recordRoom.close()
+    this.recordMemory.close()
     this.countUnread(this.#unwrittenBytes)
   }
 }

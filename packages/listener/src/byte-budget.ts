@@ -31,7 +31,7 @@ export class ByteBudget {
     return this.#heldBytes
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#heldBytes < this.#limitBytes && this.#unfinishedBytes < this.#limitBytes / 2
   }
 
@@ -44,7 +44,7 @@ export class ByteBudget {
   }
 
   mayRead(client: object): boolean {
-    return this.hasRoom || this.#privileged === client
+    return this.hasCapacity || this.#privileged === client
   }
 
   isPrivileged(client: object): boolean {
@@ -113,7 +113,7 @@ export class ByteBudget {
     this.#isAdmitting = true
     while (this.#waiting.size > 0) {
       const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
-      if (!this.hasRoom) {
+      if (!this.hasCapacity) {
         const isFull = this.#heldBytes >= this.#limitBytes
         if (this.#privileged !== null) break
         if (isFull && this.#completeBytes >= this.#limitBytes * parkedShare) break

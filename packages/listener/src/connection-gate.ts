@@ -29,7 +29,7 @@ const closeDelayMaxMs = 1_000
 /** How often waiting connections check for a changed rate limit. */
 const rateCheckMs = 1_000
 /** Rejected connections are logged as one count per interval. */
-const refusalLogIntervalMs = 10_000
+const rejectionLogIntervalMs = 10_000
 
 /**
  * Applies connection limits to each accepted socket before anything is read from it. A connection
@@ -196,7 +196,7 @@ export class ConnectionGate {
     }
     this.refusedCount++
     const nowMs = this.#nowMs()
-    if (nowMs - this.#loggedMs < refusalLogIntervalMs) return
+    if (nowMs - this.#loggedMs < rejectionLogIntervalMs) return
     const refused = this.refusedCount - this.#loggedCount
     this.#logEvent('warn', 'too many connections', { ip, limit, refused, open: this.#count })
     this.#loggedMs = nowMs

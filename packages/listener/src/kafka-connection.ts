@@ -3,7 +3,7 @@ import {
   CloseConnection,
   type ConnectionContext,
   type OpenConnection,
-  type RecordRoom,
+  type RecordMemory,
   type SaslSession,
 } from '@trimaran/broker'
 import {
@@ -18,7 +18,7 @@ import {
 import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 import { ConnectionAuthenticator, type AuthenticationRules, waitsForSasl } from './login.ts'
-import type { RareLines } from './rare-lines.ts'
+import type { RateLimitedLogger } from './rare-lines.ts'
 import { Mute } from './mute.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 
@@ -45,7 +45,7 @@ export interface ConnectionHost {
   readonly limits: ConnectionLimits
   readonly shared: SharedLimits
   readonly logEvent: LogEvent
-  readonly rareLines: RareLines
+  readonly rateLimitedLogger: RateLimitedLogger
   /**
    * Resolves with null if there is no response. A rejection closes the connection after the earlier
    * responses are written.
@@ -110,7 +110,7 @@ export class KafkaConnection {
     this.#lastActiveMs = this.#openedMs
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#processFrames())
     this.#mute = new Mute(context, () => this.#afterMute())
-    context.recordRoom = this.#admission.recordRoom
+    context.recordMemory = this.#admission.recordMemory
     if (login !== undefined) {
       this.#authenticator = new ConnectionAuthenticator(socket, context, host, login, {
         succeeded: rest => this.#authenticated(rest),
@@ -371,7 +371,7 @@ export class KafkaConnection {
     if (reason === tlsOnPlaintext) {
       const hint =
         "set the client's security.protocol to PLAINTEXT or SASL_PLAINTEXT, or connect to a TLS listener"
-      this.#host.rareLines.warn(phrase, this.context.listenerName, { ...fields, hint })
+      this.#host.rateLimitedLogger.warn(phrase, this.context.listenerName, { ...fields, hint })
     } else this.#host.logEvent('info', phrase, fields)
   }
 
@@ -435,7 +435,7 @@ export class ClosableContext implements ConnectionContext {
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined
-  recordRoom: RecordRoom | undefined = undefined
+  recordMemory: RecordMemory | undefined = undefined
   sasl: SaslSession | undefined = undefined
   pendingProduce: Promise<void> | undefined = undefined
   readonly #listeners = new Set<() => void>()

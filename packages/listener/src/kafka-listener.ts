@@ -21,7 +21,7 @@ import type { ConnectionHost } from './kafka-connection.ts'
 import { repeat, systemClock } from '@trimaran/runtime/clock'
 import { eventLoopBusyShare } from '@trimaran/runtime/event-loop'
 import { NodePort } from './node-port.ts'
-import { RareLines } from './rare-lines.ts'
+import { RateLimitedLogger } from './rare-lines.ts'
 import type { SaslListeners } from './sasl-listeners.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 import { TcpPorts } from './tcp-ports.ts'
@@ -60,7 +60,7 @@ export class KafkaListener {
   readonly #nodePort: NodePort | null
   readonly #connections = new Set<KafkaConnection>()
   readonly #handshakes = new Set<Socket>()
-  readonly #rareLines: RareLines
+  readonly #rateLimitedLogger: RateLimitedLogger
   readonly #gate: ConnectionGate
   #nextId = 1
   #stopSweeping = (): void => {}
@@ -82,11 +82,11 @@ export class KafkaListener {
           })
     const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
     const nowMs = (): number => clock.monotonicMs()
-    this.#rareLines = new RareLines(logEvent, nowMs)
+    this.#rateLimitedLogger = new RateLimitedLogger(logEvent, nowMs)
     this.#gate = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
     this.#host = {
       ...options,
-      rareLines: this.#rareLines,
+      rateLimitedLogger: this.#rateLimitedLogger,
       shared: {
         requests: new ByteBudget(limits.queuedMaxBytes),
         responses: new ResponseBudget(limits.unreadMaxBytes),
@@ -220,7 +220,11 @@ export class KafkaListener {
       const hint =
         'connect to a client listener; on a controller, add the controller listener to listeners'
       const fields = { remoteAddress: socket.remoteAddress, hint }
-      this.#rareLines.warn('rejected a client connection to the inter-node port', '', fields)
+      this.#rateLimitedLogger.warn(
+        'rejected a client connection to the inter-node port',
+        '',
+        fields,
+      )
       socket.destroy()
       return
     }

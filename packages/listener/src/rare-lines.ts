@@ -6,7 +6,7 @@ const intervalMs = 10_000
  * Rate-limits warnings that clients trigger on every retry: one line per message and listener every
  * ten seconds.
  */
-export class RareLines {
+export class RateLimitedLogger {
   readonly #logEvent: LogEvent
   readonly #nowMs: () => number
   readonly #last = new Map<string, { loggedMs: number; count: number }>()

@@ -1,4 +1,4 @@
-import type { RecordRoom } from '@trimaran/broker'
+import type { RecordMemory } from '@trimaran/broker'
 
 /**
  * The fraction of the limit that fetched records may use. The rest is reserved for other responses,
@@ -39,11 +39,11 @@ export class ResponseBudget {
     return this.#heldBytes
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#heldBytes < this.#limitBytes
   }
 
-  get hasRoomForRecords(): boolean {
+  get hasCapacityForRecords(): boolean {
     return this.#heldBytes < this.#recordBytesMax
   }
 
@@ -54,7 +54,7 @@ export class ResponseBudget {
     if (this.#others.size > 0) this.#admitOther()
     if (this.#fetches.size === 0) return
     for (const fetch of this.#fetches) {
-      if (!this.hasRoomForRecords) return
+      if (!this.hasCapacityForRecords) return
       this.#fetches.delete(fetch)
       fetch.admit()
     }
@@ -92,12 +92,12 @@ export class ResponseBudget {
    * built.
    */
   #admitOther(): void {
-    if (this.#isAdmitting || !this.hasRoom) return
+    if (this.#isAdmitting || !this.hasCapacity) return
     this.#isAdmitting = true
     setImmediate(() => {
       this.#isAdmitting = false
       const [first] = this.#others
-      if (first === undefined || !this.hasRoom) return
+      if (first === undefined || !this.hasCapacity) return
       this.#others.delete(first[0])
       first[1]()
       this.#admitOther()
@@ -106,7 +106,7 @@ export class ResponseBudget {
 }
 
 /** The memory reserved by one connection, which has at most one fetch in flight. */
-export class Reservation implements RecordRoom {
+export class Reservation implements RecordMemory {
   readonly #budget: ResponseBudget
   #heldBytes = 0
   #grantedBytes = 0
@@ -123,7 +123,7 @@ export class Reservation implements RecordRoom {
     if (this.#isClosed) return 0
     this.#wantedBytes = Math.max(wantedBytes, 1)
     this.#batchBytes = Math.min(batchBytes, this.#budget.batchBytesMax)
-    if (this.#grantedBytes > 0 || this.#budget.hasRoomForRecords) this.#take()
+    if (this.#grantedBytes > 0 || this.#budget.hasCapacityForRecords) this.#take()
     else {
       this.#granted = granted
       this.#budget.enqueue(this)

@@ -19,7 +19,7 @@ import { sequentialPasswordSalter } from './salt-password.ts'
 import type { OpenTokenVerifier } from './token-verifier.ts'
 import type { AuthenticationRules } from './login.ts'
 import { PreAuthMemoryPool } from './login-pool.ts'
-import { RareLines } from './rare-lines.ts'
+import { RateLimitedLogger } from './rare-lines.ts'
 
 /**
  * Authentication takes a few round trips. Without a timeout, unauthenticated clients could hold
@@ -61,7 +61,7 @@ export class SaslListeners {
   readonly #options: SaslListenersOptions
   readonly #listeners = new Map<string, SaslListener>()
   readonly #counts = new Map<string, number>()
-  readonly #logger: RareLines
+  readonly #logger: RateLimitedLogger
   readonly #pool: PreAuthMemoryPool
   readonly #tokens: DelegationTokens | null
   readonly #verifiers = new Map<string, OpenTokenVerifier>()
@@ -90,7 +90,7 @@ export class SaslListeners {
   private constructor(options: SaslListenersOptions) {
     const { config, clock, logEvent } = options
     this.#options = options
-    this.#logger = new RareLines(logEvent, () => clock.monotonicMs())
+    this.#logger = new RateLimitedLogger(logEvent, () => clock.monotonicMs())
     const frameSizes = [...config.sasl.values()].map(({ receiveBytesMax }) => receiveBytesMax)
     this.#pool = new PreAuthMemoryPool(Math.max(poolBytesMin, 2 * Math.max(...frameSizes)))
     const secretKey = new Settings(config.properties).text('delegation.token.secret.key') ?? ''

@@ -6,7 +6,7 @@ import { subjectOf } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
 import type { TlsMaterial } from '@trimaran/security/tls-options'
 import { addressPairOf, tlsServerOf } from './tls-server.ts'
-import type { RareLines } from './rare-lines.ts'
+import type { RateLimitedLogger } from './rare-lines.ts'
 
 /**
  * The first byte of a TLS connection. At the start of a Kafka request it would mean a size of 352
@@ -30,7 +30,7 @@ export interface TlsHandshakesOptions {
   /** Null if the principal comes from SASL. */
   readonly rules: MappingRules | null
   readonly deadlineMs: number
-  readonly lines: RareLines
+  readonly lines: RateLimitedLogger
 }
 
 interface Handshake {

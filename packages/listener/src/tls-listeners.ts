@@ -20,7 +20,7 @@ import { mappingRulesOf } from '@trimaran/security/principal-mapping'
 import { type Settings, settingsOf } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
 import { systemClock } from '@trimaran/runtime/clock'
-import { RareLines } from './rare-lines.ts'
+import { RateLimitedLogger } from './rare-lines.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
 
 const defaultHandshakeMaxMs = 10_000
@@ -57,7 +57,7 @@ interface ListenerState {
  */
 export class TlsListeners {
   readonly #options: TlsListenersOptions
-  readonly #logger: RareLines
+  readonly #logger: RateLimitedLogger
   readonly #served = new Map<string, ListenerState>()
   readonly #timers: NodeJS.Timeout[] = []
   #dynamic: Properties = new Map()
@@ -87,7 +87,7 @@ export class TlsListeners {
 
   private constructor(options: TlsListenersOptions) {
     this.#options = options
-    this.#logger = new RareLines(options.logEvent, () => systemClock.monotonicMs())
+    this.#logger = new RateLimitedLogger(options.logEvent, () => systemClock.monotonicMs())
   }
 
   accept(socket: Socket, listenerName: string, done: HandshakeDone): void {

@@ -33,7 +33,7 @@ import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
 import { type Reading, readNow } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
-import { type CutTerms, type KeptTail, keepTail } from './set-aside/kept-tail.ts'
+import { type TruncationOptions, type KeptTail, keepTail } from './set-aside/kept-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
 /**
@@ -315,7 +315,7 @@ export class PartitionLog {
    * Starts quarantining the records that a prepared truncation will remove. Returns null if it
    * removes none.
    */
-  keepTail(terms: CutTerms): KeptTail | null {
+  keepTail(terms: TruncationOptions): KeptTail | null {
     const state = this.#state
     return state.segments === null ? null : guarded(state, () => keepTail(state, terms))
   }

@@ -1,4 +1,4 @@
-import type { DiskRoom, Offset } from '@trimaran/common'
+import type { DiskCapacity, Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import type { Segment } from './segment/segment.ts'
 
@@ -14,7 +14,7 @@ export function needsRoll(
   segment: Segment,
   config: LogConfig,
   incoming: Incoming,
-  room: DiskRoom,
+  room: DiskCapacity,
 ): boolean {
   if (segment.isEmpty) return false
   if (segment.sizeBytes >= room.segmentBytesMax) return true

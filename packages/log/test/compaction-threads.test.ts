@@ -1,7 +1,7 @@
 import { Prng } from '@trimaran/common'
 import { HeldThreads, runOnClones } from '@trimaran/common/testing/held-threads'
 import { settled } from '@trimaran/common/testing/sim-clock'
-import { BATCH_OVERHEAD, encodeBatch, renewCrc } from '@trimaran/protocol'
+import { BATCH_OVERHEAD, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { digestKeys, keyWords } from '../src/compaction/batch-jobs.ts'
 import { Bench, errorWith, headersIn } from './support.ts'
@@ -88,7 +88,7 @@ test('the keys of a step that decompresses to many records are returned in parts
 
 test('a batch that cannot be decompressed fails only the pass that reaches it', async () => {
   const broken = batchOf(['c'], 'gzip').fill(7, BATCH_OVERHEAD)
-  renewCrc(broken, 0, broken.length)
+  updateCrc(broken, 0, broken.length)
   const batches = [batchOf(['a']), batchOf(['a']), batchOf(['b']), broken]
   const bench = benchWith(batches, { threads: otherThreads(), compactionKeyBytesMax: 1 })
   const compact = async () => {

@@ -5,7 +5,7 @@ import {
   decodeBatch,
   encodeBatch,
   forEachBatch,
-  renewCrc,
+  updateCrc,
 } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { SimDisk } from '../src/testing/index.ts'
@@ -539,7 +539,7 @@ test.each(['no lz4', 'offsets of other batches'] as const)(
       lastOffsetDelta: 0,
     })
     if (what === 'no lz4') bytes.fill(0xee, BATCH_OVERHEAD)
-    renewCrc(bytes, 0, bytes.length)
+    updateCrc(bytes, 0, bytes.length)
     bench.log.appendAsLeader(bytes, 0)
     for (let at = 0; at < 12; at++) append(bench, [put(`b${at}`, 'x'.repeat(60))])
     const end = bench.log.logEndOffset

@@ -6,7 +6,7 @@ import { Bench, topicId } from './support.ts'
 
 function tracking(seed = 1): Bench {
   const bench = new Bench({ seed })
-  bench.directory.beginLife(7)
+  bench.directory.beginIncarnation(7)
   bench.directory.trackFirstWrites()
   return bench
 }

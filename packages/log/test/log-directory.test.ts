@@ -168,14 +168,14 @@ test('a full disk leaves a torn tail that the next startup truncates', () => {
 
 test('a killed broker loses nothing as long as its machine stays up', async () => {
   const previous = (): number => bench.directory.previousBrokerEpoch
-  bench.directory.beginLife(42)
+  bench.directory.beginIncarnation(42)
   bench.append()
   bench.kill('process')
   expect(bench.directory).toMatchObject({ wasCleanShutdown: false, previousBrokerEpoch: 42 })
   // A broker that is killed before it is registered has written nothing.
   bench.kill('process')
   expect(previous()).toBe(42)
-  bench.directory.beginLife(50)
+  bench.directory.beginIncarnation(50)
   const copy = bench.disk.clone()
   bench.append()
   bench.disk.crash('process')
@@ -183,18 +183,18 @@ test('a killed broker loses nothing as long as its machine stays up', async () =
   bench.open()
   // An old copy of the disk lacks what was written since.
   expect(previous()).toBe(-1)
-  bench.directory.beginLife(60)
+  bench.directory.beginIncarnation(60)
   bench.kill('subset')
   expect(previous()).toBe(-1)
-  bench.directory.beginLife(70)
+  bench.directory.beginIncarnation(70)
   bench.directory.distrustPageCache()
   bench.kill('process')
   expect(previous()).toBe(-1)
-  bench.directory.beginLife(80)
+  bench.directory.beginIncarnation(80)
   bench.disk.damage('data/.trimaran_life', content => content.subarray(0, 9))
   bench.kill('process')
   expect(previous()).toBe(-1)
-  bench.directory.beginLife(90)
+  bench.directory.beginIncarnation(90)
   bench.disk.damage(bench.path(), content => content.subarray(0, content.length - 1))
   bench.kill('process')
   // The truncated bytes may have been acknowledged.

@@ -8,7 +8,7 @@ export const brokerEpoch = 7
  * bytes.
  */
 export async function fourSegments(bench = new Bench()): Promise<Bench> {
-  bench.directory.beginLife(brokerEpoch)
+  bench.directory.beginIncarnation(brokerEpoch)
   for (let number = 0; number < 4; number++) {
     bench.log.roll()
     for (let at = 0; at < 5; at++) bench.append({ valueBytes: 32 }, number)
@@ -46,7 +46,7 @@ export const zero = (bench: Bench, baseOffset: number, from: number, to: number)
  */
 export const findings = ({ directory }: Bench) => ({
   previousBrokerEpoch: directory.previousBrokerEpoch,
-  losses: [...directory.losses()].map(loss => `${loss.logEndOffset} of ${loss.formerEndOffset}`),
+  losses: [...directory.losses()].map(loss => `${loss.logEndOffset} of ${loss.previousEndOffset}`),
   gaps: [
     ...Array.from(
       directory.damaged(),

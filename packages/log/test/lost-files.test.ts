@@ -160,7 +160,7 @@ test('checkpoints of an earlier topic of the same name neither hide records nor 
 
 test('a log that is removed right after its first record is noticed', async () => {
   const bench = new Bench()
-  bench.directory.beginLife(brokerEpoch)
+  bench.directory.beginIncarnation(brokerEpoch)
   bench.append()
   bench.disk.crash('process')
   await bench.disk.removeDirectory(bench.logDirectory)
@@ -170,7 +170,7 @@ test('a log that is removed right after its first record is noticed', async () =
 
 test('a first record that was not written because of a kill is not treated as corruption', async () => {
   const bench = new Bench()
-  bench.directory.beginLife(brokerEpoch)
+  bench.directory.beginIncarnation(brokerEpoch)
   bench.append()
   bench.disk.crash('process')
   shorten(bench, 0, 0)
@@ -188,7 +188,7 @@ describe('a loss that has not been accepted', () => {
     bench.disk.crash('lose-all')
     shorten(bench, 15, 300)
     bench.open()
-    bench.directory.beginLife(brokerEpoch)
+    bench.directory.beginIncarnation(brokerEpoch)
     expect(verdicts(bench)).toEqual([true])
     return bench
   }
@@ -299,7 +299,7 @@ describe('in a directory of an earlier release', () => {
     expect(bench.directory.namedLosses?.partitions).toEqual([
       { topic: topicName, topicId: null, partition: 0 },
     ])
-    expect(bench.directory.lossOf(bench.log)).toMatchObject({ formerEndOffset: 20 })
+    expect(bench.directory.lossOf(bench.log)).toMatchObject({ previousEndOffset: 20 })
     await bench.restart()
     expect(findings(bench)).toEqual(short('null of 20'))
   })
@@ -371,7 +371,7 @@ test.each(changes)('%s raises no alarm, wherever a crash interrupts it', async (
   for (const mode of ['process', 'lose-all', 'prefix'] as const) {
     for (let stopAt = 0, isDead = true; isDead; stopAt++) {
       const bench = new Bench({ seed: new Prng(stopAt).between(1, 1e6) })
-      bench.directory.beginLife(brokerEpoch)
+      bench.directory.beginIncarnation(brokerEpoch)
       for (let at = 0; at < 24; at++) {
         if (at % 6 === 0) bench.log.roll()
         bench.appendBytes(keyed(), 0)

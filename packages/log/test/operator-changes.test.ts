@@ -45,7 +45,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     remove(bench, /00\.log$/)
     bench.open()
     expect(bench.directory.namedLosses?.partitions).toHaveLength(1)
-    bench.directory.beginLife(brokerEpoch)
+    bench.directory.beginIncarnation(brokerEpoch)
     await stop(bench)
     bench.open()
     expect(findings(bench)).toEqual({ ...trusted, gaps: ['prefix 0 to 5'] })
@@ -172,14 +172,14 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     'rsync without --delete survives %s',
     async (_what, change) => {
       const bench = new Bench()
-      bench.directory.beginLife(brokerEpoch)
+      bench.directory.beginIncarnation(brokerEpoch)
       const records = [{ timestampMs: 1000, key: Buffer.from('k'), value: Buffer.from('v') }]
       for (let at = 0; at < 24; at++) {
         if (at % 6 === 0) bench.log.roll()
         bench.appendBytes(encodeBatch({ records }), 0)
       }
       await bench.restart()
-      bench.directory.beginLife(brokerEpoch)
+      bench.directory.beginIncarnation(brokerEpoch)
       const firstCopy = read(bench)
       change(bench)
       await bench.log.flush()

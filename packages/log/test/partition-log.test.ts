@@ -1,6 +1,6 @@
 import { free } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
-import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, renewCrc } from '@trimaran/protocol'
+import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { collectGarbage } from '../../common/test/collect-garbage.ts'
 import { batch, Bench, headersIn, rejected } from './support.ts'
@@ -412,7 +412,7 @@ test('a search by timestamp uses the header of a batch that cannot be decompress
     compression: 'lz4',
   })
   broken.fill(0xee, BATCH_OVERHEAD)
-  renewCrc(broken, 0, broken.length)
+  updateCrc(broken, 0, broken.length)
   bench.log.appendAsLeader(broken, 0)
   bench.append({ timestampMs: 300 })
   expect(bench.log.offsetForTimestamp(150)).toMatchObject({ offset: 1, timestampMs: 200 })

@@ -70,7 +70,7 @@ test('corruption found by a read is reported to the listener, and the open log c
   const bench = tenBatches()
   bench.kill('process')
   const told: unknown[] = []
-  bench.directory.onDamage((...damage) => told.push(damage))
+  bench.directory.onCorruption((...damage) => told.push(damage))
   bench.disk.flip(bench.path(5), (200 + 70) * 8)
   const read = (): unknown => bench.log.read(7, { maxBytes: 1e6, endOffset: 10, minOneBatch: true })
   for (const at of [1, 2]) {

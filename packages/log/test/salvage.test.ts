@@ -37,7 +37,7 @@ function isReadable(bench: Bench): boolean {
 }
 
 async function goOn(bench: Bench, hasOtherReplicas = false): Promise<void> {
-  if (bench.directory.damagedLog(topicId, 0) !== undefined || !isReadable(bench))
+  if (bench.directory.corruptLog(topicId, 0) !== undefined || !isReadable(bench))
     await bench.directory.salvage(topicId, 0, leaderEpoch)
   bench.directory.resumeAfterLoss(bench.log, { leaderEpoch, nowWallMs: 1, hasOtherReplicas })
 }
@@ -89,7 +89,7 @@ test('only corruption in unsynced bytes needs no unclean election', async () => 
     await stops[stop](bench)
     harm(bench)
     bench.open()
-    return bench.directory.damagedLog(topicId, 0)?.remains.gaps.needsUncleanElection
+    return bench.directory.corruptLog(topicId, 0)?.remains.gaps.needsUncleanElection
   }
   expect(await needsElection('kill -9', bench => zero(bench, 15, 150, 250))).toBe(false)
   expect(await needsElection('kill -9', bench => shorten(bench, 5, 0))).toBe(true)
@@ -165,7 +165,7 @@ test('a salvage that a crash interrupts loses no valid batch', async () => {
   for (const mode of ['process', 'lose-all', 'subset'] as const) {
     for (let stopAt = 0, isDead = true; isDead; stopAt++) {
       const bench = new Bench({ disk: original.disk.clone() })
-      must(bench.directory.damagedLog(topicId, 0), 'the log is damaged')
+      must(bench.directory.corruptLog(topicId, 0), 'the log is damaged')
       isDead = await crashAt(bench.disk, { stopAt, mode }, () => goOn(bench))
       bench.open()
       await goOn(bench)

@@ -2,12 +2,12 @@ import { setImmediate } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import type { CutTerms } from '../src/index.ts'
+import type { TruncationOptions } from '../src/index.ts'
 import { Bench, crashAt, headersIn, tenBatches, topicId } from './support.ts'
 
 const dayMs = 24 * 3_600_000
 
-const termsOf = (terms: Partial<CutTerms>): CutTerms => ({
+const termsOf = (terms: Partial<TruncationOptions>): TruncationOptions => ({
   toOffset: 3,
   leaderLogStartOffset: 0,
   highWatermark: 10,
@@ -15,7 +15,7 @@ const termsOf = (terms: Partial<CutTerms>): CutTerms => ({
   ...terms,
 })
 
-async function cut({ log }: Bench, some: Partial<CutTerms> = {}): Promise<void> {
+async function cut({ log }: Bench, some: Partial<TruncationOptions> = {}): Promise<void> {
   const terms = termsOf(some)
   const kept = log.keepTail(terms)
   await kept?.done

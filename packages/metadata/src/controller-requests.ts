@@ -22,11 +22,11 @@ import {
 } from '@trimaran/common/message-fields'
 import type { Fields, MessageOf } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
-import { type Asker, asker } from './asker.ts'
+import { type ChangeOrigin, asker } from './asker.ts'
 import { outcome } from './call-outcome.ts'
 import { securityCalls } from './security-requests.ts'
 
-export type { Outcome } from './call-outcome.ts'
+export type { CallOutcome } from './call-outcome.ts'
 export type SecurityCall = keyof typeof securityCalls
 export type InitialSecurity = ControllerRequests['recordInitialSecurity']['request']
 
@@ -66,13 +66,13 @@ const diskStall = {
 }
 export type DiskStall = MessageOf<typeof diskStall>
 
-const isrTrouble = {
+const isrProblem = {
   reason: word(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
   /** The time since the replica was last caught up, and its lag in records. Null if unknown. */
   lagMs: nullable(int(2)),
   lagRecords: nullable(int(3)),
 }
-export type IsrTrouble = MessageOf<typeof isrTrouble>
+export type IsrProblem = MessageOf<typeof isrProblem>
 
 const replicaReport = {
   topicId: text<TopicId>(1),
@@ -89,7 +89,7 @@ const replicaReport = {
   /** The broker knows that the records below this offset are committed. */
   highWatermark: int<Offset>(8),
   /** The log's end offset before it lost records, or 0 if no loss is known. */
-  formerEndOffset: int<Offset>(9),
+  previousEndOffset: int<Offset>(9),
   /** The offsets that a corrupt log is missing below `logEndOffset`. Null if unknown. */
   gaps: nullable(
     message(10, {
@@ -108,7 +108,7 @@ const replicaReport = {
   /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
   isKnownEmpty: bool(12),
   /**
-   * A power loss cannot explain `formerEndOffset`: files were removed or replaced. Null from 0.3.0
+   * A power loss cannot explain `previousEndOffset`: files were removed or replaced. Null from 0.3.0
    * and earlier, which do not report the cause.
    */
   hasLostSyncedRecords: nullable(bool(13)),
@@ -237,7 +237,7 @@ export const controllerCalls = {
         newIsr: list(5, { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }),
         recovering: bool(6),
         /** For the journal: why the first member missing from `newIsr` is being removed. */
-        trouble: nullable(message(20, isrTrouble)),
+        trouble: nullable(message(20, isrProblem)),
         /**
          * The next leader, if the current one is leaving the ISR. Null lets the controller choose.
          */
@@ -456,7 +456,9 @@ export const controllerCalls = {
 
 type Calls = typeof controllerCalls
 /** Makes `asker` optional, for callers that do not act on behalf of a client. */
-type Asked<R> = 'asker' extends keyof R ? Omit<R, 'asker'> & { readonly asker?: Asker | null } : R
+type Asked<R> = 'asker' extends keyof R
+  ? Omit<R, 'asker'> & { readonly asker?: ChangeOrigin | null }
+  : R
 export type ControllerRequests = {
   [K in keyof Calls]: {
     request: Asked<MessageOf<Calls[K]['request']>>

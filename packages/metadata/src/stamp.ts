@@ -7,7 +7,7 @@ import type {
   QuorumEpoch,
   ReplicatedFacts,
 } from '@trimaran/common'
-import type { Asker } from './asker.ts'
+import type { ChangeOrigin } from './asker.ts'
 
 /**
  * The controller prefixes every entry with a stamp: when it was written, why, and for which client.
@@ -18,7 +18,7 @@ export interface Stamp {
   readonly time: number
   readonly node: NodeId
   readonly epoch: QuorumEpoch
-  readonly asker?: Asker
+  readonly asker?: ChangeOrigin
   /**
    * Events that cannot be derived from the records, such as a lost node. The event at index n has
    * the ID `m<offset>.<n>`.

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { beside } from '@trimaran/common'
+import { siblingModuleUrl } from '@trimaran/common'
 import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
 import { moved } from './report.ts'
@@ -60,7 +60,7 @@ export class WorkerPool {
   }
 
   #thread(assignment: Assignment): Thread {
-    const worker = new Worker(new URL(beside(import.meta, 'worker')), {
+    const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'worker')), {
       workerData: assignment,
       execArgv: [],
     })

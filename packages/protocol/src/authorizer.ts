@@ -16,7 +16,7 @@ export interface AuthorizerSettings {
  * An authorization request: a principal, its host, an operation and a resource. The numbers are
  * codes from `acls.ts`.
  */
-export interface AccessQuestion {
+export interface AccessRequest {
   readonly principal: string
   /** The client's IP address. An IPv4-mapped IPv6 address is treated as IPv4. */
   readonly host: string
@@ -67,7 +67,7 @@ export class Authorizer {
     for (const acl of acls) this.#add(acl)
   }
 
-  decide(request: AccessQuestion): AccessDecision {
+  decide(request: AccessRequest): AccessDecision {
     const { superUsers, allowsIfNoAclFound } = this.#settings
     if (superUsers.has(request.principal)) return { isAllowed: true, rule: 'superUser' }
     const patterns = this.#aclsOn(request.resourceType, request.resourceName)
@@ -90,7 +90,7 @@ export class Authorizer {
    * True if the operation is allowed on at least one resource of the type, whether that exists or
    * not.
    */
-  allowsOnAny(request: Omit<AccessQuestion, 'resourceName'>): boolean {
+  allowsOnAny(request: Omit<AccessRequest, 'resourceName'>): boolean {
     const { principal, operation, resourceType } = request
     // Only wildcard ACLs match the empty name, so it represents all names without a specific ACL.
     if (this.decide({ ...request, resourceName: '' }).isAllowed) return true

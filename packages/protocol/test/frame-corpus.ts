@@ -2,7 +2,7 @@
 import zlib from 'node:zlib'
 import { compressFrameSync } from 'lz4-napi'
 import { type Compression, encodeBatch } from '../src/index.ts'
-import { BATCH_OVERHEAD, renewCrc } from '../src/records/batch.ts'
+import { BATCH_OVERHEAD, updateCrc } from '../src/records/batch.ts'
 import { compress } from '../src/records/compression.ts'
 
 const records = [{ value: Buffer.alloc(3000, 'one order of green tea, '), timestampMs: 1 }]
@@ -31,7 +31,7 @@ function withFlippedBit(data: Uint8Array, at: number, bit = 0): Uint8Array {
 function batchOf(compression: Compression, data: Uint8Array): Buffer {
   const batch = concat(encodeBatch({ records, compression }).subarray(0, BATCH_OVERHEAD), data)
   batch.writeInt32BE(batch.length - 12, 8)
-  renewCrc(batch, 0, batch.length)
+  updateCrc(batch, 0, batch.length)
   return batch
 }
 

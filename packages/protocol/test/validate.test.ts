@@ -12,7 +12,7 @@ import {
   validateProduceBatch,
   verifyBatchCrc,
 } from '../src/index.ts'
-import { renewCrc } from '../src/records/batch.ts'
+import { updateCrc } from '../src/records/batch.ts'
 import { lz4BlocksFault, lz4HeaderFault } from '../src/records/lz4-header.ts'
 import { frameCorpus } from './frame-corpus.ts'
 
@@ -42,7 +42,7 @@ const batch = (changes: Partial<BatchToEncode> = {}): Buffer =>
 function changed(change: (bytes: Buffer) => void, changes: Partial<BatchToEncode> = {}): Buffer {
   const bytes = batch(changes)
   change(bytes)
-  renewCrc(bytes, 0, bytes.length)
+  updateCrc(bytes, 0, bytes.length)
   return bytes
 }
 
@@ -246,7 +246,7 @@ describe('records', () => {
       const bytes = Buffer.concat([whole.subarray(0, 61), ...parts])
       bytes.writeInt32BE(bytes.length - 12, 8)
       bytes.writeInt16BE(4, 21)
-      renewCrc(bytes, 0, bytes.length)
+      updateCrc(bytes, 0, bytes.length)
       return bytes
     }
     const frames = [head, tail].map(part => zstdCompressSync(part))

@@ -9,7 +9,7 @@ import type {
   Uuid,
   Voter,
   VoterChange,
-  VoterRefusal,
+  VoterChangeError,
 } from '@trimaran/common'
 import { changesAtEnd, LeaderWatch } from './causes.ts'
 import type { Effects, Envelope, Input, Notice } from './effects.ts'
@@ -26,7 +26,7 @@ import type {
   RaftListener,
   RaftNetwork,
 } from './ports.ts'
-import type { StandingAside } from './quorum.ts'
+import type { Withdrawal } from './quorum.ts'
 import { Raft } from './raft.ts'
 import type { Role } from './roles.ts'
 
@@ -57,7 +57,7 @@ export interface RaftStatus {
   /** Null until the node knows that the quorum's bootstrap is committed. */
   readonly history: HistoryName | null
   /** The node is a voter of a quorum that has not been bootstrapped yet. */
-  readonly isFounding: boolean
+  readonly isBootstrapping: boolean
   /**
    * The node's identity as a voter. It changes if the store has lost a vote or acknowledged
    * entries.
@@ -69,7 +69,7 @@ export interface RaftStatus {
   /** At some point since startup, the listener had applied all committed entries. */
   readonly hasCaughtUp: boolean
   /** Why the node has withdrawn from the quorum, or null if it is participating. */
-  readonly asideBecause: StandingAside | null
+  readonly withdrawalReason: Withdrawal | null
   /** Peers that belong to a different history, with that history's name. */
   readonly strangers: ReadonlyMap<NodeId, HistoryName>
   readonly epoch: QuorumEpoch
@@ -141,14 +141,14 @@ export class RaftDriver {
   #lastRole = ''
   #lastVoters: readonly Voter[] | null = null
   #lastCheckpoint: QuorumCheckpoint | null = null
-  #lastTrouble: string
+  #lastProblem: string
   #lastDirectoryId: Uuid
 
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#raft = new Raft(options)
     this.#bytesLeft = this.#bytesPerTurn
-    this.#lastTrouble = this.#trouble
+    this.#lastProblem = this.#problem
     this.#lastDirectoryId = this.#raft.state.directoryId
   }
 
@@ -168,7 +168,7 @@ export class RaftDriver {
     this.#feed({ kind: 'peerGone', nodeId })
   }
 
-  peerSilent(nodeId: NodeId): void {
+  peerUnresponsive(nodeId: NodeId): void {
     this.#feed({ kind: 'peerSilent', nodeId })
   }
 
@@ -208,7 +208,7 @@ export class RaftDriver {
    * Adds or removes one voter. The change is committed like any proposal. A rejected change has no
    * effect.
    */
-  changeVoters(change: VoterChange): Proposal | VoterRefusal {
+  changeVoters(change: VoterChange): Proposal | VoterChangeError {
     if (this.#stopped) return 'notLeading'
     const rejection = this.#raft.rejectionOf(change, this.#options.clock.monotonicMs())
     if (rejection !== null) return rejection
@@ -259,12 +259,12 @@ export class RaftDriver {
     const q = this.#raft.state
     return {
       history: q.history,
-      isFounding: isBootstrapping(q),
+      isBootstrapping: isBootstrapping(q),
       directoryId: q.directoryId,
       isVoter: q.isVoter,
       hasHeardLeader: q.hasHeardLeader,
       hasCaughtUp: this.#hasCaughtUp,
-      asideBecause: q.withdrawal,
+      withdrawalReason: q.withdrawal,
       strangers: q.strangers,
       epoch: q.epoch,
       leaderId: q.leaderId,
@@ -280,14 +280,14 @@ export class RaftDriver {
   }
 
   /**
-   * This and `standsAside` duplicate fields of `status`, but are cheap enough to read on every
+   * This and `isWithdrawn` duplicate fields of `status`, but are cheap enough to read on every
    * request.
    */
   get history(): HistoryName | null {
     return this.#raft.state.history
   }
 
-  get standsAside(): boolean {
+  get isWithdrawn(): boolean {
     return this.#raft.state.withdrawal !== null
   }
 
@@ -461,7 +461,7 @@ export class RaftDriver {
     this.#options.logEvent?.('info', 'quorum role changed', fields)
   }
 
-  get #trouble(): string {
+  get #problem(): string {
     const { withdrawal, strangers, directoryId } = this.#raft.state
     return `${withdrawal?.cause} ${strangers.size} ${directoryId}`
   }
@@ -481,10 +481,10 @@ export class RaftDriver {
       const reason = 'it has lost entries or a vote, or predates a quorum recovery'
       this.#options.logEvent?.('warn', 'metadata log counts as a new disk', { directoryId, reason })
     }
-    const trouble = this.#trouble
-    if (trouble === this.#lastTrouble) return
-    this.#lastTrouble = trouble
-    listener.troubleChanged?.()
+    const problem = this.#problem
+    if (problem === this.#lastProblem) return
+    this.#lastProblem = problem
+    listener.problemChanged?.()
   }
 
   #replicas(): readonly ReplicaStatus[] {

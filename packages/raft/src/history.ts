@@ -9,7 +9,7 @@ import {
   unnamedHistory,
 } from './history-name.ts'
 import type { Message } from './messages.ts'
-import type { Quorum, StandingAside } from './quorum.ts'
+import type { Quorum, Withdrawal } from './quorum.ts'
 import { becomeResigned, becomeUnattached } from './transitions.ts'
 
 /**
@@ -125,7 +125,7 @@ function forgetLeader(q: Quorum): void {
 }
 
 /** Withdraws the node from the quorum until it is restarted, leaving its log untouched. */
-export function withdraw(q: Quorum, why: StandingAside): void {
+export function withdraw(q: Quorum, why: Withdrawal): void {
   q.leaving = true
   if (q.role.kind === 'leader') becomeResigned(q)
   q.withdrawal = why

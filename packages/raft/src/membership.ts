@@ -1,4 +1,4 @@
-import type { NodeId, Uuid, Voter, VoterChange, VoterRefusal } from '@trimaran/common'
+import type { NodeId, Uuid, Voter, VoterChange, VoterChangeError } from '@trimaran/common'
 import { majorityOf } from './majority.ts'
 import type { VoterSet } from './messages.ts'
 import type { Quorum } from './quorum.ts'
@@ -16,7 +16,7 @@ import { encodeVoters } from './voters.ts'
  *   committed, adds the new one.
  */
 
-export function rejectionOf(q: Quorum, change: VoterChange): VoterRefusal | null {
+export function rejectionOf(q: Quorum, change: VoterChange): VoterChangeError | null {
   const { role } = q
   if (role.kind !== 'leader' || !role.announced) return 'notLeading'
   if (!mayChange(q, role)) return 'changePending'
@@ -58,7 +58,7 @@ function mayChange(q: Quorum, role: Leader): boolean {
   return role.announced && q.voters.lastChangeOffset < q.highWatermark
 }
 
-function checkAddVoter(q: Quorum, role: Leader, voter: Voter): VoterRefusal | null {
+function checkAddVoter(q: Quorum, role: Leader, voter: Voter): VoterChangeError | null {
   if (q.voters.current.some(({ nodeId }) => nodeId === voter.nodeId)) return 'duplicate'
   const replica = role.replicas.get(voter.nodeId)
   if (replica === undefined || replica.directoryId !== voter.directoryId) return 'notFetching'
@@ -70,7 +70,7 @@ function checkRemoveVoter(
   q: Quorum,
   role: Leader,
   { nodeId, directoryId }: { readonly nodeId: NodeId; readonly directoryId: Uuid | null },
-): VoterRefusal | null {
+): VoterChangeError | null {
   const { voters, lost } = q.voters.currentSet
   const voter = voters.find(each => each.nodeId === nodeId)
   // A voter with a lost disk is matched by node id alone. Removing it prevents it from rejoining

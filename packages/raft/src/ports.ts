@@ -102,7 +102,7 @@ export interface RaftListener {
    * The node has encountered another history, withdrawn from the quorum, or changed its directory
    * id. See `RaftStatus`.
    */
-  troubleChanged?(): void
+  problemChanged?(): void
   /** These two report journal events in the middle of a step, so they must not call the driver. */
   resigning?(facts: QuorumFacts['controller.resigned']): void
   truncated?(facts: QuorumFacts['quorum.truncated']): void

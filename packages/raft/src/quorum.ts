@@ -17,7 +17,7 @@ import type { Role } from './roles.ts'
 import { decodeVoters, encodeVoters, incarnationIn, noVoters, VoterHistory } from './voters.ts'
 
 /** Why a node has withdrawn from the quorum. */
-export interface StandingAside {
+export interface Withdrawal {
   /**
    * The possible causes:
    *
@@ -58,7 +58,7 @@ export class Quorum {
   history: HistoryName | null
   /** The node's identity as a voter. */
   directoryId: Uuid
-  withdrawal: StandingAside | null = null
+  withdrawal: Withdrawal | null = null
   hasHeardLeader = false
   /** At some point since startup, the node had all committed entries. */
   hasCaughtUp = false

@@ -1,5 +1,5 @@
 import { unreachable } from '@trimaran/common'
-import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
+import type { NodeId, Random, VoterChange, VoterChangeError } from '@trimaran/common'
 import type { Effects, Input } from './effects.ts'
 import {
   countVotes,
@@ -70,7 +70,7 @@ export class Raft {
   }
 
   /** Returns why this voter change cannot start now, or null if it can. */
-  rejectionOf(change: VoterChange, nowMs: number): VoterRefusal | null {
+  rejectionOf(change: VoterChange, nowMs: number): VoterChangeError | null {
     this.#q.nowMs = nowMs
     return rejectionOf(this.#q, change)
   }

@@ -16,7 +16,7 @@ const probeAfterMs = 1.5 * parkedFetchMaxMs
  * Gives a probe another `probeAfterMs` to get a response, which covers a long GC pause and three
  * lost packets.
  */
-export const patienceMinMs = 2 * probeAfterMs
+export const suspicionTimeoutMinMs = 2 * probeAfterMs
 /**
  * Kafka's broker session timeout. A longer gap was an outage, and is not representative of a
  * working connection.
@@ -55,7 +55,7 @@ class RecentGaps {
    * one counts.
    */
   usualMs(nowMs: number): number {
-    const at = (this.#gaps[0]?.lengthMs ?? 0) >= patienceMinMs ? 1 : 0
+    const at = (this.#gaps[0]?.lengthMs ?? 0) >= suspicionTimeoutMinMs ? 1 : 0
     const gap = this.#gaps[at]
     return gap === undefined ? 0 : decayed(gap, nowMs)
   }
@@ -83,7 +83,7 @@ export interface DetectorEffects {
  * A pure core: call `check` at `deadlineMs`. Gaps are measured in running time, which stops while a
  * check is overdue, because a paused process has not read what its peers sent.
  */
-export class SilenceDetector {
+export class FailureDetector {
   readonly #peers = new Map<NodeId, Peer>()
   readonly #suspects = new Map<NodeId, Suspicion>()
   /** Pauses of this process. An overloaded machine is likely to pause other nodes too. */
@@ -120,7 +120,7 @@ export class SilenceDetector {
   }
 
   /** `watched` are the peers from which this node expects messages. */
-  look(watched: ReadonlySet<NodeId>, nowMs: number): DetectorEffects {
+  check(watched: ReadonlySet<NodeId>, nowMs: number): DetectorEffects {
     const lateMs = Math.max(0, nowMs - this.#deadlineMs)
     this.#pausedMs += lateMs
     this.#pauses.add(lateMs, nowMs)
@@ -134,7 +134,7 @@ export class SilenceDetector {
     }
     // If most peers are unresponsive, this node is probably the one that is partitioned. Allow time
     // for its connections to recover one by one.
-    if (this.#isMajorityUnresponsive()) this.#suspectsFromMs = runningMs + patienceMinMs
+    if (this.#isMajorityUnresponsive()) this.#suspectsFromMs = runningMs + suspicionTimeoutMinMs
     const suspected = runningMs >= this.#suspectsFromMs ? this.#findSuspects(nowMs, runningMs) : []
     this.#deadlineMs = nowMs + this.#nextCheckInMs(runningMs)
     return { probe, suspected }
@@ -167,7 +167,7 @@ export class SilenceDetector {
     for (const [nodeId, peer] of this.#peers) {
       if (peer.state !== 'probed') continue
       const usualMs = Math.max(peer.past.usualMs(nowMs), this.#pauses.usualMs(nowMs))
-      const patienceMs = Math.round(Math.max(patienceMinMs, margin * usualMs))
+      const patienceMs = Math.round(Math.max(suspicionTimeoutMinMs, margin * usualMs))
       if (runningMs - peer.quietFromMs < patienceMs) continue
       peer.state = 'suspected'
       this.#suspects.set(nodeId, { sinceMs: peer.heardMs, patienceMs })

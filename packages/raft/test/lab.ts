@@ -1,4 +1,4 @@
-import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
+import type { NodeId, Random, VoterChange, VoterChangeError } from '@trimaran/common'
 import type { Effects, Envelope, Input, Notice } from '../src/effects.ts'
 import { defaultLimits, type Limits } from '../src/limits.ts'
 import type { Message } from '../src/messages.ts'
@@ -93,19 +93,19 @@ export class Lab {
   /**
    * Requests a voter change from a leader, as an operator would. Returns null if it has started.
    */
-  changeVoters(nodeId: NodeId, change: VoterChange): VoterRefusal | null {
+  changeVoters(nodeId: NodeId, change: VoterChange): VoterChangeError | null {
     const refusal = this.node(nodeId).raft.rejectionOf(change, this.nowMs)
     if (refusal === null) this.step(nodeId, { kind: 'changeVoters', change })
     return refusal
   }
 
-  add(leaderId: NodeId, nodeId: NodeId): VoterRefusal | null {
+  add(leaderId: NodeId, nodeId: NodeId): VoterChangeError | null {
     const directoryId = this.#directories.get(nodeId) ?? `directory-${nodeId}`
     const voter = { nodeId, directoryId, host: `node-${nodeId}`, port: 9093 }
     return this.changeVoters(leaderId, { kind: 'add', voter })
   }
 
-  remove(leaderId: NodeId, nodeId: NodeId): VoterRefusal | null {
+  remove(leaderId: NodeId, nodeId: NodeId): VoterChangeError | null {
     return this.changeVoters(leaderId, {
       kind: 'remove',
       nodeId,

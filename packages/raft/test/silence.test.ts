@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { SilenceDetector } from '../src/silence.ts'
+import { FailureDetector } from '../src/silence.ts'
 
 /**
  * A node that receives a message from each peer every 500 ms, as a leader does, unless that peer is
  * `silent`.
  */
 class Watcher {
-  detector = new SilenceDetector()
+  detector = new FailureDetector()
   nowMs = 0
   silent = new Set()
   probed = []
@@ -14,7 +14,7 @@ class Watcher {
 
   constructor(...peers) {
     this.peers = new Set(peers)
-    this.detector.look(this.peers, 0)
+    this.detector.check(this.peers, 0)
     this.run(2000)
   }
 
@@ -22,7 +22,7 @@ class Watcher {
     for (const endMs = this.nowMs + forMs; this.nowMs < endMs;) {
       this.nowMs += 5
       if (this.nowMs >= this.detector.deadlineMs) {
-        const { probe, suspected } = this.detector.look(this.peers, this.nowMs)
+        const { probe, suspected } = this.detector.check(this.peers, this.nowMs)
         this.probed.push(...probe)
         this.suspected.push(...suspected)
       }
@@ -144,10 +144,10 @@ test('an unwatched peer is not suspected, and no check is due without peers', ()
 })
 
 test('the next check is always in the future, despite rounding', () => {
-  const detector = new SilenceDetector()
+  const detector = new FailureDetector()
   // The sum of this time and 750 ms, less this time, is a little under 750.
-  detector.look(new Set([2]), 7442.014)
+  detector.check(new Set([2]), 7442.014)
   const nowMs = detector.deadlineMs
-  detector.look(new Set([2]), nowMs)
+  detector.check(new Set([2]), nowMs)
   expect(detector.deadlineMs).toBeGreaterThan(nowMs)
 })

@@ -52,7 +52,7 @@ export class HostNames {
   }
 
   /** Describes why the name cannot be resolved; null if its last lookup succeeded. */
-  troubleOf(host: string): string | null {
+  problemOf(host: string): string | null {
     if (this.isFirstPending(host)) return `the DNS lookup of ${host} has not finished yet`
     const failure = this.#names.get(host)?.failure ?? null
     return failure === null ? null : `the name ${host} does not resolve (${failure})`

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { beside } from '@trimaran/common'
+import { siblingModuleUrl } from '@trimaran/common'
 import type { Store, StorePasswords } from './key-stores.ts'
 import { badSetting } from './settings.ts'
 import { digestOf } from './store-files.ts'
@@ -73,7 +73,7 @@ async function inThread(request: JavaStoreRequest): Promise<JavaStoreResult> {
   const id = digestOf(Buffer.from(JSON.stringify({ ...request, bytes: digestOf(request.bytes) })))
   const known = opened.get(id)
   if (known !== undefined) return known
-  const thread = new Worker(new URL(beside(import.meta, 'key-store-thread')), {
+  const thread = new Worker(new URL(siblingModuleUrl(import.meta, 'key-store-thread')), {
     workerData: request,
     execArgv: [],
   })

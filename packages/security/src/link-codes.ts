@@ -20,7 +20,7 @@ export const linkOf = (url: string, key: string | null): string =>
   key === null ? `${url}/` : `${url}/#code=${newCode(key)}`
 
 /** Returns the code's creation time; null if it was not signed with this key. */
-export function madeMsOf(code: string, key: string): number | null {
+export function createdMsOf(code: string, key: string): number | null {
   const [, signed = '', time = '', signature] = /^((\w+)\.[\w-]+)\.([\w-]{22})$/.exec(code) ?? []
   if (signature === undefined) return null
   const isSigned = timingSafeEqual(Buffer.from(signature), Buffer.from(signatureOf(key, signed)))

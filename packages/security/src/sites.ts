@@ -82,7 +82,7 @@ export function isOwnHost(header: string | undefined, { ownHosts, allowedHosts }
  * Returns whether a request is cross-site. `mayBeLinked` allows navigation by a link from another
  * site, which cannot read the response.
  */
-export function isFromForeignSite(
+export function isCrossSiteRequest(
   {
     headers,
     method,

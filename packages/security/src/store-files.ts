@@ -25,7 +25,7 @@ function problemOf(path: string, code: string): string {
 const cached = new Map<string, Buffer>()
 
 /** Caches the contents of a file that the process will no longer have permission to read. */
-export const keepStoreFile = (path: string, bytes: Buffer): void => void cached.set(path, bytes)
+export const cacheStoreFile = (path: string, bytes: Buffer): void => void cached.set(path, bytes)
 
 /** Reads the file that the setting names. Throws BAD_CONFIG. */
 export async function readStoreFile(location: Setting): Promise<Buffer> {

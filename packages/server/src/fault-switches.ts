@@ -24,17 +24,17 @@ const plainText = 'text/plain; charset=utf-8'
  */
 export class FaultSwitches {
   readonly #options: FaultSwitchesOptions
-  readonly #trouble: DiskFaults
+  readonly #problem: DiskFaults
   #disk: FaultyDisk | null = null
 
   constructor(options: FaultSwitchesOptions) {
     this.#options = options
-    this.#trouble = new DiskFaults(options.random)
+    this.#problem = new DiskFaults(options.random)
   }
 
   wrap(storage: StorageOnDisk): NodeStorage {
-    this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#trouble)
-    const store = new FaultyQuorumStore(storage.store, this.#trouble)
+    this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#problem)
+    const store = new FaultyQuorumStore(storage.store, this.#problem)
     return {
       identity: storage.identity,
       durable: storage.durable,
@@ -78,19 +78,19 @@ export class FaultSwitches {
         if (slowMs > delayMaxMs || (slowMs < 1 && rate === null))
           return `ms must be between 1 and ${delayMaxMs}`
         logEvent('warn', 'fault injected: slow disk', { slowMs, mbPerSecond: rate })
-        this.#trouble.slowMaxMs = slowMs
-        this.#trouble.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
+        this.#problem.slowMaxMs = slowMs
+        this.#problem.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
         return null
       }
       case 'full-disk':
         logEvent('warn', 'fault injected: full disk')
-        this.#trouble.isFull = true
+        this.#problem.isFull = true
         return null
       case 'repaired-disk':
         logEvent('warn', 'injected disk faults cleared')
-        this.#trouble.slowMaxMs = 0
-        this.#trouble.bytesPerSecond = Infinity
-        this.#trouble.isFull = false
+        this.#problem.slowMaxMs = 0
+        this.#problem.bytesPerSecond = Infinity
+        this.#problem.isFull = false
         return null
       case 'power-cut':
         return this.#cutPower()

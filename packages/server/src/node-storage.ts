@@ -66,7 +66,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
         identity,
         journal,
         flushOnFatalError: error => {
-          journal.tellDeath(deathOf(options.nodeId, error))
+          journal.recordCrash(deathOf(options.nodeId, error))
           files.flushOnFatalError()
         },
         disk: new NodeDisk(dataDirectory, smallWrites),

@@ -6,7 +6,7 @@ import {
   type HostPort,
   type NodeId,
   noThreads,
-  type Tell,
+  type EmitEvent,
   type Threads,
 } from '@trimaran/common'
 import {
@@ -95,7 +95,7 @@ export class ClusterNode {
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
     readonly hashing: Hashing
     readonly threads: Threads
-    readonly tell: Tell
+    readonly emit: EmitEvent
     readonly readEvents: ReadEvents
     readonly inspection: Inspection
   }
@@ -125,18 +125,18 @@ export class ClusterNode {
     this.#options = options
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.journal = options.journal ?? new Journal()
-    const ports = { ...options, nodeId: config.nodeId, tell: this.journal.tell }
+    const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
     this.journal.begin(ports)
     this.#failStop = new FailStop(ports, () => this.#haltParts())
-    const { clock, logEvent, tell } = this.#failStop
-    this.#events = new NodeEvents(config.nodeId, this.journal, options.links, { clock, tell })
+    const { clock, logEvent, emit } = this.#failStop
+    this.#events = new NodeEvents(config.nodeId, this.journal, options.links, { clock, emit })
     this.#ports = {
       clock,
       random,
       hashing: hashingWith(random),
       threads: this.#failStop.threads(options.threads ?? noThreads),
       logEvent,
-      tell,
+      emit,
       readEvents: query => this.journal.read(query),
       checkStores: options.checkStores,
       inspection: this.#inspection(clock.monotonicMs()),
@@ -266,7 +266,7 @@ export class ClusterNode {
     const part = isAtController ? this.#endpoint : this.broker
     if (this.#failStop.isHalted || part === null)
       return Promise.reject(new CloseConnection('the node is stopping'))
-    if (this.raft.standsAside)
+    if (this.raft.isWithdrawn)
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
     if (!isAtController && !this.#gate.isOpen) {
       return this.#gate.hold(() => this.handle(connection, frame))
@@ -494,7 +494,7 @@ export class ClusterNode {
   }
 
   #raftListener(): RaftListener {
-    const { tell } = this.#ports
+    const { emit } = this.#ports
     const about = { nodes: [this.#options.config.nodeId] }
     return {
       committed: (entries, endOffset) => this.#metadataLog.committed(entries, endOffset),
@@ -516,9 +516,9 @@ export class ClusterNode {
       },
       votersChanged: voters => this.#addresses.learnVoters(voters),
       checkpointChanged: () => this.#checkpoint.update(this.raft.checkpoint),
-      troubleChanged: () => this.#watch.log(),
-      resigning: facts => void tell({ kind: 'controller.resigned', about, facts }),
-      truncated: facts => void tell({ kind: 'quorum.truncated', about, facts }),
+      problemChanged: () => this.#watch.log(),
+      resigning: facts => void emit({ kind: 'controller.resigned', about, facts }),
+      truncated: facts => void emit({ kind: 'quorum.truncated', about, facts }),
     }
   }
 

@@ -8,9 +8,9 @@ import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
-import type { ConsoleDoor, ConsoleNode } from './console/door.ts'
+import type { LazyConsole, ConsoleNode } from './console/door.ts'
 import type { FaultSwitches } from './fault-switches.ts'
-import type { StoredMeeting } from '@trimaran/config/zookeeper'
+import type { StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/meeting.ts'
 import type { StartupSpace } from './start-room.ts'
 import type { ClusterNode } from './node.ts'
@@ -98,7 +98,7 @@ export async function runConfiguredNode(
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
   const stored = await storedDiscovery(config)
   // A broker without a configured ID gets one during ZooKeeper discovery.
-  const nodeId = stored === null || config.meeting?.isIdGiven ? config.nodeId : stored.nodeId
+  const nodeId = stored === null || config.discovery?.isIdGiven ? config.nodeId : stored.nodeId
   const base = {
     ...(nodeId !== null && { nodeId }),
     roles: roles.filter(role => role !== '').join(','),
@@ -149,12 +149,12 @@ export async function runConfiguredNode(
  * Returns null unless the node uses ZooKeeper discovery, or did so before `zookeeper.connect` was
  * removed.
  */
-async function storedDiscovery(config: ServerConfig): Promise<StoredMeeting | null> {
-  if (config.meeting === null) return null
-  const { storedMeeting } = await import('@trimaran/config/zookeeper')
+async function storedDiscovery(config: ServerConfig): Promise<StoredDiscoveryState | null> {
+  if (config.discovery === null) return null
+  const { storedDiscoveryState } = await import('@trimaran/config/zookeeper')
   try {
-    const stored = storedMeeting(config)
-    return stored.role === null && config.meeting.ensemble === null ? null : stored
+    const stored = storedDiscoveryState(config)
+    return stored.role === null && config.discovery.ensemble === null ? null : stored
   } catch {
     // Claiming the directory hits the same error later, when it can be logged.
     return null
@@ -209,7 +209,7 @@ function dieOnUnhandledErrors(
 interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'startedBy'> {
   readonly die: (error: unknown) => never
   readonly fatalErrors: FatalErrorRecorder
-  readonly stored: StoredMeeting | null
+  readonly stored: StoredDiscoveryState | null
 }
 
 /** Loading gRPC and LevelDB dominates startup time, so both are loaded concurrently and early. */
@@ -245,7 +245,7 @@ async function open(
   const space = new parts.StartupSpace(given, logEvent)
   const faults = given.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
-  let lazyConsole: ConsoleDoor | null = null
+  let lazyConsole: LazyConsole | null = null
   const node = (): ClusterNode | null => host?.node ?? null
   // Start HTTP first, so that liveness probes succeed while the node waits or recovers its logs.
   const http = await startHttp(given, { faults, node, door: () => lazyConsole, logEvent, onHttp })
@@ -340,19 +340,19 @@ function afterStart(
 /** Determines the node ID and cluster ID, and stores them in the data directory. */
 async function claim(
   given: ServerConfig,
-  stored: StoredMeeting | null,
+  stored: StoredDiscoveryState | null,
   space: StartupSpace,
   ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
   const { claimDirectory, storedClusterId } = await import('@trimaran/config/data-directory')
   const discovered =
-    stored === null || given.meeting === null
+    stored === null || given.discovery === null
       ? null
       : await (
           await import('./zookeeper-discovery/meeting.ts')
-        ).discoverCluster(given, given.meeting, stored, ports)
-  const { withKeptCredentials } = await import('@trimaran/config/initial-security')
-  const config = withKeptCredentials(discovered?.config ?? given)
+        ).discoverCluster(given, given.discovery, stored, ports)
+  const { withSavedCredentials } = await import('@trimaran/config/initial-security')
+  const config = withSavedCredentials(discovered?.config ?? given)
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
   const { clusterId } = await space.with(() =>
     claimDirectory(
@@ -378,10 +378,10 @@ async function prepareConsole(
   config: ServerConfig,
   logEvent: LogEvent,
   startedBy: ConsoleNode['startedBy'] = 'unknown',
-): Promise<(host: NodeHost, port: number | null) => ConsoleDoor | null> {
+): Promise<(host: NodeHost, port: number | null) => LazyConsole | null> {
   const own = (await import('@trimaran/config/console-config')).consoleConfigOf(config)
   if (own === null) return () => null
-  const [{ ConsoleDoor: Door }, { keepKey }] = await Promise.all([
+  const [{ LazyConsole }, { ensureKey }] = await Promise.all([
     import('./console/door.ts'),
     import('./console/key-file.ts'),
   ])
@@ -389,15 +389,15 @@ async function prepareConsole(
     logEvent('warn', 'cannot create the console key, so login links will not work', { err })
     return null
   }
-  const key = own.hasKey ? await keepKey(config.dataDirectory).catch(noKey) : null
+  const key = own.hasKey ? await ensureKey(config.dataDirectory).catch(noKey) : null
   return (host, port) => {
     host.consolePort = port
-    return new Door({ config, own, host, key, startedBy, logEvent })
+    return new LazyConsole({ config, own, host, key, startedBy, logEvent })
   }
 }
 
 interface HttpOptions {
-  readonly door: () => ConsoleDoor | null
+  readonly door: () => LazyConsole | null
   readonly onHttp: RunNodeOptions['onHttp'] | undefined
   readonly faults: FaultSwitches | null
   readonly node: () => ClusterNode | null

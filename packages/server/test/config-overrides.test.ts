@@ -136,8 +136,8 @@ test('an override is reported once after catching up, outlasts an election, and 
   const links = {
     qualityOf: id => (id === 2 ? { controllerSettings: controllerSettingsOf(new Map()) } : null),
   }
-  const tell = ({ kind, facts }) => events.push(`${kind} ${facts.key}`)
-  const watch = new OverrideWatch({ config, links }, { clock, tell }, node)
+  const emit = ({ kind, facts }) => events.push(`${kind} ${facts.key}`)
+  const watch = new OverrideWatch({ config, links }, { clock, emit }, node)
   const eventsAfter = async change => {
     Object.assign(status, change)
     await clock.run(5000)

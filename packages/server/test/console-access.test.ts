@@ -2,7 +2,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { consoleConfigOf } from '../../config/src/console-config.ts'
 import { InnerRequests } from '../src/console/inner-requests.ts'
-import { keepKey, keyFileOf } from '../src/console/key-file.ts'
+import { ensureKey, keyFileOf } from '../src/console/key-file.ts'
 import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
 import { closePeers } from '../../transport/test/support/peers.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
@@ -74,9 +74,9 @@ const directory = scratchDirectory()
 test('the key is readable only by its owner, survives a restart, and is replaced if truncated', async () => {
   const file = keyFileOf(directory)
   writeFileSync(file, 'short', { mode: 0o644 })
-  const key = await keepKey(directory)
+  const key = await ensureKey(directory)
   expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([`${key}\n`, 0o600])
-  expect(await keepKey(directory)).toBe(key)
+  expect(await ensureKey(directory)).toBe(key)
 })
 
 const answered = { frame: new Uint8Array(1), closeReason: '' }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import { tellTo } from '@trimaran/journal/testing'
+import { emitToLog } from '@trimaran/journal/testing'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { defaultReserveBytes, DiskSpace } from '../src/node/disk-space.ts'
 
@@ -15,7 +15,7 @@ function watched(totalMebibytes, more = {}) {
     volume: async () => ({ ...volume }),
     clock: new SimClock(),
     metrics,
-    tell: tellTo((_level, phrase) => phrases.push(phrase), told),
+    emit: emitToLog((_level, phrase) => phrases.push(phrase), told),
     nodeId: 1,
     reserveBytes: -1,
     ...more,

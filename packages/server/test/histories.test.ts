@@ -228,7 +228,7 @@ describe('two histories', () => {
     await nodes.run(1000)
     for (const id of [2, 3]) nodes.start(id, [1])
     await nodes.run(3000)
-    expect(all.map(id => nodes.running.get(id).raft.standsAside)).toEqual([true, false, false])
+    expect(all.map(id => nodes.running.get(id).raft.isWithdrawn)).toEqual([true, false, false])
   })
 
   test('the survivor does not follow voters that bootstrapped a quorum while it was down', async () => {

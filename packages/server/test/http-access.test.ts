@@ -171,7 +171,7 @@ test('a node counts as secured by a listener, its links, an authorizer or a toke
 })
 
 async function serve(access, faults = null) {
-  const status = { leaderId: 2, role: 'follower', asideBecause: 'lost' }
+  const status = { leaderId: 2, role: 'follower', withdrawalReason: 'lost' }
   const unreachable = [{ nodeId: 3, address: 'hidden-host:9093', reason: 'connection refused' }]
   const node = {
     raft: { status },

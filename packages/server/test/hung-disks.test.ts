@@ -137,7 +137,7 @@ function detectorWithPendingSync(isOutOfSpace = () => false) {
   let nowMs = 0
   let wake
   const clock = { monotonicMs: () => nowMs, wakeAt: (_, callback) => (wake = callback) }
-  const ports = { clock, tell: () => 'event', metrics: new MetricsRegistry() }
+  const ports = { clock, emit: () => 'event', metrics: new MetricsRegistry() }
   const detector = new HungDiskDetector({ ...ports, nodeId: 1, timeoutMs, isOutOfSpace })
   detector.begin('sync', 'file')
   const pass = (totalMs, stepMs = 500, eachStep = () => {}) => {

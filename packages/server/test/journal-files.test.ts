@@ -38,14 +38,14 @@ test('events are written in the background, and a restart continues after a torn
   const directory = newDirectory()
   const first = await opened(directory)
   first.journal.record(replicated(5, 'topic.created'))
-  const id = first.tell(gone())
+  const id = first.emit(gone())
   await expect.poll(() => idsIn(directory), { interval: 10 }).toEqual(['m5.0', id])
   await first.files.abandon()
   const path = join(directory, 'events', 'metadata.000001.jsonl')
   fs.appendFileSync(path, '{"v":1,"id":"m6')
   const second = await opened(directory)
   for (const offset of [5, 6]) second.journal.record(replicated(offset, 'topic.created'))
-  const next = second.tell(gone())
+  const next = second.emit(gone())
   await second.files.close()
   expect(await idsIn(directory)).toEqual(['m5.0', 'm6.0', id, next])
   expect(fs.readFileSync(path, 'utf8').match(/m5\.0/g)).toHaveLength(1)
@@ -54,15 +54,15 @@ test('events are written in the background, and a restart continues after a torn
 
 test('an ongoing event is read in its latest form, and is not written on every change', async () => {
   const directory = newDirectory()
-  const { files, tell } = await opened(directory)
+  const { files, emit } = await opened(directory)
   const event = {
     kind: 'writes.refused',
     about: about('a', 0),
     facts: { fullNode: null },
     cost: { refusedRequests: 1 },
   }
-  const continues = tell(event)
-  for (let n = 0; n < 999; n++) tell({ ...event, about: about('a', 1), continues })
+  const continues = emit(event)
+  for (let n = 0; n < 999; n++) emit({ ...event, about: about('a', 1), continues })
   await files.close()
   expect(await readJournal(directory)).toMatchObject([
     { about: { topics: [{ partitions: [[0, 1]] }] }, cost: { refusedRequests: 1000 } },
@@ -72,8 +72,8 @@ test('an ongoing event is read in its latest form, and is not written on every c
 
 test('a small volume has small files, of which four are kept (bound: journal files)', async () => {
   const directory = newDirectory()
-  const { files, tell } = await opened(directory, { totalBytes: 16 * mebibyte })
-  const ids = [tell(gone()), ...Array.from({ length: 1000 }, (_, n) => tell(moved(`g${n}`)))]
+  const { files, emit } = await opened(directory, { totalBytes: 16 * mebibyte })
+  const ids = [emit(gone()), ...Array.from({ length: 1000 }, (_, n) => emit(moved(`g${n}`)))]
   await files.close()
   const sizes = Object.entries(sizesIn(directory)).filter(([name]) => name.startsWith('clients'))
   expect(sizes).toHaveLength(4)
@@ -85,7 +85,7 @@ test('pagination continues from memory into the files, across a line that is lon
   const directory = newDirectory()
   const first = await opened(directory)
   const nameOf = n => String(n).padEnd(n === 100 ? 200_000 : 1000, '.')
-  for (let n = 0; n < 1000; n++) first.tell(moved(nameOf(n)))
+  for (let n = 0; n < 1000; n++) first.emit(moved(nameOf(n)))
   await first.files.close()
   const { journal, clock, files } = await opened(directory)
   expect(journal.events().length).toBeLessThan(300)
@@ -99,11 +99,11 @@ test('pagination continues from memory into the files, across a line that is lon
 
 test('on a full disk the folder does not grow, new events go to the reserve, and the next start appends them', async () => {
   const directory = newDirectory()
-  const { files, volume, phrases, tell } = await opened(directory)
+  const { files, volume, phrases, emit } = await opened(directory)
   const before = sizesIn(directory)
   volume.usableBytes = mebibyte / 2
-  const id = tell(gone())
-  for (let n = 0; n < 3000; n++) tell(moved(String(n).padEnd(1000, '.')))
+  const id = emit(gone())
+  for (let n = 0; n < 3000; n++) emit(moved(String(n).padEnd(1000, '.')))
   await expect.poll(() => idsIn(directory), { interval: 10 }).toContain(id)
   expect(sizesIn(directory)).toEqual(before)
   expect(phrases).toEqual(['journal cannot be written'])
@@ -115,9 +115,9 @@ test('on a full disk the folder does not grow, new events go to the reserve, and
 
 test('queued events are written once there is free space (bound: events queued for disk)', async () => {
   const directory = newDirectory()
-  const { files, volume, phrases, tell } = await opened(directory)
+  const { files, volume, phrases, emit } = await opened(directory)
   volume.usableBytes = 0
-  const ids = Array.from({ length: 100 }, (_, n) => tell(moved(String(n).padEnd(32_000, '.'))))
+  const ids = Array.from({ length: 100 }, (_, n) => emit(moved(String(n).padEnd(32_000, '.'))))
   await expect.poll(() => phrases, { interval: 10 }).toHaveLength(1)
   volume.usableBytes = 2 ** 30
   await files.close()
@@ -127,8 +127,8 @@ test('queued events are written once there is free space (bound: events queued f
 
 test('a fatal error is on disk when the call returns', async () => {
   const directory = newDirectory()
-  const { files, tell } = await opened(directory)
-  const id = tell(gone())
+  const { files, emit } = await opened(directory)
+  const id = emit(gone())
   files.flushOnFatalError()
   expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8')).toContain(id)
 })
@@ -136,8 +136,8 @@ test('a fatal error is on disk when the call returns', async () => {
 test("a file at the folder's path is left alone, and the journal continues in memory", async () => {
   const directory = newDirectory()
   fs.writeFileSync(join(directory, 'events'), 'mine')
-  const { files, journal, phrases, tell } = await opened(directory)
-  const id = tell(gone())
+  const { files, journal, phrases, emit } = await opened(directory)
+  const id = emit(gone())
   await files.close()
   files.flushOnFatalError()
   expect(await allPages(journal, 'node')).toMatchObject([[{ id }]])

@@ -8,11 +8,11 @@ import { about, allPages, begun, gone, moved, replicated } from './support/journ
 const kindsOf = journal => journal.events().map(({ kind }) => kind)
 
 test('a log line names its event and its cause, and only the log line has the details', () => {
-  const { journal, lines, tell } = begun()
+  const { journal, lines, emit } = begun()
   const facts = { reason: 'corrupt', code: 'CORRUPT' }
   const details = { err: new Error('bad crc') }
-  const causeId = tell({ kind: 'replica.damaged', about: about('a', 3), facts, details })
-  const eventId = tell({ kind: 'replica.reset', about: about('a', 3), facts: {} })
+  const causeId = emit({ kind: 'replica.damaged', about: about('a', 3), facts, details })
+  const eventId = emit({ kind: 'replica.reset', about: about('a', 3), facts: {} })
   expect(lines).toMatchObject([
     { level: 'error', phrase: 'replica damaged', topic: 'a', partition: 3, ...details },
     { phrase: 'rebuilding corrupt replica', eventId, causeId },
@@ -39,39 +39,39 @@ test('only the deciding process logs a replicated event, in a line of bounded le
 })
 
 test('two processes that start in the same millisecond give different ids', () => {
-  const { journal, clock, tell } = begun()
-  const first = tell(gone())
-  expect(begun(journal, clock).tell(gone())).not.toBe(first)
+  const { journal, clock, emit } = begun()
+  const first = emit(gone())
+  expect(begun(journal, clock).emit(gone())).not.toBe(first)
 })
 
 test('the fifth repeat within a minute absorbs the rest, and the count restarts in the next minute', async () => {
-  const { journal, clock, tell } = begun()
+  const { journal, clock, emit } = begun()
   for (let second = 0; second < 61; second++) {
-    tell(gone())
+    emit(gone())
     await clock.run(1000)
   }
-  tell(gone(3))
+  emit(gone(3))
   const events = journal.events()
   expect(events.map(({ count }) => count ?? 1)).toEqual([1, 1, 1, 1, 56, 1, 1])
   expect(events[4].lastTime - events[4].time).toBe(55_000)
 })
 
 test('10,000 logs truncated for one election are one event with that cause', () => {
-  const { journal, tell } = begun()
+  const { journal, emit } = begun()
   const topics = [{ name: 'a', partitions: [[0, 9999]] }]
   journal.record(replicated(7, 'partition.leader', { about: { topics } }))
   journal.record(replicated(8, 'partition.leader', { about: about('b', 0) }))
   const facts = { reason: 'diverged', leader: 2, leaderEpoch: 1, from: 5, to: 3, records: 2 }
   for (let partition = 0; partition < 10_000; partition++)
-    tell({ kind: 'log.truncated', about: about('a', partition), facts })
+    emit({ kind: 'log.truncated', about: about('a', partition), facts })
   expect(journal.events().filter(({ node }) => node === 1)).toMatchObject([
     { about: { topics }, cause: 'm7.0', count: 10_000, facts: { records: 20_000 } },
   ])
 })
 
 test('scattered partitions become several events, and none is left out', () => {
-  const { journal, tell } = begun()
-  for (let n = 0; n < 150; n++) tell({ kind: 'replica.reset', about: about('a', 3 * n), facts: {} })
+  const { journal, emit } = begun()
+  for (let n = 0; n < 150; n++) emit({ kind: 'replica.reset', about: about('a', 3 * n), facts: {} })
   expect(journal.events().map(each => each.about.topics[0].partitions.length)).toEqual([64, 64, 22])
 })
 
@@ -140,10 +140,10 @@ test.each([
     'm0.0',
   ],
 ])('the cause of a local event is %s', (_, event, past, cause) => {
-  const { journal, clock, tell } = begun()
+  const { journal, clock, emit } = begun()
   for (const [offset, [kind, rest]] of past.entries())
     journal.record(replicated(offset, kind, { time: clock.wallMs(), ...rest }))
-  const id = tell(event)
+  const id = emit(event)
   expect(journal.events().find(each => each.id === id).cause).toBe(cause)
 })
 
@@ -157,9 +157,9 @@ test('a replay adds nothing, and a recovered quorum may use an offset again', ()
 })
 
 test('groups cannot push the events of a node out of memory (bound: events in memory)', async () => {
-  const { journal, tell } = begun()
-  tell(gone())
-  for (let n = 0; n < 200; n++) tell(moved(String(n).padEnd(32_000, '.')))
+  const { journal, emit } = begun()
+  emit(gone())
+  for (let n = 0; n < 200; n++) emit(moved(String(n).padEnd(32_000, '.')))
   const pages = await allPages(journal, 'clients')
   expect(Math.max(...pages.map(page => JSON.stringify(page).length))).toBeLessThan(256 * 1024)
   expect(JSON.stringify(pages).length).toBeLessThan(4 * 1024 * 1024)
@@ -170,16 +170,16 @@ test('groups cannot push the events of a node out of memory (bound: events in me
 const following = () => ({ leaderId: 2, role: 'follower' })
 
 function life(journal = undefined, unreachable = []) {
-  const { clock, tell, ...rest } = begun(journal)
+  const { clock, emit, ...rest } = begun(journal)
   const links = { unreachable: () => unreachable }
-  return { ...rest, clock, events: new NodeEvents(1, rest.journal, links, { clock, tell }) }
+  return { ...rest, clock, events: new NodeEvents(1, rest.journal, links, { clock, emit }) }
 }
 
 test('a start reports how the previous process ended and which numeric settings changed, but no strings', () => {
   const secrets = { 'ssl.key.password': '1234', 'my.pin': '1234', 'broker.rack': '1234' }
   const { journal, events } = life()
   events.started(new Map(Object.entries({ 'num.partitions': '3' })))
-  journal.tellDeath(deathOf(1, new TypeError('broken')))
+  journal.recordCrash(deathOf(1, new TypeError('broken')))
   life(journal).events.started(new Map(Object.entries({ 'num.partitions': '6', ...secrets })))
   const [first, death, second] = journal.events()
   expect(first.facts.previous).toBe('unknown')
@@ -204,10 +204,10 @@ test('an unreachable peer is reported once, and its return reports the duration'
 })
 
 test('a process pause is reported', () => {
-  const { journal, tell } = begun()
+  const { journal, emit } = begun()
   let [nowMs, look] = [0, null]
   const clock = { monotonicMs: () => nowMs, wakeAt: (_, wake) => (look = wake) }
-  new NodeEvents(1, journal, {}, { clock, tell }).started(new Map(), following)
+  new NodeEvents(1, journal, {}, { clock, emit }).started(new Map(), following)
   for (nowMs of [1200, 9200]) look()
   expect(journal.events().slice(1)).toMatchObject([
     { kind: 'node.paused', cost: { pauseMs: 7200 } },
@@ -232,8 +232,8 @@ test("a leader's snapshot leaves a gap, and the node's own does not if its journ
 })
 
 test('a filling disk is reported each time free space halves, with the time left', async () => {
-  const { journal, clock, tell } = begun()
-  const events = new DiskEvents({ nodeId: 1, clock, tell })
+  const { journal, clock, emit } = begun()
+  const events = new DiskEvents({ nodeId: 1, clock, emit })
   const sizes = usableBytes => ({ totalBytes: 100_000, reserveBytes: 100, usableBytes })
   for (const usableBytes of [600, 500, 399, 410, 390, 199, 210, 190]) {
     events.checked(sizes(usableBytes))
@@ -249,8 +249,8 @@ test('a filling disk is reported each time free space halves, with the time left
 })
 
 test('a slow disk is reported without its path, and so is its recovery', async () => {
-  const { journal, clock, lines, tell } = begun()
-  const watch = new DiskWatch({ nodeId: 1, clock, tell, metrics: new MetricsRegistry() })
+  const { journal, clock, lines, emit } = begun()
+  const watch = new DiskWatch({ nodeId: 1, clock, emit, metrics: new MetricsRegistry() })
   const work = watch.begin('append', 'payroll-0/0.log')
   await clock.run(3000)
   watch.end(work)

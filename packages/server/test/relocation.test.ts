@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { carryOut, planRecovery } from '../src/recovery/recovery-plan.ts'
+import { executeRecovery, planRecovery } from '../src/recovery/recovery-plan.ts'
 import { forwarder, patiently, problemsOf, Site } from './support/sites.ts'
 
 const firstPort = await allocatePorts()
@@ -170,7 +170,9 @@ describe('a quorum that is recovered from a backup', slow, () => {
     await original.start(all, original.bootstrap())
     await expect.poll(problemsOf(original), patiently).toEqual([])
     await original.stop([1])
-    await carryOut(await planRecovery(loadConfig({ overrides: { 'log.dirs': copy.path(1) } })))
+    await executeRecovery(
+      await planRecovery(loadConfig({ overrides: { 'log.dirs': copy.path(1) } })),
+    )
     return [original, copy]
   }
 

@@ -93,7 +93,7 @@ const ports = () => ({
   clock: new SimClock(),
   metrics: new MetricsRegistry(),
   logEvent: () => {},
-  tell: () => '',
+  emit: () => '',
   nodeId: 1,
 })
 

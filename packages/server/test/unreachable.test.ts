@@ -6,7 +6,7 @@ const unreachable = [{ nodeId: 3, address: 'c:9093', reason: 'connection refused
 const text = 'node 3 at c:9093 is unreachable: connection refused'
 
 test('/healthz lists unreachable peers, and a serving node still responds with 200 and ok', async () => {
-  const status = { leaderId: 2, role: 'follower', asideBecause: null }
+  const status = { leaderId: 2, role: 'follower', withdrawalReason: null }
   const node = { raft: { status }, broker: null, unreachable }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node)
   onTestFinished(() => server.close())

@@ -69,10 +69,10 @@ test.each([
   ],
 ])('a new broker never starts alone if ZooKeeper requires %s', async (_, answer, environment) => {
   const overrides = { 'zookeeper.connect': `${host}:${await serve(answer)}` }
-  const { meeting } = loadConfig({ overrides, environment })
-  const { absence } = await new Ensemble(meeting.ensemble).visit(() => ({}))
+  const { discovery } = loadConfig({ overrides, environment })
+  const { absence } = await new Ensemble(discovery.ensemble).visit(() => ({}))
   expect(absence.zookeeper).toBe('denied')
-  expect(startsAlone(meeting, { ...absence, waitedMs: Infinity })).toBe(false)
+  expect(startsAlone(discovery, { ...absence, waitedMs: Infinity })).toBe(false)
 })
 
 test('a single broker starts if the ZooKeeper port is open but unresponsive, and nodes join it on its client port', async () => {

@@ -231,14 +231,14 @@ test.each([
 ] as const)(
   'a new broker with %j (container: %s) whose ZooKeeper is %s starts alone after %d ms',
   (overrides, isContainer, zookeeper, waitMs) => {
-    const { meeting } = loadConfig({
+    const { discovery } = loadConfig({
       overrides,
       ...(isContainer
         ? { environment: { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper' } }
         : { file: 'zookeeper.connect=zookeeper' }),
     })
-    expect(startsAlone(meeting!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
-    expect(startsAlone(meeting!, { zookeeper, waitedMs: waitMs })).toBe(waitMs < Infinity)
+    expect(startsAlone(discovery!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
+    expect(startsAlone(discovery!, { zookeeper, waitedMs: waitMs })).toBe(waitMs < Infinity)
   },
 )
 

@@ -1,4 +1,4 @@
-import type { Clock, EventId, NodeId, Tell } from '@trimaran/common'
+import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { DiskStall } from '@trimaran/metadata'
 
@@ -23,7 +23,7 @@ interface Operation {
 interface Options {
   readonly clock: Clock
   readonly nodeId: NodeId
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly metrics: MetricsRegistry
   readonly timeoutMs: number
   /** Writes that wait for free space are not hung. */
@@ -95,7 +95,7 @@ export class HungDiskDetector {
   }
 
   #check(): void {
-    const { nodeId, tell, timeoutMs } = this.#options
+    const { nodeId, emit, timeoutMs } = this.#options
     const nowMs = this.#observedMs
     const pending = [...this.#pending]
     this.#areReadsStalled = pending.some(
@@ -107,7 +107,7 @@ export class HungDiskDetector {
       if (overdue.length > 0) return
       const { eventId: cause, sinceMs } = this.#hung
       this.#hung = null
-      tell({ kind: 'disk.resumed', about, cause, facts: { hungMs: nowMs - sinceMs } })
+      emit({ kind: 'disk.resumed', about, cause, facts: { hungMs: nowMs - sinceMs } })
       return
     }
     const stuck = overdue.find(
@@ -117,7 +117,7 @@ export class HungDiskDetector {
     )
     if (stuck === undefined) return
     const facts = { doing: stuck.kind, waitMs: nowMs - stuck.startedMs }
-    const eventId = tell({ kind: 'disk.hung', about, facts, details: { path: stuck.path } })
+    const eventId = emit({ kind: 'disk.hung', about, facts, details: { path: stuck.path } })
     this.#hung = { eventId, sinceMs: stuck.startedMs }
   }
 }

@@ -1,5 +1,5 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
-import { ClusterError, beside } from '@trimaran/common'
+import { ClusterError, siblingModuleUrl } from '@trimaran/common'
 import { type HostResponse, pack, unpack, unpackError } from './messages.ts'
 import type { ThreadData } from './host-thread.ts'
 
@@ -38,7 +38,7 @@ export class HostLink {
       port: port2,
       signal: this.#signal,
     }
-    const thread = new Worker(new URL(beside(import.meta, 'host-thread')), {
+    const thread = new Worker(new URL(siblingModuleUrl(import.meta, 'host-thread')), {
       workerData: data,
       execArgv: [],
       transferList: [port2],

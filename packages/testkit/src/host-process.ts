@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import { ClusterError, beside } from '@trimaran/common'
+import { ClusterError, siblingModuleUrl } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
 import { type PackedError, unpackError } from './messages.ts'
 
@@ -29,7 +29,7 @@ export interface HostOptions extends StartClusterOptions {
  * process.
  */
 export async function startHost(options: HostOptions = {}): Promise<() => Promise<void>> {
-  const host = fork(fileURLToPath(beside(import.meta, 'host-main')), {
+  const host = fork(fileURLToPath(siblingModuleUrl(import.meta, 'host-main')), {
     execArgv: [],
     // The options may hold passwords, and every user of the machine can read a command line.
     env: { ...process.env, [optionsVariable]: JSON.stringify(options) },

@@ -29,7 +29,7 @@ function consumer(groupId = 'billing') {
     startAt: earliest,
     autoCommitMs: 600_000,
     member: { protocol: 'consumer', remoteAssignor: 'uniform' },
-    onGone: () => {},
+    onOffsetReset: () => {},
     onAssigned: tell('assigned'),
     onRevoked: tell('revoked'),
   })

@@ -25,7 +25,7 @@ export class BootstrapSeeker {
   #targets: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
   #cancelRound: (() => void) | null = null
   #wasLinked = false
-  #loggedRefusal: string | null = null
+  #loggedRejection: string | null = null
 
   constructor(ports: SeekerPorts) {
     this.#ports = ports
@@ -42,7 +42,7 @@ export class BootstrapSeeker {
     for (const { dialer } of this.#targets) dialer.stop()
     this.#targets = servers.map(server => ({
       server,
-      dialer: this.#ports.dialer((reason, refusal) => this.#failed(server, reason, refusal)),
+      dialer: this.#ports.dialer((reason, rejection) => this.#failed(server, reason, rejection)),
     }))
   }
 
@@ -75,16 +75,17 @@ export class BootstrapSeeker {
     }
   }
 
-  #failed({ host, port }: HostPort, reason: string, refusal: string | null): void {
+  #failed({ host, port }: HostPort, reason: string, rejection: string | null): void {
     const { health: troubles, linkedAddresses, logEvent } = this.#ports
     const server = authority(host, port)
     if (linkedAddresses().length === 0) troubles.dialFailed(null, server, reason)
-    if (refusal === null || refusal === redundantLink || refusal === this.#loggedRefusal) return
+    if (rejection === null || rejection === redundantLink || rejection === this.#loggedRejection)
+      return
     // Behind a load balancer each dial may reach a different node, and their rejections would flood
     // the log.
-    if (this.#wasLinked && this.#loggedRefusal !== null) return
-    this.#loggedRefusal = refusal
-    logEvent('warn', 'link refused', { server, reason: refusal })
+    if (this.#wasLinked && this.#loggedRejection !== null) return
+    this.#loggedRejection = rejection
+    logEvent('warn', 'link refused', { server, reason: rejection })
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Clock, HostPort } from '@trimaran/common'
 import type { HostNames } from '@trimaran/runtime/host-names'
 import type { LinkStream } from './link-stream.ts'
-import { refusalPrefix } from './rpc/objections.ts'
+import { rejectionPrefix } from './rpc/objections.ts'
 
 /**
  * A dial times out after this long, so that the next attempt quickly finds a peer that has
@@ -28,7 +28,7 @@ export interface DialEvents {
    */
   opened(stream: LinkStream, answered: (adopt: () => string | null) => void): void
   /** `refusal` is set if a node responded, and either side explicitly rejected the other. */
-  failed(reason: string, refusal: string | null): void
+  failed(reason: string, rejection: string | null): void
 }
 
 interface Attempt {
@@ -66,7 +66,7 @@ export class Dialer {
     names.refresh(target.host)
     const addresses = names.addressesOf(target.host)
     if (addresses.length > 0) this.#try(target, addresses, addresses.length)
-    else this.#events.failed(names.troubleOf(target.host) ?? `${target.host} has no address`, null)
+    else this.#events.failed(names.problemOf(target.host) ?? `${target.host} has no address`, null)
   }
 
   /** Cancels the dials in progress without reporting a failure. */
@@ -82,13 +82,13 @@ export class Dialer {
     const { clock, open, names } = this.#ports
     const address = addresses[this.#addressIndex % addresses.length] as string
     const stream = open(address, target)
-    const fail = (reason: string, refusal: string | null, tryNext: boolean): void => {
+    const fail = (reason: string, rejection: string | null, tryNext: boolean): void => {
       this.#addressIndex++
-      if (tryNext && triesLeft > 1 && refusal === null)
+      if (tryNext && triesLeft > 1 && rejection === null)
         return this.#try(target, addresses, triesLeft - 1)
-      const trouble = names.troubleOf(target.host)
+      const problem = names.problemOf(target.host)
       const text = address === target.host ? reason : `${reason} at ${address}`
-      this.#events.failed(trouble === null ? text : `${trouble}; ${text}`, refusal)
+      this.#events.failed(problem === null ? text : `${problem}; ${text}`, rejection)
     }
     const attempt: Attempt = {
       stream,
@@ -101,8 +101,8 @@ export class Dialer {
     stream.onClose(reason => {
       const isCurrent = this.#current === attempt
       this.#forget(attempt)
-      const refusal = reason?.startsWith(refusalPrefix) === true ? reason : null
-      if (isCurrent) fail(refusal ?? plainReason(reason), refusal, true)
+      const rejection = reason?.startsWith(rejectionPrefix) === true ? reason : null
+      if (isCurrent) fail(rejection ?? plainReason(reason), rejection, true)
     })
     this.#events.opened(stream, adopt => {
       if (this.#current !== attempt && this.#slow !== attempt) return

@@ -21,7 +21,7 @@ import {
   type Claim,
   objectionTo,
   otherClusterText,
-  refusalPrefix,
+  rejectionPrefix,
   unauthenticatedPrefix,
 } from './rpc/objections.ts'
 import type {
@@ -466,7 +466,7 @@ export class GrpcLinks implements PeerLinks {
         this.#established(peer, stream, hello)
       } else {
         this.#onRejected(peer, objection)
-        stream.destroy(`${refusalPrefix}${objection}`)
+        stream.destroy(`${rejectionPrefix}${objection}`)
       }
     })
   }

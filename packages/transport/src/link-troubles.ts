@@ -1,5 +1,5 @@
 import type { Clock, LogEvent, NodeId } from '@trimaran/common'
-import { refusalPrefix, restoredCopyText } from './rpc/objections.ts'
+import { rejectionPrefix, restoredCopyText } from './rpc/objections.ts'
 import type { UnreachablePeer } from './rpc/peer-links.ts'
 
 /** Shorter outages, such as a restart or a staggered startup, do not produce a warning. */
@@ -53,7 +53,7 @@ export class LinkHealth {
   warnings(): readonly string[] {
     const copy = this.#rejectedCopy
     if (copy === null || this.#clock.monotonicMs() > copy.untilMs) return []
-    return [`A restored copy is rejected: ${copy.reason.replace(refusalPrefix, '')}.`]
+    return [`A restored copy is rejected: ${copy.reason.replace(rejectionPrefix, '')}.`]
   }
 
   /** Records that either side rejected a link. */

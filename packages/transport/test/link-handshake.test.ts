@@ -432,7 +432,7 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
   const address = { host: '127.0.0.1', port: free.address().port }
   await new Promise(resolve => free.close(resolve))
   const found = findCluster({
-    meeting: { timeoutMs: 60_000, signOfOthers: 'the id 2', isContainer: true },
+    discovery: { timeoutMs: 60_000, multiBrokerHint: 'the id 2', isContainer: true },
     ensemble: { visit: async () => ({ absence: { zookeeper: 'expected', reason: 'silent' } }) },
     self: { nodeId: 2, ...address },
     listen: address,

@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals'
-import type { Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 
 /**
  * The cluster status last received by Overview. The navigation bar shows it too, and polls for it
  * only on other screens.
  */
-export const shownVerdict = signal<Verdict | undefined>(undefined)
+export const shownVerdict = signal<HealthVerdict | undefined>(undefined)

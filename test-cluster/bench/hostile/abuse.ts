@@ -13,7 +13,7 @@ export interface Target {
 export type AbuseReport = Readonly<Record<string, number>>
 
 export interface Attack {
-  tell(): AbuseReport
+  emit(): AbuseReport
   stop(): Promise<void>
 }
 

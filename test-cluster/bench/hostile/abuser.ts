@@ -39,7 +39,7 @@ async function abuse({ abuse: name, target }: Order): Promise<void> {
   const attack = await start({ ...target, layout: await layoutOfTarget(target) })
   say({ kind: 'begun' })
   await stopped
-  const told = attack.tell()
+  const told = attack.emit()
   const { user, system } = process.cpuUsage()
   await attack.stop()
   say({ kind: 'ended', told, cpuMs: (user + system) / 1_000 })

@@ -36,7 +36,7 @@ export const hugeFetch: Start = async target => {
   }
   ask()
   return {
-    tell: () => ({ answers, megabytes: Math.round(bytes / 1e6) }),
+    emit: () => ({ answers, megabytes: Math.round(bytes / 1e6) }),
     async stop() {
       clearTimeout(timer)
       for (const { socket } of lanes) socket.resetAndDestroy()

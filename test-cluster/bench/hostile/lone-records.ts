@@ -61,7 +61,7 @@ export const loneRecords: Start = async target => {
     }
   })
   return {
-    tell: () => ({
+    emit: () => ({
       sent,
       withheld,
       answered: responseBytes === 0 ? 0 : Math.floor(received / responseBytes),

@@ -57,7 +57,7 @@ export const manyPartitions: Start = async ({ addresses, topic }) => {
   const asking = made.then(ask)
   asking.catch(() => null)
   return {
-    tell: () => ({ answers, partitions }),
+    emit: () => ({ answers, partitions }),
     async stop() {
       stop.abort()
       await asking

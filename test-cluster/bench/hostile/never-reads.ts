@@ -42,7 +42,7 @@ export const neverReads: Start = async target => {
     }
   })
   return {
-    tell: () => ({
+    emit: () => ({
       requests: sent,
       blocked: lanes.filter(({ socket }) => socket.writableNeedDrain).length,
       closed: lanes.filter(({ socket }) => socket.destroyed).length,

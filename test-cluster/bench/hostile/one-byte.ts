@@ -37,7 +37,7 @@ export const oneByte: Start = async ({ addresses: [address] }) => {
     }
   })
   return {
-    tell: () => ({
+    emit: () => ({
       open: sockets.filter(({ destroyed }) => !destroyed).length,
       failed,
     }),

@@ -38,7 +38,7 @@ export const stopsReading: Start = async target => {
     for (let at = 0; at < connectionsPerBroker; at++) await begin()
   }
   return {
-    tell: () => ({ begun, closed }),
+    emit: () => ({ begun, closed }),
     async stop() {
       isOver = true
       for (const socket of sockets) socket.resetAndDestroy()

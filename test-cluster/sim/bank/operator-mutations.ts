@@ -16,7 +16,7 @@ export const operatorMutations = {
     row: null,
     rule: 'a node that lost directories or log tails while down reports its replicas as intact',
     edits: [
-      directory('if (endOffset >= formerEndOffset) return', 'return'),
+      directory('if (endOffset >= previousEndOffset) return', 'return'),
       comparedCopies("return 'behind'", 'continue'),
     ],
     focus: 'operators',

@@ -124,7 +124,7 @@ export class Disaster {
       )
     }
     stage.mark(`disaster: a majority loses its ${loss === 'backups' ? 'latest entries' : loss}`)
-    if (loss === 'backups' && survivor.asideBecause === null) return
+    if (loss === 'backups' && survivor.withdrawalReason === null) return
     stage.stop(survivor)
     stage.trace(`recover the quorum from ${survivor.id}`)
     survivor.recoverQuorum()

@@ -71,10 +71,10 @@ export function bootstrapCluster(stage: Stage): void {
  */
 export function wipeWithdrawnNodes({ nodes, oracle, survivor, trace, mark }: Stage): void {
   for (const node of nodes) {
-    const why = node.asideBecause
+    const why = node.withdrawalReason
     if (why === null) continue
     const isOfDisaster = oracle.isBeyondBudget && why !== 'otherHistory'
-    if (!isOfDisaster) oracle.histories.standsAside(node.id, why)
+    if (!isOfDisaster) oracle.histories.isWithdrawn(node.id, why)
     if (node === survivor) continue
     trace(`${node.id} withdrew from service and is wiped: ${why}`)
     mark(`stands aside: ${why}`)

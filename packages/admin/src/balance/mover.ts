@@ -57,7 +57,7 @@ const missingMsMax = 5000
 /**
  * Resolves when all reassignments are complete and preferred leaders are elected where possible.
  */
-export async function carryOut(
+export async function executePlan(
   client: ClusterClient,
   moves: readonly PlannedMove[],
   options: MoveOptions,
@@ -89,7 +89,7 @@ async function endAnyThrottle(client: ClusterClient): Promise<void> {
  * Cancels the reassignments that remove a replica from one of these brokers, or all of them if
  * `ids` is null. Returns the number cancelled.
  */
-export async function callOff(
+export async function cancelMoves(
   client: ClusterClient,
   ids: readonly number[] | null,
 ): Promise<number> {

@@ -104,7 +104,10 @@ export async function setCordon(
 }
 
 /** Removes the nodes from the voter set, one at a time. Returns those that were voters. */
-export async function takeVotes(client: ClusterClient, ids: readonly number[]): Promise<number[]> {
+export async function removeVoters(
+  client: ClusterClient,
+  ids: readonly number[],
+): Promise<number[]> {
   // Remove the voter that has been unresponsive longest first, so that the rest keep a majority.
   const voters = (await votersOf(client))
     .filter(({ id }) => ids.includes(id))

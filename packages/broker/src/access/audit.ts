@@ -6,7 +6,7 @@ import {
   patternTypes,
   resourceTypes,
   type AccessDecision,
-  type AccessQuestion,
+  type AccessRequest,
   type Acl,
 } from '@trimaran/protocol'
 
@@ -40,7 +40,7 @@ export class Audit {
     this.#logEvent = logEvent
   }
 
-  record(question: AccessQuestion, decision: Decision, request: AuditedRequest): void {
+  record(question: AccessRequest, decision: Decision, request: AuditedRequest): void {
     if (decision.isAllowed) {
       this.#logEvent('debug', 'operation allowed', fieldsOf(question, decision, request))
     } else if (this.#takeLine(question)) {
@@ -51,7 +51,7 @@ export class Audit {
     }
   }
 
-  #takeLine({ principal, operation, resourceType, resourceName }: AccessQuestion): boolean {
+  #takeLine({ principal, operation, resourceType, resourceName }: AccessRequest): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#windowEndMs) {
       this.#windowEndMs = nowMs + windowMs
@@ -104,7 +104,7 @@ function ruleText(decision: Decision): string {
   }
 }
 
-const fieldsOf = (question: AccessQuestion, decision: Decision, request: AuditedRequest) => ({
+const fieldsOf = (question: AccessRequest, decision: Decision, request: AuditedRequest) => ({
   principal: truncate(question.principal),
   operation: operationNames.get(question.operation),
   resourceType: typeNames.get(question.resourceType),

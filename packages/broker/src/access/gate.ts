@@ -6,7 +6,7 @@ import {
   clusterResourceName,
   errorCodes,
   resourceTypes,
-  type AccessQuestion,
+  type AccessRequest,
   type AuthorizerSettings,
 } from '@trimaran/protocol'
 import type { AdminContext, AdminServices, Handler, RequestHeader } from '../api/handler.ts'
@@ -140,7 +140,7 @@ class RestrictedCaller implements Caller {
   }
 
   /** Returns null if the ceiling permits the operation and no authorizer is configured. */
-  #decide(question: AccessQuestion, operation: Operation, type: ResourceType): Decision | null {
+  #decide(question: AccessRequest, operation: Operation, type: ResourceType): Decision | null {
     if (!this.#isBelowCeiling(operation, type)) return { isAllowed: false, rule: 'ceiling' }
     return this.#rights.authorizer?.decide(question) ?? null
   }
@@ -150,7 +150,7 @@ class RestrictedCaller implements Caller {
     return ceiling === undefined || ceiling.has(operation) || ceiling.has(`${operation} ${type}`)
   }
 
-  #question(operation: Operation, type: ResourceType, resourceName: string): AccessQuestion {
+  #question(operation: Operation, type: ResourceType, resourceName: string): AccessRequest {
     const { connection } = this.#rights
     return {
       principal: this.#gate.principalOf(connection),

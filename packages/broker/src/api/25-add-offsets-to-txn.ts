@@ -10,7 +10,7 @@ import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { fencedCodeFor } from './fenced-code.ts'
-import { askerOf } from './forward-change.ts'
+import { changeOriginOf } from './forward-change.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithFenced = 2
@@ -23,7 +23,8 @@ export const addOffsetsToTxn = handler({
     caller.check('read', 'group', groupId),
   handle: async ({ groupId, ...transaction }, context) => {
     const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic)
-    if (!isThere()) await context.topicCreator.create(consumerOffsetsTopic, askerOf(context, true))
+    if (!isThere())
+      await context.topicCreator.create(consumerOffsetsTopic, changeOriginOf(context, true))
     if (!isThere()) return { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
     const codes = await context.transactions.coordinator.addPartitions({
       ...transaction,

@@ -46,8 +46,8 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
   const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id
   // A request that the client has abandoned must not start a transaction.
   if (errorCode !== errorCodes.NONE || topicId === undefined || context.connection.closed) {
-    const refusal = refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
-    return { response: Promise.resolve(refusal) }
+    const rejection = refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
+    return { response: Promise.resolve(rejection) }
   }
   const { transactionalId, producerId, producerEpoch, groupId } = request
   const verdicts = context.verification.verify({

@@ -3,7 +3,7 @@
  * request is authorized against only some of them (KAFKA-14214). Returns SECURITY_DISABLED without
  * an authorizer.
  */
-import { canMatchHost, type Outcome } from '@trimaran/metadata'
+import { canMatchHost, type CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { aclText, hasAuthorizer, requireCodes, securityDisabled } from './acl-requests.ts'
@@ -11,7 +11,7 @@ import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
-const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: Outcome) => ({
+const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallOutcome) => ({
   results: creations.map(() => outcome),
 })
 

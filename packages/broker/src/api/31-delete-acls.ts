@@ -2,7 +2,7 @@
  * DeleteAcls v1–3: forwarded to the controller, which removes the matching ACLs atomically. Returns
  * SECURITY_DISABLED without an authorizer.
  */
-import type { Outcome } from '@trimaran/metadata'
+import type { CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { aclText, hasAuthorizer, requireFilterCodes, securityDisabled } from './acl-requests.ts'
@@ -10,7 +10,7 @@ import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
-const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: Outcome) => ({
+const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: CallOutcome) => ({
   filterResults: filters.map(() => ({ ...outcome, matchingAcls: [] })),
 })
 

@@ -52,8 +52,8 @@ export const createDelegationToken = handler({
   handle: async (request, context: AdminContext) => {
     const requester = requesterOf(context)
     const owner = ownerOf(request, requester)
-    const refusal = tokenRequestError(context)
-    if (refusal !== errorCodes.NONE) return withoutToken(request, requester, refusal)
+    const rejection = tokenRequestError(context)
+    if (rejection !== errorCodes.NONE) return withoutToken(request, requester, rejection)
     if (
       !owner.startsWith('User:') ||
       request.renewers.some(each => each.principalType !== 'User')

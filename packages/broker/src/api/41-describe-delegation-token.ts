@@ -30,8 +30,8 @@ export const describeDelegationToken = handler({
   versions: { min: 1, max: 3 },
   access: checkedByHandler,
   handle: ({ owners }, context: AdminContext) => {
-    const refusal = tokenRequestError(context)
-    if (refusal !== errorCodes.NONE) return failed(refusal)
+    const rejection = tokenRequestError(context)
+    if (rejection !== errorCodes.NONE) return failed(rejection)
     const requested = owners && new Set(owners.map(principalFrom))
     const isVisible = (token: DelegationToken): boolean =>
       partiesOf(token).includes(requesterOf(context)) ||

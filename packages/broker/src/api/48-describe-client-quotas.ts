@@ -3,7 +3,7 @@ import {
   inResponseOrder,
   quotaComponentsOf,
   quotaEntityFields,
-  type Outcome,
+  type CallOutcome,
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
@@ -14,7 +14,7 @@ type Component = RequestOf<typeof apis.describeClientQuotas>['components'][numbe
 
 const matchTypes = ['EXACT', 'DEFAULT', 'SPECIFIED'] as const
 
-const failed = (outcome: Outcome) => ({ ...outcome, entries: null })
+const failed = (outcome: CallOutcome) => ({ ...outcome, entries: null })
 
 export const describeClientQuotas = handler({
   api: apis.describeClientQuotas,
@@ -39,12 +39,12 @@ export const describeClientQuotas = handler({
   errorResponse: (_request, errorCode) => failed({ errorCode, errorMessage: null }),
 })
 
-const invalid = (errorMessage: string): Outcome => ({
+const invalid = (errorMessage: string): CallOutcome => ({
   errorCode: errorCodes.INVALID_REQUEST,
   errorMessage,
 })
 
-function problemOf(components: readonly Component[]): Outcome | null {
+function problemOf(components: readonly Component[]): CallOutcome | null {
   for (const { entityType, matchType, match } of components) {
     if (entityType === '') return invalid('Invalid empty entity type.')
     if (!quotaEntityFields.has(entityType)) {

@@ -4,14 +4,14 @@
  *
  * Not supported: host names as `ip` entities, which Kafka resolves once.
  */
-import type { Outcome } from '@trimaran/metadata'
+import type { CallOutcome } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { successesOf, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
-const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: Outcome) => ({
+const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: CallOutcome) => ({
   entries: entries.map(({ entity }) => ({ ...outcome, entity })),
 })
 

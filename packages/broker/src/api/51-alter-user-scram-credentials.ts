@@ -4,7 +4,7 @@
  * stay open.
  */
 import { emptyBytes, type Hashing } from '@trimaran/common'
-import type { Outcome } from '@trimaran/metadata'
+import type { CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, scramKeysOf, scramMechanismOf, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { successesOf, logChange } from './audit-log.ts'
@@ -18,12 +18,12 @@ type Request = RequestOf<typeof apis.alterUserScramCredentials>
  * 100 ms.
  */
 const upsertionsMax = 10_000
-const tooMany: Outcome = {
+const tooMany: CallOutcome = {
   errorCode: errorCodes.POLICY_VIOLATION,
   errorMessage: `A request may set at most ${upsertionsMax} credentials.`,
 }
 
-function failed({ deletions, upsertions }: Request, outcome: Outcome) {
+function failed({ deletions, upsertions }: Request, outcome: CallOutcome) {
   const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
   return { results: [...users].map(user => ({ ...outcome, user })) }
 }

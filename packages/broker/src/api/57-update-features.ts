@@ -5,7 +5,7 @@
  * - Updates are atomic. Other features accept only their current level.
  * - No downgrade loses metadata, so safe and unsafe downgrades are equivalent.
  */
-import { groupsFormatVersion, type Outcome, untilAllAreUpgraded } from '@trimaran/metadata'
+import { groupsFormatVersion, type CallOutcome, untilAllAreUpgraded } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { logChange } from './audit-log.ts'
@@ -31,7 +31,7 @@ export const updateFeatures = handler({
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, results: [] }),
 })
 
-const invalid = (errorMessage: string): Outcome => ({
+const invalid = (errorMessage: string): CallOutcome => ({
   errorCode: errorCodes.INVALID_UPDATE_VERSION,
   errorMessage,
 })
@@ -39,7 +39,7 @@ const invalid = (errorMessage: string): Outcome => ({
 async function update(
   { featureUpdates, validateOnly, timeoutMs }: Request,
   context: AdminContext,
-): Promise<Outcome> {
+): Promise<CallOutcome> {
   const odd = featureUpdates.find(
     ({ upgradeType }) => !Object.values(upgradeTypes).includes(upgradeType),
   )

@@ -35,8 +35,8 @@ export const describeCluster = handler({
   versions: { min: 0, max: 2 },
   access: needsNothing,
   handle: (request, context) => {
-    const refusal = endpointErrorOf(request, 'broker', context)
-    if (refusal !== null) return refusal
+    const rejection = endpointErrorOf(request, 'broker', context)
+    if (rejection !== null) return rejection
     const { brokers, controllerId } = clusterView(context)
     const live = brokers.map(node => ({ ...node, brokerId: node.nodeId, isFenced: false }))
     const all = request.includeFencedBrokers ? [...live, ...fencedBrokers(context)] : live
@@ -51,8 +51,8 @@ export const describeControllers = handler({
   // Kafka also requires ALTER on the controller listener.
   access: needsCluster('alter'),
   handle: (request, context: ControllerServices & RequestOrigin) => {
-    const refusal = endpointErrorOf(request, 'controller', context)
-    if (refusal !== null) return refusal
+    const rejection = endpointErrorOf(request, 'controller', context)
+    if (rejection !== null) return rejection
     const { leaderId, voters } = context.quorum()
     const brokers = voters.map(({ nodeId, host, port }) => ({
       brokerId: nodeId,

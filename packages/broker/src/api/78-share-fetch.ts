@@ -19,7 +19,7 @@ import { type Delivery, nothingDelivered, type ShareFetchLimits } from '../share
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
 import { noState, refusal } from '../share/share-partition.ts'
 import type { SessionPartition, ShareSession } from '../share/share-session.ts'
-import { type Outcome, success } from '../share/window.ts'
+import { type ShareResult, success } from '../share/window.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints } from '../topics.ts'
 import { countFetched, responseMaxBytes, waitMaxMs } from './01-fetch.ts'
@@ -46,7 +46,7 @@ const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
 
 interface PartitionResult extends PartitionName {
   readonly delivery: Delivery
-  readonly acknowledged: Outcome
+  readonly acknowledged: ShareResult
 }
 
 interface Plan {

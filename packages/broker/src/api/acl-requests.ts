@@ -1,5 +1,5 @@
 /** Helpers shared by DescribeAcls, CreateAcls and DeleteAcls. */
-import type { AclFilter, Outcome } from '@trimaran/metadata'
+import type { AclFilter, CallOutcome } from '@trimaran/metadata'
 import {
   aclCodeName,
   aclOperations,
@@ -16,7 +16,7 @@ import type { AdminContext } from './handler.ts'
 export const hasAuthorizer = ({ config }: AdminContext): boolean =>
   authorizerSettingsOf(config.properties) !== null
 
-export const securityDisabled: Outcome = {
+export const securityDisabled: CallOutcome = {
   errorCode: errorCodes.SECURITY_DISABLED,
   errorMessage: 'No Authorizer is configured.',
 }

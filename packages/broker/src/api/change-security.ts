@@ -1,5 +1,5 @@
 import { securityFormatVersion, securityNotInFormat } from '@trimaran/metadata'
-import type { ControllerRequests, Outcome, SecurityCall } from '@trimaran/metadata'
+import type { ControllerRequests, CallOutcome, SecurityCall } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { reachesFormat } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
@@ -8,7 +8,7 @@ import type { AdminContext } from './handler.ts'
 type Changed<K extends SecurityCall> =
   | { readonly response: ControllerRequests[K]['response'] }
   /** The request has failed as a whole. */
-  | { readonly failure: Outcome }
+  | { readonly failure: CallOutcome }
 
 /**
  * Forwards a security change to the controller, and resolves once every live broker has applied it.
@@ -25,7 +25,7 @@ export async function changeSecurity<K extends SecurityCall>(
     }
   }
   const forwarded = await forwardChange(context, kind, request, context.config.requestTimeoutMs)
-  const { errorCode, errorMessage }: Outcome =
+  const { errorCode, errorMessage }: CallOutcome =
     forwarded.kind === 'failed' ? forwarded : forwarded.response
   if (forwarded.kind === 'failed' || errorCode !== errorCodes.NONE)
     return { failure: { errorCode, errorMessage } }

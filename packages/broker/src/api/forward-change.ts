@@ -1,12 +1,15 @@
 import { anonymous } from '@trimaran/common'
-import type { Asker, ControllerRequests } from '@trimaran/metadata'
+import type { ChangeOrigin, ControllerRequests } from '@trimaran/metadata'
 import { forward, type Forwarded } from '../forward.ts'
 import type { AdminContext, RequestOrigin } from './handler.ts'
 
 /** Limits the client-supplied id, which is written to the metadata log with every change. */
 const clientIdLengthMax = 100
 
-export const askerOf = ({ connection, header }: RequestOrigin, isImplicit = false): Asker => ({
+export const changeOriginOf = (
+  { connection, header }: RequestOrigin,
+  isImplicit = false,
+): ChangeOrigin => ({
   principal: connection.principal ?? anonymous,
   clientId: (header.clientId ?? '').slice(0, clientIdLengthMax).toWellFormed(),
   host: connection.remoteAddress,
@@ -20,5 +23,5 @@ export function forwardChange<K extends keyof ControllerRequests>(
   change: ControllerRequests[K]['request'],
   timeoutMs: number,
 ): Promise<Forwarded<K>> {
-  return forward(context.controller, kind, { ...change, asker: askerOf(context) }, timeoutMs)
+  return forward(context.controller, kind, { ...change, asker: changeOriginOf(context) }, timeoutMs)
 }

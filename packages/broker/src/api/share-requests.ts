@@ -6,7 +6,7 @@ import { type AcknowledgementBatch, acknowledgementsOf } from '../share/acknowle
 import type { SessionRequest } from '../share/share-leader.ts'
 import { noLocks, refusal } from '../share/share-partition.ts'
 import type { ShareSession } from '../share/share-session.ts'
-import { type Outcome, success } from '../share/window.ts'
+import { type ShareResult, success } from '../share/window.ts'
 import { type LeaderHints, partitionOf } from '../topics.ts'
 import type { AdminContext, HandlerContext } from './handler.ts'
 
@@ -73,7 +73,7 @@ export function partitionError(
 }
 
 export interface Acknowledged extends PartitionName {
-  readonly outcome: Outcome
+  readonly outcome: ShareResult
 }
 
 /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
@@ -83,7 +83,7 @@ export function acknowledge(
   isRenewAck: boolean,
   context: HandlerContext,
 ): Promise<Acknowledged[]> {
-  const outcomeOf = (each: NamedPartition): Outcome | Promise<Outcome> => {
+  const outcomeOf = (each: NamedPartition): ShareResult | Promise<ShareResult> => {
     const errorCode = partitionError(each, context)
     if (errorCode !== errorCodes.NONE) return refusal(errorCode)
     const ranges = acknowledgementsOf(each.batches, isRenewAck)

@@ -102,8 +102,8 @@ export async function changeExpiry(
   hmac: Uint8Array,
   periodMs: number,
 ): Promise<ReturnType<typeof expiryResponse>> {
-  const refusal = tokenRequestError(context)
-  if (refusal !== errorCodes.NONE) return expiryResponse(refusal)
+  const rejection = tokenRequestError(context)
+  if (rejection !== errorCodes.NONE) return expiryResponse(rejection)
   const tokens = [...context.image().delegationTokens.values()]
   const tokenId = tokens.find(token =>
     context.hashing.equal(cachedHmacOf(context, token), hmac),

@@ -6,7 +6,7 @@ import type {
   LogEvent,
   Random,
   TimerQueue,
-  Tell,
+  EmitEvent,
 } from '@trimaran/common'
 import type { MissingPrefixes } from '@trimaran/log'
 import type { ControllerChannel } from '../channels.ts'
@@ -36,7 +36,7 @@ export interface ReplicationContext {
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly metrics: ReplicationMetrics
   readonly events: PartitionEvents
   readonly controller: ControllerChannel

@@ -1,4 +1,4 @@
-import type { BrokerId, DiskRoom, DiskState } from '@trimaran/common'
+import type { BrokerId, DiskCapacity, DiskState } from '@trimaran/common'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { internalTopics } from '../topics.ts'
 import { isInIsrOrElr } from './isr.ts'
@@ -21,12 +21,12 @@ interface DiskFullError {
  * only if enough others remain to continue without it.
  */
 export class FullDisks {
-  readonly own: DiskRoom
+  readonly own: DiskCapacity
   readonly #me: BrokerId
   readonly #storageErrors: StorageErrors
   readonly #followers = new Map<BrokerId, DiskState>()
 
-  constructor(me: BrokerId, own: DiskRoom, storageErrors: StorageErrors) {
+  constructor(me: BrokerId, own: DiskCapacity, storageErrors: StorageErrors) {
     this.#storageErrors = storageErrors
     this.#me = me
     this.own = own
@@ -42,18 +42,18 @@ export class FullDisks {
   }
 
   /** `usesReserve` is true for coordinator writes, which may use the reserved space. */
-  lacksRoom(brokerId: BrokerId, usesReserve: boolean): boolean {
+  lacksSpace(brokerId: BrokerId, usesReserve: boolean): boolean {
     const state = brokerId === this.#me ? this.own.state : this.#followers.get(brokerId)
     return state === 'exhausted' || (state === 'full' && !usesReserve)
   }
 
   /** Returns null if the leader may append the batch. */
-  refusalOf(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
+  rejectionOf(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
     const isTooLarge = batch.length > this.own.spareBytes('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
     const full = [this.#me, ...partition.isr].find(
-      id => this.lacksRoom(id, usesReserve) || (id === this.#me && isTooLarge && !usesReserve),
+      id => this.lacksSpace(id, usesReserve) || (id === this.#me && isTooLarge && !usesReserve),
     )
     if (full === undefined) return null
     return {

@@ -1,14 +1,14 @@
 import { partitionKey } from '@trimaran/common'
 import type { Partition } from './partition.ts'
-import type { LackingReplica, LogDirDescription } from './types.ts'
+import type { IncompleteReplica, LogDirDescription } from './types.ts'
 
 /** Lists the replicas for DescribeLogDirs. Missing records are reported as offset lag. */
 export function logDirReplicas(
   hosted: Iterable<Partition>,
-  lacking: readonly LackingReplica[],
+  lacking: readonly IncompleteReplica[],
 ): LogDirDescription['replicas'] {
   const byKey = new Map<string, LogDirDescription['replicas'][number]>()
-  const add = (replica: Partition | LackingReplica, offsetLag: number): void => {
+  const add = (replica: Partition | IncompleteReplica, offsetLag: number): void => {
     const { topicId, topicName, partition, sizeBytes } = replica
     const described = { topicId, topicName, partition, sizeBytes, offsetLag }
     byKey.set(partitionKey(topicId, partition), described)

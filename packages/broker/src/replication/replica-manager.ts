@@ -52,7 +52,7 @@ import { StepRunner } from './turns.ts'
 import type {
   DeleteRecordsResult,
   HostedPartition,
-  LackingReplica,
+  IncompleteReplica,
   LeadershipListener,
   LogDirDescription,
   ReplicaManagerOptions,
@@ -115,7 +115,7 @@ export class ReplicaManager {
     const { brokerId, clock, random, config, logEvent, logs } = options
     const metrics = options.metrics ?? new BrokerMetrics().replication
     const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
-    const reporting = { tell: options.tell, table: this.#table, metrics }
+    const reporting = { emit: options.emit, table: this.#table, metrics }
     const storageErrors = new StorageErrors({ ...base, ...reporting })
     const context: ReplicationContext = {
       ...base,
@@ -172,7 +172,7 @@ export class ReplicaManager {
     this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
       this.#corruption.has(topicId, partition),
     )
-    logs.onDamage((topicId, number, error) => this.#onReadFailure(topicId, number, error))
+    logs.onCorruption((topicId, number, error) => this.#onReadFailure(topicId, number, error))
   }
 
   #onReadFailure(topicId: TopicId, number: number, error: ClusterError): void {
@@ -185,7 +185,7 @@ export class ReplicaManager {
   #onCorruption(topicId: TopicId, number: number, error: ClusterError): void {
     const partition = this.#table.get(topicId, number)
     if (!partition || this.#corruption.has(topicId, number)) return
-    this.#corruption.onDamage(partition, error)
+    this.#corruption.onCorruption(partition, error)
     this.#leaderless.onMetadata(topicId, partition.image)
   }
 
@@ -397,7 +397,7 @@ export class ReplicaManager {
   #mustStayOffline(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
     const { logs, brokerId } = this.#options
     const key = partitionKey(topicId, image.partition)
-    const damaged = logs.damagedLog(topicId, image.partition)
+    const damaged = logs.corruptLog(topicId, image.partition)
     this.#table.damaged.delete(key)
     if (!damaged) return false
     if (this.#missing.maySalvage(damaged, image)) {
@@ -407,7 +407,7 @@ export class ReplicaManager {
     }
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.damaged.add(key)
-      this.#context.tell(replicaOffline(brokerId, { ...image, topicName }, damaged.error))
+      this.#context.emit(replicaOffline(brokerId, { ...image, topicName }, damaged.error))
       this.#lost.leaveIsr(topicId, image.partition)
       return true
     }
@@ -419,7 +419,7 @@ export class ReplicaManager {
     this.#corruption.forget(topicId, image.partition)
     this.#missing.salvage(topicId, image, () => {
       const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
-      this.#context.tell({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
+      this.#context.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
       this.#applyAgain(topicId, topicName, image.partition)
     })
   }
@@ -446,7 +446,7 @@ export class ReplicaManager {
     this.#options.logs.setAside(topicId, partition)
     this.#corruption.onQuarantined(topicId, partition)
     const about = aboutReplica(this.#context.brokerId, { topicName: topic, partition })
-    this.#context.tell({ kind: 'replica.reset', about, facts: {}, details: { err } })
+    this.#context.emit({ kind: 'replica.reset', about, facts: {}, details: { err } })
   }
 
   #unhost(topicId: TopicId, number: number): void {
@@ -487,7 +487,7 @@ export class ReplicaManager {
   #takeOffline(partition: Partition, error: ClusterError): void {
     if (partition.failure) return
     partition.failure = error
-    this.#context.tell(replicaOffline(this.#context.brokerId, partition, error))
+    this.#context.emit(replicaOffline(this.#context.brokerId, partition, error))
     this.#followerSide.unfollow(partition)
     this.#resign(partition, this.#context.storageErrors.ofOffline(partition))
     this.reads.purgatory.wake(partition)
@@ -518,7 +518,7 @@ export class ReplicaManager {
     return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#corruption.warnings)
   }
 
-  lacking(): LackingReplica[] {
+  lacking(): IncompleteReplica[] {
     return this.#missing.all(this.#corruption.all(), this.#corruption.unreadable.all())
   }
 

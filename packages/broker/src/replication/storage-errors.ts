@@ -7,7 +7,7 @@ import { aboutReplica } from './replica-events.ts'
 /** Clients retry at full speed, and one fault can affect every partition of a topic. */
 const reportIntervalMs = 60_000
 
-type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'tell' | 'metrics' | 'table'>
+type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'emit' | 'metrics' | 'table'>
 interface Replica {
   readonly topicName: string
   readonly partition: number
@@ -67,7 +67,7 @@ export class StorageErrors {
     reason: 'read' | 'corrupt' | 'offline',
     err: ClusterError | null,
   ): void {
-    const { brokerId, clock, metrics, tell } = this.#context
+    const { brokerId, clock, metrics, emit } = this.#context
     metrics.storageErrors.add(1)
     if (clock.monotonicMs() >= this.#intervalEndMs) {
       this.#intervalEndMs = clock.monotonicMs() + reportIntervalMs
@@ -78,6 +78,6 @@ export class StorageErrors {
     if (this.#reported.has(key)) return
     this.#reported.add(key)
     const about = replica ? aboutReplica(brokerId, replica) : { nodes: [brokerId] }
-    tell({ kind: 'storage.error', about, facts: { reason, code }, details: err ? { err } : {} })
+    emit({ kind: 'storage.error', about, facts: { reason, code }, details: err ? { err } : {} })
   }
 }

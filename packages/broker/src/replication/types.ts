@@ -8,7 +8,7 @@ import type {
   Random,
   TopicId,
   VolumeSize,
-  Tell,
+  EmitEvent,
 } from '@trimaran/common'
 import type { EpochStart, LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
@@ -16,7 +16,7 @@ import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
-import type { RecordRoom } from '../connection.ts'
+import type { RecordMemory } from '../connection.ts'
 
 export interface ReplicaManagerOptions {
   readonly brokerId: BrokerId
@@ -28,7 +28,7 @@ export interface ReplicaManagerOptions {
   readonly lease?: LeaderLease | undefined
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly metrics?: ReplicationMetrics
   /** Returns the epoch of this broker's registration, or −1 before the first one. */
   readonly brokerEpoch: () => BrokerEpoch
@@ -256,7 +256,7 @@ export interface FetchResult {
 export interface Requester {
   readonly closed: boolean
   /** Absent for the node's internal fetches, which have no memory limit. */
-  readonly recordRoom?: RecordRoom | undefined
+  readonly recordMemory?: RecordMemory | undefined
   /** Returns a function that removes the listener. */
   onClose(listener: () => void): () => void
 }
@@ -312,7 +312,7 @@ export interface DeleteRecordsResult {
 }
 
 /** A replica whose log is corrupt or has lost records. */
-export interface LackingReplica extends PartitionName {
+export interface IncompleteReplica extends PartitionName {
   readonly topicName: string
   readonly sizeBytes: number
   readonly logStartOffset: Offset

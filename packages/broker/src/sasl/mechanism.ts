@@ -18,7 +18,7 @@ export interface Accepted {
   readonly isToken?: boolean
 }
 
-export interface Refused {
+export interface Rejected {
   readonly kind: 'refused'
   /**
    * Shown to the operator. It never quotes client input, which could be a password in the wrong
@@ -33,7 +33,7 @@ export interface Refused {
 
 export type Step =
   | Accepted
-  | Refused
+  | Rejected
   | { readonly kind: 'challenge'; readonly bytes: Uint8Array; readonly next: Exchange }
 
 /**
@@ -62,4 +62,4 @@ export type SaltPassword = (
   iterations: number,
 ) => Promise<Uint8Array>
 
-export const refused = (reason: string): Refused => ({ kind: 'refused', reason })
+export const refused = (reason: string): Rejected => ({ kind: 'refused', reason })

@@ -1,8 +1,8 @@
 import { userPrincipal } from '@trimaran/common'
 import { textOf, utf8 } from './encodings.ts'
-import { type Exchange, type Refused, refused } from './mechanism.ts'
+import { type Exchange, type Rejected, refused } from './mechanism.ts'
 
-const invalid = (reason: string): Refused => ({
+const invalid = (reason: string): Rejected => ({
   ...refused(reason),
   message: 'Authentication failed: Invalid username or password',
 })

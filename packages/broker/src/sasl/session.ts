@@ -10,7 +10,7 @@ import { CloseConnection, type ConnectionContext } from '../connection.ts'
 import {
   type Accepted,
   type Exchange,
-  type Refused,
+  type Rejected,
   refused,
   type SaslMechanism,
   type SaslServices,
@@ -218,7 +218,7 @@ export class SaslSession {
   }
 
   async #reject(
-    { challenge, ...refusal }: Refused,
+    { challenge, ...refusal }: Rejected,
     services: SaslServices,
   ): Promise<AuthenticateResponse> {
     this.#reportFailure(`${this.#mechanism}: ${refusal.reason}`)

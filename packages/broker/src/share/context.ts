@@ -1,4 +1,4 @@
-import type { Clock, LogEvent, Tell, TimerQueue } from '@trimaran/common'
+import type { Clock, LogEvent, EmitEvent, TimerQueue } from '@trimaran/common'
 import type { ShareGroupSettings } from '@trimaran/metadata'
 import type { ShareStateChannel } from '../channels.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
@@ -13,7 +13,7 @@ export interface ShareContext {
   readonly state: ShareStateChannel
   readonly settingsOf: (groupId: string) => ShareGroupSettings
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly metrics: ShareMetrics
   readonly poison: PoisonEvents
 }

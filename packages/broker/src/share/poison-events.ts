@@ -1,4 +1,4 @@
-import { type Clock, type Offset, type Tell, Timer, type TimerQueue } from '@trimaran/common'
+import { type Clock, type Offset, type EmitEvent, Timer, type TimerQueue } from '@trimaran/common'
 import type { Counter } from '@trimaran/common/metrics'
 import type { SharePartitionKey } from '@trimaran/coordinator'
 import { lengthOf, type Run } from './runs.ts'
@@ -12,7 +12,7 @@ const intervalMs = 1000
 interface Options {
   readonly clock: Clock
   readonly timers: TimerQueue
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly records: Counter
 }
 
@@ -50,7 +50,7 @@ export class PoisonEvents {
   flush(): void {
     this.#reportedMs = this.#options.clock.monotonicMs()
     for (const [{ groupId, partition }, { topicName: name, ...facts }] of this.#unreported) {
-      this.#options.tell({
+      this.#options.emit({
         kind: 'share.archived',
         about: { group: groupId, topics: [{ name, partitions: [[partition, partition]] }] },
         facts: { partition, ...facts },

@@ -12,7 +12,7 @@ import {
   type SharePartition,
   type Waiter,
 } from './share-partition.ts'
-import { type Outcome, success } from './window.ts'
+import { type ShareResult, success } from './window.ts'
 
 /** A read requests 25% more than the previous read's sizes predict, and at least 16 KiB. */
 const readMargin = 1.25
@@ -32,12 +32,12 @@ export interface ShareFetchLimits {
   readonly isolation: Isolation
 }
 
-export interface Delivery extends Outcome {
+export interface Delivery extends ShareResult {
   /** The complete stored batches that contain acquired records. */
   readonly records: Uint8Array
   readonly acquiredRecords: readonly AcquiredRange[]
 }
-export const nothingDelivered = (outcome: Outcome): Delivery => ({
+export const nothingDelivered = (outcome: ShareResult): Delivery => ({
   ...outcome,
   records: emptyBytes,
   acquiredRecords: [],
@@ -103,7 +103,7 @@ export class ShareFetch implements Waiter {
     this.#end()
   }
 
-  fail(partition: SharePartition, outcome: Outcome): void {
+  fail(partition: SharePartition, outcome: ShareResult): void {
     this.#deliveries.set(partition, nothingDelivered(outcome))
     this.#end()
   }
@@ -168,7 +168,7 @@ export class ShareFetch implements Waiter {
     const keptBytes = this.#take(reads, results)
     // A read that timed out waiting for memory proves nothing about the partitions.
     if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#tried.clear()
-    this.#requester.recordRoom?.keep(keptBytes)
+    this.#requester.recordMemory?.keep(keptBytes)
     this.#phase = 'waiting'
     for (const { partition } of reads) partition.isBeingRead = false
     if (this.#mustRespond) this.#finish()

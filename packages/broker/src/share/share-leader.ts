@@ -3,7 +3,7 @@ import {
   ByPartition,
   type Clock,
   type LogEvent,
-  type Tell,
+  type EmitEvent,
   TimerQueue,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
@@ -35,7 +35,7 @@ export interface ShareLeaderOptions {
   readonly state: ShareStateChannel
   readonly registry: MetricsRegistry
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
 }
 
 export interface SessionRequest {
@@ -61,7 +61,7 @@ export class ShareLeader {
   #isStopped = false
 
   constructor(options: ShareLeaderOptions) {
-    const { nodeId, config, clock, image, replicas, state, logEvent, tell } = options
+    const { nodeId, config, clock, image, replicas, state, logEvent, emit } = options
     const timers = new TimerQueue(clock)
     const metrics = new ShareMetrics(options.registry, () => this.status())
     this.#sessionsMax = config.shareSessionsMax
@@ -72,9 +72,9 @@ export class ShareLeader {
       state,
       settingsOf: groupId => groupSettingsOf(image(), config.properties, groupId, nodeId).share,
       logEvent,
-      tell,
+      emit,
       metrics,
-      poison: new PoisonEvents({ clock, timers, tell, records: metrics.poisonRecords }),
+      poison: new PoisonEvents({ clock, timers, emit, records: metrics.poisonRecords }),
     }
   }
 

@@ -17,7 +17,7 @@ import type { ShareContext } from './context.ts'
 import { checkpointOf, truncationSince } from './log-checkpoint.ts'
 import type { Demand, LogBatch } from './selection.ts'
 import { StateWriter } from './state-writer.ts'
-import { type Acquired, type Outcome, ShareWindow, success } from './window.ts'
+import { type Acquired, type ShareResult, ShareWindow, success } from './window.ts'
 
 /**
  * Backoff after a failed load. Fetches wait for the next attempt instead of failing again
@@ -29,7 +29,7 @@ const pauseMaxMs = 1000
 /** A share fetch that waits for the partition. */
 export interface Waiter {
   wake(): void
-  fail(partition: SharePartition, outcome: Outcome): void
+  fail(partition: SharePartition, outcome: ShareResult): void
 }
 
 /**
@@ -193,7 +193,7 @@ export class SharePartition {
   }
 
   /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
-  async acknowledge(memberId: string, ranges: readonly Acknowledgement[]): Promise<Outcome> {
+  async acknowledge(memberId: string, ranges: readonly Acknowledgement[]): Promise<ShareResult> {
     if (!this.refresh()) return notLeader
     const active = this.#term?.active
     if (!active) return noLocks
@@ -251,7 +251,7 @@ export class SharePartition {
 
   /** Reads the state, and rewinds it if the log has lost records since it was written. */
   async #read(term: Term): Promise<ShareStateResult> {
-    const { state, tell } = this.#context
+    const { state, emit } = this.#context
     const request = { ...this.key, leaderEpoch: term.leaderEpoch }
     const stored = await state.read(request)
     if (this.#term === term) this.refresh()
@@ -262,7 +262,7 @@ export class SharePartition {
     // The event comes first, because a request that times out may still take effect.
     if (fromOffset > truncation.offset) {
       const { topicName: name, partition } = term.replica
-      tell({
+      emit({
         kind: 'share.reset',
         about: {
           group: this.key.groupId,
@@ -420,14 +420,14 @@ function continues({ replica, lastEpoch, checkpoint }: Term): boolean {
   return replica.leaderEpoch === lastEpoch + 1 && truncationSince(checkpoint, replica) === null
 }
 
-export const refusal = (errorCode: number): Outcome => ({ errorCode, errorMessage: null })
+export const refusal = (errorCode: number): ShareResult => ({ errorCode, errorMessage: null })
 export const notLeader = refusal(errorCodes.NOT_LEADER_OR_FOLLOWER)
 /** Kafka uses this code for a share partition that is not loaded. */
-export const noLocks: Outcome = {
+export const noLocks: ShareResult = {
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This leader has delivered no record of the partition to the group.',
 }
-export const noState: Outcome = {
+export const noState: ShareResult = {
   errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
   errorMessage: 'The group has no state for the partition. Join it with ShareGroupHeartbeat first.',
 }
@@ -436,13 +436,13 @@ export const noState: Outcome = {
  * Fetches keep waiting through other errors, because the Java client treats
  * COORDINATOR_NOT_AVAILABLE as fatal.
  */
-const outcomesOfLoad: ReadonlyMap<number, Outcome> = new Map([
+const outcomesOfLoad: ReadonlyMap<number, ShareResult> = new Map([
   [errorCodes.FENCED_LEADER_EPOCH, notLeader],
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],
   [errorCodes.INVALID_REQUEST, noState],
 ])
 
-function outcomeOfWrite(errorCode: number): Outcome {
+function outcomeOfWrite(errorCode: number): ShareResult {
   if (errorCode === errorCodes.NONE) return success
   if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return refusal(errorCode)
   if (errorCode !== errorCodes.COORDINATOR_NOT_AVAILABLE) return notLeader

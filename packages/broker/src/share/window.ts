@@ -40,11 +40,11 @@ export interface StoredWindow {
   readonly batches: readonly StateBatch[]
 }
 
-export interface Outcome {
+export interface ShareResult {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
-export const success: Outcome = { errorCode: errorCodes.NONE, errorMessage: null }
+export const success: ShareResult = { errorCode: errorCodes.NONE, errorMessage: null }
 
 export interface Acquired {
   readonly ranges: readonly AcquiredRange[]
@@ -200,7 +200,7 @@ export class ShareWindow {
     acknowledgements: readonly Acknowledgement[],
     mayRepeat: boolean,
     nowMs: number,
-  ): Outcome {
+  ): ShareResult {
     const { renewAcknowledgeEnable, recordLockDurationMs } = this.#settings()
     const runs = this.#runs
     const edits: Edit[] = []
@@ -276,7 +276,7 @@ export class ShareWindow {
   }
 
   /** Kafka has one code for a window without records, and another for an offset beyond them. */
-  #neverDelivered(offset: Offset): Outcome {
+  #neverDelivered(offset: Offset): ShareResult {
     const errorMessage = `The offset ${offset} has not been delivered by this leader.`
     if (this.#runs.length === 1) return invalidState(errorMessage)
     return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
@@ -339,12 +339,12 @@ const finished = (run: Run, state: number, memberId: string | null): Run => ({
   isChanged: true,
 })
 
-const invalidState = (errorMessage: string): Outcome => ({
+const invalidState = (errorMessage: string): ShareResult => ({
   errorCode: errorCodes.INVALID_RECORD_STATE,
   errorMessage,
 })
 
-function notHeld(run: Run, offset: Offset): Outcome {
+function notHeld(run: Run, offset: Offset): ShareResult {
   if (isDone(run)) return invalidState(`The offset ${offset} is already acknowledged or archived.`)
   const now = run.state === acquired ? 'another member holds it' : 'it will be delivered again'
   return invalidState(

@@ -1,4 +1,4 @@
-import { noLeader, type Tell } from '@trimaran/common'
+import { noLeader, type EmitEvent } from '@trimaran/common'
 import type { BrokerEpoch, BrokerId, Clock, LogEvent } from '@trimaran/common'
 import { TransactionCoordinator } from '@trimaran/coordinator'
 import type {
@@ -34,7 +34,7 @@ export interface TransactionsOptions {
   readonly brokerEpoch: () => BrokerEpoch
   readonly clock: Clock
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly config: BrokerConfig
   readonly image: () => Image
   readonly imageWaiters: ImageWaiters
@@ -79,7 +79,7 @@ export class Transactions {
     this.coordinator = new TransactionCoordinator({
       clock,
       logEvent,
-      tell: options.tell,
+      emit: options.emit,
       producerIds,
       log: this.#log,
       markers: this.#sender,
@@ -147,16 +147,17 @@ export class Transactions {
     const { transactionalId, partitions, verifyOnly } = request
     const exists = ({ topic, partition }: TransactionPartition): boolean =>
       partitionOf(image().topicsByName.get(topic), partition) !== undefined
-    const refusal = (errorCode: number): AddOrVerifyResponse => ({
+    const rejection = (errorCode: number): AddOrVerifyResponse => ({
       errorCodes: partitions.map(() => errorCode),
     })
     if (!verifyOnly && !partitions.every(exists)) {
       // The leader may have newer metadata. The marker sender would treat a partition that is
       // unknown here as deleted.
       await imageWaiters.until(() => partitions.every(exists))
-      if (!partitions.every(exists)) return refusal(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      if (!partitions.every(exists)) return rejection(errorCodes.COORDINATOR_NOT_AVAILABLE)
     }
-    if (this.#coordinatorOf(transactionalId) !== nodeId) return refusal(errorCodes.NOT_COORDINATOR)
+    if (this.#coordinatorOf(transactionalId) !== nodeId)
+      return rejection(errorCodes.NOT_COORDINATOR)
     return { errorCodes: await this.coordinator.addPartitions(request) }
   }
 

@@ -156,7 +156,7 @@ export class Verification {
     for (const [at, { index, topic, partition }] of queries.entries()) {
       const code = codes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
       if (code === errorCodes.NONE) continue
-      verdicts[index] = refusal(code, request)
+      verdicts[index] = rejection(code, request)
       const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }
       this.#options.logEvent('debug', 'verification rejected', fields)
     }
@@ -168,7 +168,7 @@ const hasBatches = (hosted: HostedPartition | undefined, producerId: number): bo
   (hosted?.producer(producerId)?.batches.length ?? 0) > 0
 
 /** Translates the coordinator's code into one that the client expects of a partition. */
-function refusal(code: number, request: VerificationRequest): VerificationResult {
+function rejection(code: number, request: VerificationRequest): VerificationResult {
   const refused = (errorCode: number, errorMessage: string): VerificationResult => ({
     kind: 'refused',
     errorCode,

@@ -12,7 +12,7 @@ function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const error = new ClusterError('CORRUPT', 'simulated')
   const remains = { gaps: { needsUncleanElection: true } }
   const damaged = [{ topicId, topicName: 'orders', partition: 0, directory: 'x', error, remains }]
-  logs.damagedLog = (_topicId, partition) => damaged.find(log => log.partition === partition)
+  logs.corruptLog = (_topicId, partition) => damaged.find(log => log.partition === partition)
   logs.setAside = () => void damaged.pop()
   return damaged
 }

@@ -63,10 +63,10 @@ test('an event of thousands of partitions is logged singly for the first ones, a
   const events = new PartitionEvents(clock, (_level, phrase, fields) =>
     lines.push([phrase, fields]),
   )
-  const tell = (topic: string, partition: number): void =>
+  const emit = (topic: string, partition: number): void =>
     events.log('partition leader', { topicName: topic, partition }, () => ({ leaderEpoch: 1 }))
-  for (let partition = 0; partition < 5000; partition++) tell('wide', partition)
-  for (const partition of [7, 3, 4]) tell('orders', partition)
+  for (let partition = 0; partition < 5000; partition++) emit('wide', partition)
+  for (const partition of [7, 3, 4]) emit('orders', partition)
   expect(lines).toHaveLength(partitionEventsPerTurn)
   clock.advance(0)
   expect(lines.slice(partitionEventsPerTurn)).toEqual([
@@ -79,7 +79,7 @@ test('an event of thousands of partitions is logged singly for the first ones, a
       },
     ],
   ])
-  tell('wide', 7)
+  emit('wide', 7)
   expect(lines.at(-1)).toEqual([
     'partition leader',
     { topic: 'wide', partition: 7, leaderEpoch: 1 },

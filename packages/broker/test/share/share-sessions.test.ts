@@ -7,7 +7,7 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import { type RecordRoom, standardAuthorizer } from '../../src/index.ts'
+import { type RecordMemory, standardAuthorizer } from '../../src/index.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { sessionPartitionsMax } from '../../src/share/share-leader.ts'
 import { groupId, partitionsOf, rangesOf, shareCluster } from '../support/share-cluster.ts'
@@ -210,10 +210,10 @@ describe('limits of a client', () => {
     for (const _ of [1, 2]) await share.produce(1, { value: 'x'.repeat(50_000) })
     const a = share.member('a')
     const room = {
-      reserve: vi.fn<RecordRoom['reserve']>(() => 0),
-      keep: vi.fn<RecordRoom['keep']>(),
+      reserve: vi.fn<RecordMemory['reserve']>(() => 0),
+      keep: vi.fn<RecordMemory['keep']>(),
     }
-    a.client.connection.recordRoom = room
+    a.client.connection.recordMemory = room
     const parked = a.send({ ...one, maxWaitMs: 60_000 })
     await share.cluster.clock.run(2200)
     expect(share.cluster.broker(1).shares.status()).toMatchObject({

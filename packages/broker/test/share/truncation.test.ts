@@ -6,7 +6,7 @@ import {
   shareUpdateRecord,
 } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import { queueLag } from '../../../testkit/src/in-process/lag.ts'
+import { shareGroupLag } from '../../../testkit/src/in-process/lag.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { consumerOffsetsTopic, shareGroupStateTopic } from '../../src/topics.ts'
 import { groupId, shareCluster } from '../support/share-cluster.ts'
@@ -91,7 +91,7 @@ describe('after an unclean election', () => {
     const { cluster } = queue.share
     const liveNode = id => ({ broker: cluster.broker(id) })
     const members = { image: emptyImage, live: [liveNode(2)], liveNode }
-    expect(queueLag(members, groupId, cluster.topic('jobs'))).toBe(3)
+    expect(shareGroupLag(members, groupId, cluster.topic('jobs'))).toBe(3)
   })
 
   test('acknowledged ranges are kept only below the divergence', async () => {

@@ -1,7 +1,12 @@
 import { type BrokerEpoch, type BrokerId, type LogEvent, must, Prng } from '@trimaran/common'
-import { tellTo } from '@trimaran/journal/testing'
+import { emitToLog } from '@trimaran/journal/testing'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { type DamageListener, type LogConfig, LogDirectory, type PartitionLog } from '@trimaran/log'
+import {
+  type CorruptionListener,
+  type LogConfig,
+  LogDirectory,
+  type PartitionLog,
+} from '@trimaran/log'
 import { defaultLogConfig } from '@trimaran/log/testing'
 import type { MetadataRecord } from '@trimaran/metadata'
 import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
@@ -43,7 +48,7 @@ class ClusterNode {
   readonly disk = new SlowDisk({ random: new Prng(1) })
   readonly logs: LogDirectory
   /** Reports corruption to the manager, as a failed read would. */
-  reportDamage: DamageListener = () => {}
+  reportDamage: CorruptionListener = () => {}
   readonly manager: ReplicaManager
   readonly told = []
   readonly phrases: string[] = []
@@ -66,7 +71,7 @@ class ClusterNode {
       logEvent,
       configFor,
     })
-    this.logs.onDamage = listener => (this.reportDamage = listener)
+    this.logs.onCorruption = listener => (this.reportDamage = listener)
     this.manager = new ReplicaManager({
       brokerId: id,
       clock,
@@ -79,7 +84,7 @@ class ClusterNode {
       },
       config,
       logEvent,
-      tell: tellTo(logEvent, this.told),
+      emit: emitToLog(logEvent, this.told),
       brokerEpoch: () => this.brokerEpoch,
     })
     controller.publishers.push({

@@ -8,7 +8,7 @@ import {
   Prng,
   writeThrough,
 } from '@trimaran/common'
-import { tellTo } from '@trimaran/journal/testing'
+import { emitToLog } from '@trimaran/journal/testing'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
@@ -166,7 +166,7 @@ export class TestCluster {
         hashing: hashingWith(new Prng(nodeId)),
         threads,
         logEvent,
-        tell: tellTo(logEvent, this.told),
+        emit: emitToLog(logEvent, this.told),
       },
       logs,
       controller,

@@ -138,7 +138,7 @@ export class Orders {
       readCommitted: true,
       startAt: earliest,
       autoCommitMs: 500,
-      onGone: () => {},
+      onOffsetReset: () => {},
     })
     while (!this.#isStopped) {
       // Poll errors are expected, since the lab injects faults.

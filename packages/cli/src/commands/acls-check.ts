@@ -42,15 +42,15 @@ export async function check(
   if (host === '' && acls.some(acl => acl.host !== '*'))
     printWarning('Some ACLs apply to a specific client address. Pass --host to evaluate them.')
   const authorizer = new Authorizer(acls, settings)
-  const answers = questions.map(question => ({
+  const responses = questions.map(question => ({
     operation: operationWord(question.operation),
     resource: resourceText(question),
     decision: authorizer.decide({ ...question, principal, host }),
   }))
-  if (answers.some(({ decision }) => !decision.isAllowed)) process.exitCode = exitCodes.failed
+  if (responses.some(({ decision }) => !decision.isAllowed)) process.exitCode = exitCodes.failed
   if (options.json === true) {
     return printJson(
-      answers.map(({ decision, ...asked }) => ({
+      responses.map(({ decision, ...asked }) => ({
         principal,
         ...asked,
         ...decision,
@@ -58,7 +58,7 @@ export async function check(
       })),
     )
   }
-  for (const { operation, resource, decision } of answers) {
+  for (const { operation, resource, decision } of responses) {
     const verdict = decision.isAllowed ? green('allowed') : red('denied ')
     const text = `${principal} ${operation} on ${resource}: ${decisionText(decision)}`
     printLine(`${verdict}  ${printable(text)}`)

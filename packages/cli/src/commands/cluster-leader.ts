@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   isLed,
-  look,
+  fetchView,
   type ClusterView,
   type PartitionView,
 } from '@trimaran/local-cluster/processes/cluster-view'
@@ -27,7 +27,7 @@ const quietMs = 2_000
 export async function killLeader(text: string, options: ClusterCommandOptions): Promise<void> {
   const wanted = parseWanted(text)
   const cluster = await requireCluster(options.dir)
-  const before = choosePartition(await look(cluster), wanted)
+  const before = choosePartition(await fetchView(cluster), wanted)
   const { topic, partition, leader: id } = before
   const name = `${topic}-${partition}`
   const records = recordsOf(before)
@@ -100,7 +100,7 @@ async function waitForFailover(
   const startedMs = performance.now()
   let isAnnounced = false
   for (;;) {
-    const { topics, quorum, nodes } = await look(cluster, name => name === topic)
+    const { topics, quorum, nodes } = await fetchView(cluster, name => name === topic)
     const now = topics[0]?.partitions.find(each => each.partition === partition)
     if (now !== undefined && now.leader !== leader && now.logEndOffset !== null) return now
     const alive = nodes.filter(

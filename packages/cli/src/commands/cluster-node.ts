@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
-import { isLed, look, type ClusterView } from '@trimaran/local-cluster/processes/cluster-view'
+import { isLed, fetchView, type ClusterView } from '@trimaran/local-cluster/processes/cluster-view'
 import type { ManagedCluster, NodeAction } from '@trimaran/local-cluster/processes/managed-cluster'
 import { requireNode } from '@trimaran/local-cluster/processes/state'
 import { requireCluster } from '../find-cluster.ts'
@@ -68,7 +68,7 @@ async function rollingRestart(
   cluster: ManagedCluster,
   options: ClusterCommandOptions,
 ): Promise<void> {
-  const { nodes, controller } = await look(cluster)
+  const { nodes, controller } = await fetchView(cluster)
   const ill = nodes.find(node => node.state !== 'running')
   if (ill !== undefined) {
     throw new CliError(
@@ -94,7 +94,7 @@ const reportEveryMs = 2_000
 async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
   let reportedMs = performance.now()
   for (;;) {
-    const view = await look(cluster)
+    const view = await fetchView(cluster)
     const waits = waitsOf(view, id)
     if (waits.length === 0) return
     if ((await cluster.stateOf(id)).state !== 'running')
@@ -126,7 +126,7 @@ const behind = (view: ClusterView, id: number): number =>
 async function warnOfImpact(cluster: ManagedCluster, id: number): Promise<void> {
   // Stopping the only node obviously stops the cluster, so no warning is needed.
   if (cluster.nodes.length === 1) return
-  const { quorum, topics } = await look(cluster)
+  const { quorum, topics } = await fetchView(cluster)
   const left = quorum.answering.filter(voter => voter !== id)
   const losses: string[] = []
   if (quorum.canDecide && left.length * 2 <= quorum.voters.length) {

@@ -2,11 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
-import { callOff } from '@trimaran/admin/balance/mover'
+import { cancelMoves } from '@trimaran/admin/balance/mover'
 import {
   drainOf,
   setCordon,
-  takeVotes,
+  removeVoters,
   unregister,
   votersOf,
 } from '@trimaran/admin/balance/removal'
@@ -138,7 +138,7 @@ async function cancel({ client, ids, options, say }: Removal, { brokers }: Layou
   const leaving = brokers
     .filter(({ id, isUp, isCordoned }) => ids.includes(id) && (isCordoned || !isUp || !canCordon))
     .map(({ id }) => id)
-  const cancelledPartitions = await callOff(client, leaving)
+  const cancelledPartitions = await cancelMoves(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
   const open = ids.length === 0 ? '' : ` ${are(ids)} not cordoned.`
   say(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${open}`)
@@ -178,7 +178,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   const { client, ids, options, say } = removal
   const movedPartitions = await drain(removal, layout)
   say(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
-  const voters = await takeVotes(client, ids)
+  const voters = await removeVoters(client, ids)
   if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : are(voters)} removed from the voters.`)
   if (local === null && ids.length > 0) {
     say(
@@ -205,10 +205,10 @@ async function drain(
   { brokers }: Layout,
 ): Promise<number> {
   const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)
-  const refusal = await setCordon(client, live, true)
-  if (refusal !== null)
+  const rejection = await setCordon(client, live, true)
+  if (rejection !== null)
     printWarning(
-      `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${refusal}`,
+      `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${rejection}`,
     )
   for (let moved = 0; ;) {
     const moves = drainOf(await readLayout(client), ids, mayReduceReplicas(options), reach)

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { secretFiles } from '@trimaran/local-cluster/secure/node-settings'
-import { hasSecrets, makeSecrets } from '@trimaran/local-cluster/secure/secrets-directory'
+import { hasSecrets, createSecrets } from '@trimaran/local-cluster/secure/secrets-directory'
 import { defaultUserNames } from '@trimaran/local-cluster/secure/users'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
@@ -37,7 +37,7 @@ function make(directory: string, users: readonly string[], hosts: readonly strin
   try {
     if (existsSync(directory) && readdirSync(directory).length > 0)
       throw new Error('it is not empty; specify a new directory')
-    makeSecrets(directory, users, hosts)
+    createSecrets(directory, users, hosts)
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(`--host: ${error.message}.`)
     throw new CliError(`${directory} cannot be created: ${messageOf(error)}.`)

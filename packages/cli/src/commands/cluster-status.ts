@@ -7,7 +7,7 @@ import { unreachableLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import {
   isLed,
-  lookWithHealth,
+  fetchViewWithHealth,
   type ViewWithHealth,
   type ClusterView,
   type NodeView,
@@ -55,7 +55,7 @@ export async function status(options: StatusOptions): Promise<void> {
   if (!isRemote(cluster)) {
     if (options.commandConfig !== undefined || options.commandProperty.length > 0)
       printWarning('Client properties have no effect on the status of a local cluster.')
-    return show(() => lookWithHealth(cluster, isAsked), cluster, options)
+    return show(() => fetchViewWithHealth(cluster, isAsked), cluster, options)
   }
   const { withClient } = await import('@trimaran/client')
   const { describeRemoteCluster } = await import('./remote-view.ts')

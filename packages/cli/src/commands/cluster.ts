@@ -24,7 +24,11 @@ import {
   type LocalCluster,
   type LocalNode,
 } from '@trimaran/local-cluster/processes/state'
-import { isInCharge, leaveAlone, takeOver } from '@trimaran/local-cluster/processes/terminal'
+import {
+  ownsForeground,
+  releaseForeground,
+  claimForeground,
+} from '@trimaran/local-cluster/processes/terminal'
 import {
   composeCommand,
   dirOption,
@@ -89,8 +93,8 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   // Save the settings only after a successful start, so that invalid ones cannot block later
   // starts.
   writeState(options.dir, state)
-  if (options.detach === true) leaveAlone(options.dir)
-  else takeOver(options.dir)
+  if (options.detach === true) releaseForeground(options.dir)
+  else claimForeground(options.dir)
   announce(options, state, {
     tookMs,
     settings: await shownSettings(state.settings),
@@ -102,8 +106,8 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
 
 async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<LocalCluster> {
   if (secure !== true) return newCluster(nodes, port)
-  const { requireRoomForSecrets } = await import('@trimaran/local-cluster/processes/secured')
-  requireRoomForSecrets(dir)
+  const { requireNoSecrets } = await import('@trimaran/local-cluster/processes/secured')
+  requireNoSecrets(dir)
   return { ...newCluster(nodes, port), isSecured: true }
 }
 
@@ -275,12 +279,12 @@ function stopOnSignal(directory: string): Promise<void> {
     }
     // The nodes are detached, so only this timer keeps the process alive.
     const hold = setInterval(() => {
-      if (!stopping && !isInCharge(directory)) leave()
+      if (!stopping && !ownsForeground(directory)) leave()
     }, pollIntervalMs)
     const stop = (): void => {
       if (stopping) process.exit(130)
       stopping = true
-      if (!isInCharge(directory)) {
+      if (!ownsForeground(directory)) {
         leave()
         return
       }
@@ -290,7 +294,7 @@ function stopOnSignal(directory: string): Promise<void> {
         requireState(directory).nodes.map(node => node.id),
       ).then(killed => {
         clearInterval(hold)
-        leaveAlone(directory)
+        releaseForeground(directory)
         printLine(
           killed.length === 0 ? 'Stopped cleanly.' : `Stopped; had to kill ${killed.join(', ')}.`,
         )
@@ -313,7 +317,7 @@ export async function down(
   const { directory: dir, state } = await requireLocalNodes(named, instead)
   const running = state.nodes.filter(node => readPid(dir, node.id) !== null).map(node => node.id)
   // Release the terminal that started the nodes first, so that it does not report stopping them.
-  leaveAlone(dir)
+  releaseForeground(dir)
   const killed = await stopNodes(dir, running)
   const wiped = options.wipe ? await (await import('./cluster-wipe.ts')).wipe(dir, state) : null
   if (options.json === true)

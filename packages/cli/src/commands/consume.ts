@@ -189,12 +189,12 @@ function groupSource(
     startAt: options.fromBeginning === true ? earliest : latest,
     member: { protocol: options.groupProtocol === 'consumer' ? 'consumer' : 'classic' },
     autoCommitMs: commitIntervalMs,
-    onGone: printGone,
+    onOffsetReset: printGone,
   })
   return {
     poll: () => subscription.poll(),
     printed: record => subscription.done(record),
-    isAtEnd: () => subscription.hasReadItsShare(),
+    isAtEnd: () => subscription.hasConsumedAssignment(),
     close: () => subscription.close(),
   }
 }

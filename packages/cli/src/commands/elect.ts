@@ -4,7 +4,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import { nameOf } from '@trimaran/client/partition-name'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { printLine, printJson } from '@trimaran/terminal/output'
-import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
+import { corruptLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -55,7 +55,7 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
   const found = await Promise.all([
     leaderlessOf(client, topics, null),
-    damagedLeadersOf(client, topics, null),
+    corruptLeadersOf(client, topics, null),
   ])
   const reports = found
     .flat()

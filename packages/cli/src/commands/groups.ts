@@ -1,7 +1,7 @@
 import type { ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
-import { tellingOf } from '@trimaran/diagnostics/sentences'
+import { describeEvent } from '@trimaran/diagnostics/sentences'
 import { duration } from '@trimaran/diagnostics/words'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -99,7 +99,7 @@ async function lastRebalanceOf(
   const last = events.findLast(
     ({ kind, about }) => kind.startsWith('group.rebalanc') && about.group === groupId,
   )
-  return last === undefined ? null : { timeMs: last.time, sentence: tellingOf(last).sentence }
+  return last === undefined ? null : { timeMs: last.time, sentence: describeEvent(last).sentence }
 }
 
 function jsonOf(group: DescribedGroup, rows: readonly PartitionLag[], rebalance: Rebalance | null) {

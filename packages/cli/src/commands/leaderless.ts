@@ -1,8 +1,8 @@
 import { errorCodes } from '@trimaran/protocol'
 import {
-  explainDamagedLeader,
+  explainCorruptLeader,
   explainLeaderless,
-  type KnownCopy,
+  type KnownReplica,
   type LeaderlessReport,
 } from '@trimaran/diagnostics/leaderless'
 import {
@@ -17,7 +17,7 @@ import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { describeNode } from '@trimaran/admin/nodes'
 import { describePartitions } from '@trimaran/admin/partitions'
 
-type ElectionBlocker = NonNullable<KnownCopy['electionBlocker']>
+type ElectionBlocker = NonNullable<KnownReplica['electionBlocker']>
 
 /** The explanation is optional, so it must not delay the table for long. */
 const timeoutMs = 3000
@@ -69,7 +69,7 @@ export async function leaderlessOf(
  * Finds partitions whose leader is the only in-sync replica and has a corrupt log. Such a leader
  * reports the missing records as its own offset lag in DescribeLogDirs.
  */
-export async function damagedLeadersOf(
+export async function corruptLeadersOf(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   bootstrapServers: string | null,
@@ -86,7 +86,7 @@ export async function damagedLeadersOf(
         .filter(
           each => (copies?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
         )
-        .map(each => explainDamagedLeader(each, bootstrapServers))
+        .map(each => explainCorruptLeader(each, bootstrapServers))
     }),
   )
   return reports.flat()
@@ -106,7 +106,7 @@ async function copiesWithBlockers(
   broker: KafkaConnection,
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],
-): Promise<Map<string, KnownCopy>> {
+): Promise<Map<string, KnownReplica>> {
   const copies = await copiesOn(broker, nodeId, leaderless)
   const topics = [...new Set(leaderless.map(({ topic }) => topic))]
   const node = await orNothing(() => describeNode(broker, { topics }))
@@ -124,7 +124,7 @@ async function copiesOn(
   broker: KafkaConnection,
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],
-): Promise<Map<string, KnownCopy>> {
+): Promise<Map<string, KnownReplica>> {
   const directories = await describeLogDirs(broker, leaderless, timeoutMs)
   return new Map(
     directories

@@ -1,7 +1,7 @@
 /** Formats the reassignment plan and progress for `rebalance` and `cluster remove`. */
 import type { ClusterClient } from '@trimaran/client'
 import type { Layout } from '@trimaran/admin/balance/layout'
-import { carryOut, type MoveProgress } from '@trimaran/admin/balance/mover'
+import { executePlan, type MoveProgress } from '@trimaran/admin/balance/mover'
 import { addedBy, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
@@ -95,7 +95,7 @@ export async function moveShowingProgress(
   }
   for (const signal of Object.keys(signals)) process.once(signal, leave)
   try {
-    await carryOut(client, moves, { throttle: unthrottled ? null : throttle, onProgress })
+    await executePlan(client, moves, { throttle: unthrottled ? null : throttle, onProgress })
   } finally {
     for (const signal of Object.keys(signals)) process.off(signal, leave)
     draw('')

@@ -8,7 +8,7 @@ import {
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionOutcome } from '@trimaran/admin/partitions'
-import { damagedLeadersOf } from './leaderless.ts'
+import { corruptLeadersOf } from './leaderless.ts'
 
 /** A leader with a corrupt log first scans all of it, at a few hundred megabytes per second. */
 const waitMsMax = 60_000
@@ -51,7 +51,7 @@ async function servingOf(
   partitions: readonly PartitionOutcome[],
 ): Promise<Set<string>> {
   const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
-  const damaged = await damagedLeadersOf(client, topics, null)
+  const damaged = await corruptLeadersOf(client, topics, null)
   const serving = new Set<string>()
   for (const [leaderId, led] of Map.groupBy(ledIn(topics), each => each.leaderId)) {
     try {

@@ -10,7 +10,7 @@ import { CliError, count, parseOverrides, UsageError } from '@trimaran/common/to
 import { apis } from '@trimaran/protocol'
 import { loadConfig } from '@trimaran/config/server-config'
 import {
-  carryOut,
+  executeRecovery,
   compareSurvivors,
   planRecovery,
   type RecoveryPlan,
@@ -20,7 +20,7 @@ import {
   liftLockdownCommand,
   lockdownAcls,
 } from '@trimaran/server/recovery/recovery-lockdown'
-import { askForRecovery } from '@trimaran/server/recovery/recovery-request'
+import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'
@@ -77,18 +77,18 @@ export async function recover(
     plan = await bestOf(local, { ...options, id: nodeId })
   }
   let runs = local !== null
-  const former = await carryOut(plan).catch((error: unknown) => {
+  const previous = await executeRecovery(plan).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'WRONG_DIRECTORY') throw error
     runs = true
     return recoverRunning(plan, options.from)
   })
-  if (former !== null) say(`Its previous metadata log is kept in ${former}.`)
+  if (previous !== null) say(`Its previous metadata log is kept in ${previous}.`)
   await local?.restart(nodeId)
   const next = runs
     ? `Node ${nodeId} is the leader.`
     : `Start node ${nodeId} with the controller role.`
   say(`${bold('The quorum is recovered.')} ${next} The other nodes rejoin automatically.`)
-  if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: former })
+  if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: previous })
 }
 
 /**
@@ -98,7 +98,7 @@ async function recoverRunning(
   { place, identity: { nodeId } }: RecoveryPlan,
   from: string | undefined,
 ): Promise<string | null> {
-  const outcome = await askForRecovery(place.metadataDirectory, from && resolve(from))
+  const outcome = await requestRecovery(place.metadataDirectory, from && resolve(from))
   if (outcome === null) {
     throw new CliError(
       `Node ${nodeId} is running. Stop it first; nothing was changed. A running node can only be recovered while it has no quorum leader.`,

@@ -6,7 +6,7 @@ import {
   withMovesUnderWay,
   type Layout,
 } from '@trimaran/admin/balance/layout'
-import { callOff, electPreferred } from '@trimaran/admin/balance/mover'
+import { cancelMoves, electPreferred } from '@trimaran/admin/balance/mover'
 import { planRebalance } from '@trimaran/admin/balance/planner'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
@@ -24,7 +24,7 @@ export async function rebalance(options: RebalanceOptions): Promise<void> {
     throw new UsageError('Specify only one of --cancel and --dry-run.')
   await withClient(options, async client => {
     if (!options.cancel) return spread(client, options)
-    const cancelledPartitions = await callOff(client, null)
+    const cancelledPartitions = await cancelMoves(client, null)
     if (options.json === true) printJson({ cancelledPartitions })
     else
       printLine(`Cancelled ${count(cancelledPartitions, 'reassignment')} and removed the throttle.`)

@@ -4,7 +4,7 @@
  */
 import { partitionName, type ClusterClient, type Metadata } from '@trimaran/client'
 import { isCordoned } from '@trimaran/admin/balance/layout'
-import { askEveryNode } from '@trimaran/admin/every-node'
+import { queryAllNodes } from '@trimaran/admin/every-node'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { diagnose, type Responses } from '@trimaran/admin/diagnosis'
 import { healthOf, type Health } from '@trimaran/diagnostics/health'
@@ -31,7 +31,7 @@ export async function describeRemoteCluster(
   const quorum = quorumOf(responses, health)
   const mayDescribeCluster = responses.quorum !== null
   const [cordons, topics] = await Promise.all([
-    askEveryNode(client, async node => isCordoned(await describeLogDirs(node, [])), {
+    queryAllNodes(client, async node => isCordoned(await describeLogDirs(node, [])), {
       nodes: brokers.filter(({ nodeId }) => descriptions.has(nodeId) && mayDescribeCluster),
     }),
     topicsOf(client, responses, snapshot, bootstrapServers),

@@ -13,7 +13,7 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
-import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
+import { corruptLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
@@ -159,7 +159,7 @@ export async function describe(
       ),
     )
     const shown = rows.flatMap(row => row.leaderless ?? [])
-    const damaged = await damagedLeadersOf(client, topics, typedBootstrapServer)
+    const damaged = await corruptLeadersOf(client, topics, typedBootstrapServer)
     const lines = [shown, ...damaged.map(each => [each])].flatMap(each =>
       leaderlessLines(each, typedBootstrapServer),
     )

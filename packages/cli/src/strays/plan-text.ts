@@ -6,7 +6,7 @@ import { type Plan, tallyOf } from './plan.ts'
 const foldersOf = ({ verdicts }: Plan): string[] =>
   verdicts.flatMap(({ copy }) => copy.folders.map(({ path }) => path))
 
-const damagedPlacesOf = ({ verdicts }: Plan): number =>
+const corruptRangesOf = ({ verdicts }: Plan): number =>
   verdicts.reduce((sum, { copy }) => sum + copy.survey.damagedPlaceCount, 0)
 
 export const planJson = (plan: Plan) => ({
@@ -14,7 +14,7 @@ export const planJson = (plan: Plan) => ({
   partition: plan.partition,
   folders: foldersOf(plan),
   ...tallyOf([plan]),
-  damagedPlaces: damagedPlacesOf(plan),
+  damagedPlaces: corruptRangesOf(plan),
 })
 
 export function planLines(plans: readonly Plan[]): string[] {
@@ -23,7 +23,7 @@ export function planLines(plans: readonly Plan[]): string[] {
     return [plan.target.name, plan.partition, foldersOf(plan).length, lacking, present]
   })
   const { lacking, aborted, open, deleted, superseded, pastRetention } = tallyOf(plans)
-  const damaged = plans.reduce((sum, plan) => sum + damagedPlacesOf(plan), 0)
+  const damaged = plans.reduce((sum, plan) => sum + corruptRangesOf(plan), 0)
   const records = (amount: number): string => count(amount, 'record')
   const notes: readonly (readonly [amount: number, text: string])[] = [
     [

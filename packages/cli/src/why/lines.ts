@@ -1,10 +1,10 @@
 /** Formats the output of `trimaran why` for 80 columns. */
 import { offsetOf } from '@trimaran/journal/file-format'
 import type { Step } from '@trimaran/diagnostics/incidents'
-import { tellingOf, type Severity } from '@trimaran/diagnostics/sentences'
+import { describeEvent, type Severity } from '@trimaran/diagnostics/sentences'
 import type { Story, StoryEvent } from '@trimaran/diagnostics/story'
 import { wrapped, type TextStyle } from '@trimaran/diagnostics/text'
-import type { Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { duration, figure, named, partitionList } from '@trimaran/diagnostics/words'
 import { bold, dim, green, red, yellow } from '@trimaran/terminal/output'
 
@@ -52,7 +52,7 @@ export function verdictLines({
   atMs,
   others,
   unchecked,
-}: Verdict): string[] {
+}: HealthVerdict): string[] {
   const since =
     sinceMs === null ? '' : ` Duration: ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
   return [
@@ -64,7 +64,7 @@ export function verdictLines({
 }
 
 /** Commands are printed unwrapped on their own line, so that they can be copied. */
-export const remedyLines = (remedies: Verdict['remedies']): string[] =>
+export const remedyLines = (remedies: HealthVerdict['remedies']): string[] =>
   remedies.flatMap(({ text, command }) => [
     ...paragraph(text),
     ...(command === null ? [] : [`  ${bold(command)}`]),
@@ -77,7 +77,7 @@ export function eventLines(
   story: Story,
   step: Pick<Step, 'isOngoing'>,
 ): string[] {
-  const { sentence, detail, severity, rule, loss, cost, next } = tellingOf(event)
+  const { sentence, detail, severity, rule, loss, cost, next } = describeEvent(event)
   const cause = story.find(event.cause)
   const offset = offsetOf(event.id)
   const unknown =
@@ -87,7 +87,7 @@ export function eventLines(
   const rows = {
     When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', ongoing' : ''}`,
     [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:
-      cause === undefined ? unknown : `${tellingOf(cause).sentence} (${named(cause.id)})`,
+      cause === undefined ? unknown : `${describeEvent(cause).sentence} (${named(cause.id)})`,
     Rule: rule,
     Lost: loss,
     Cost: cost,

@@ -18,13 +18,17 @@ import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { Story } from '@trimaran/diagnostics/story'
-import { lastVerdictOf, type Setting, type Verdict } from '@trimaran/diagnostics/verdict'
+import {
+  lastVerdictOf,
+  type RemedyContext,
+  type HealthVerdict,
+} from '@trimaran/diagnostics/verdict'
 import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { journalFolderName, readJournal } from '@trimaran/server/journal/read-files'
 import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface Reading {
-  readonly verdict: Verdict
+  readonly verdict: HealthVerdict
   readonly story: Story
   /** Null if only files were read. */
   readonly view: HealthSnapshot | null
@@ -86,7 +90,7 @@ export class Sources {
     return this.#processes().length > 0
   }
 
-  #setting(isOwn: boolean): Setting {
+  #setting(isOwn: boolean): RemedyContext {
     const { isNamed, bootstrapServer, context, commandConfig, dir } = this.#place
     const cluster = isNamed
       ? ['-b', bootstrapServer]

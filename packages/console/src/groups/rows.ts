@@ -1,4 +1,4 @@
-import { silenceMs } from '@trimaran/admin/every-node'
+import { nodeTimeoutMs } from '@trimaran/admin/every-node'
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
 import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/common'
@@ -91,7 +91,7 @@ export async function groupRowsOf(
     .map(({ group }) => group)
   // If this request has already waited for an unresponsive node, leave the time lag to the next
   // one.
-  if (snapshot.round.silent.length === 0 || performance.now() - startedMs < silenceMs)
+  if (snapshot.round.silent.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
     await reading.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
     ...reading.rowOf(group),

@@ -1,6 +1,6 @@
 import type { GroupPartition } from '@trimaran/admin/group-survey'
 import type { NodeRound } from '@trimaran/admin/node-round'
-import { askLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/partition-survey'
+import { queryLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/partition-survey'
 import { nameOf } from '@trimaran/client/partition-name'
 
 /** The age of the first unread record in milliseconds, or the reason why it is unavailable. */
@@ -48,7 +48,7 @@ export class UnreadAges {
     const due = places.filter(each => this.#isDue(each, nowMs))
     const untilMs = performance.now() + lookUpMsMax
     const deniedTopics = new Set<string>()
-    await askLeaders(
+    await queryLeaders(
       due.toSorted((a, b) => seenMs(a) - seenMs(b)),
       async (_leaderId, own) => {
         let bytes = 0

@@ -1,5 +1,5 @@
 import { describeEvents } from '@trimaran/admin/events'
-import { tellingOf } from '@trimaran/diagnostics/sentences'
+import { describeEvent } from '@trimaran/diagnostics/sentences'
 import type { RequestContext } from '../route.ts'
 
 const dayMs = 86_400_000
@@ -22,6 +22,6 @@ export async function lastElection({ client }: RequestContext) {
     election:
       last === undefined
         ? null
-        : { event: last.id, atMs: last.time, sentence: tellingOf(last).sentence },
+        : { event: last.id, atMs: last.time, sentence: describeEvent(last).sentence },
   }
 }

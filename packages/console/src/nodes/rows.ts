@@ -112,7 +112,7 @@ function rowOf(
       return 'cutOff'
     return (
       (facts &&
-        troubleOf(
+        problemOf(
           facts,
           view.brokers.filter(each => each.nodeId !== nodeId && !view.silent.includes(each.nodeId)),
         )) ??
@@ -151,7 +151,7 @@ function rowOf(
  * `others` are the other brokers that respond to the console. If there are none, this node is the
  * only survivor rather than isolated.
  */
-function troubleOf(
+function problemOf(
   { brokerState, disk, unreachable }: NodeFacts,
   others: readonly { readonly nodeId: NodeId }[],
 ): NodeHealth | null {

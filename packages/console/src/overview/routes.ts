@@ -26,9 +26,9 @@ async function orFailure<T>(part: Promise<T>): Promise<T | { readonly failure: s
   try {
     return await part
   } catch (error) {
-    const refusal = httpErrorOf(error)
-    if (refusal === null) throw error
-    return { failure: refusal.message }
+    const rejection = httpErrorOf(error)
+    if (rejection === null) throw error
+    return { failure: rejection.message }
   }
 }
 

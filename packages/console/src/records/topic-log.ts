@@ -123,9 +123,9 @@ export class TopicLog {
       if (attempt > 0) await sleep(retryPauseMs).then(() => this.#refresh())
       const groups = [...Map.groupBy(open, each => this.#leaderOf(each))]
       const asked = groups.filter(([leader]) => leader >= 0 && !this.#unresponsive.has(leader))
-      const answers = await inTime(asked.map(([id, own]) => this.#boundsAt(id, own, timesMs)))
+      const responses = await inTime(asked.map(([id, own]) => this.#boundsAt(id, own, timesMs)))
       for (const [leader, own] of groups) {
-        const answer = answers[asked.findIndex(([id]) => id === leader)]
+        const answer = responses[asked.findIndex(([id]) => id === leader)]
         if (answer === undefined && leader >= 0) this.#unresponsive.add(leader)
         for (const each of own) reported.set(each, answer?.get(each) ?? leaderUnavailable(leader))
       }
@@ -148,16 +148,16 @@ export class TopicLog {
       const results = await requestOffsets(leader, wanted, timestamp, options)
       return new Map(results.map(each => [each.partition, each]))
     }
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       ask(earliest),
       ask(latest, true),
       ask(latest),
       ...timesMs.map(each => ask(each)),
     ]).catch(unlessDisconnected)
-    if (answers === null) return new Map()
+    if (responses === null) return new Map()
     return new Map(
       partitions.map((partition): [number, Bounds | Unread] => {
-        const reported = answers.map(answer => answer.get(partition))
+        const reported = responses.map(answer => answer.get(partition))
         const codes = reported.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         const errorCode = codes.find(code => code !== errorCodes.NONE)
         if (errorCode !== undefined) return [partition, this.#unreadOf(errorCode)]
@@ -287,14 +287,14 @@ function unlessDisconnected(error: unknown): null {
 async function inTime<T extends ReadonlyMap<unknown, unknown>>(
   requests: readonly Promise<T>[],
 ): Promise<(T | undefined)[]> {
-  const answers: (T | undefined)[] = []
+  const responses: (T | undefined)[] = []
   const late = Promise.withResolvers<void>()
   const timers = [setTimeout(late.resolve, responseTimeoutMs)]
   const taken = requests.map(async (question, at) => {
     const answer = await question
-    answers[at] = answer
+    responses[at] = answer
     if (answer.size > 0) timers.push(setTimeout(late.resolve, slowLeaderMs).unref())
   })
   await Promise.race([Promise.all(taken), late.promise]).finally(() => timers.forEach(clearTimeout))
-  return [...answers]
+  return [...responses]
 }

@@ -1,6 +1,6 @@
 /** Polls the replica state of a range of a topic's partitions, using the user's client. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { silenceMs, type NodeAddress } from '@trimaran/admin/every-node'
+import { nodeTimeoutMs, type NodeAddress } from '@trimaran/admin/every-node'
 import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
 import { ConnectionError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
@@ -92,7 +92,7 @@ export class ReplicaWatch {
       const fetchedUpTo = leader?.followers.find(each => each.nodeId === nodeId)?.logEndOffset
       return {
         nodeId,
-        isSilent: ageMs === null || ageMs > 1.5 * silenceMs,
+        isSilent: ageMs === null || ageMs > 1.5 * nodeTimeoutMs,
         ageMs,
         replica,
         logEndOffset: replica?.logEndOffset ?? fetchedUpTo ?? null,

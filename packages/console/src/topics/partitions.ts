@@ -1,6 +1,6 @@
 /** A topic's partition table, and the live replica diagram of one partition. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { silenceMs } from '@trimaran/admin/every-node'
+import { nodeTimeoutMs } from '@trimaran/admin/every-node'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { watchGroups } from '../groups/watch.ts'
@@ -97,7 +97,7 @@ export async function partitionRows(
   const view = await authorizedViewOf(context, [name])
   const topic = view.topic(name)
   const watch = new ReplicaWatch(context.client, offset, limit)
-  await watch.poll(topic, view.brokers, view.silent, silenceMs)
+  await watch.poll(topic, view.brokers, view.silent, nodeTimeoutMs)
   const rows = rowsOf(view, topic, watch).map(({ copies: _copies, ...row }) => row)
   return { rows, offset, total: topic.partitions.length, silent: view.silent }
 }
@@ -132,7 +132,7 @@ export async function* snapshotsOf(
   const watch = new ReplicaWatch(context.client, partition, 1)
   let view = await authorizedViewOf(context, [name])
   let sightMs = performance.now()
-  for (let timeoutMs = silenceMs; !context.signal.aborted; timeoutMs = frameMs) {
+  for (let timeoutMs = nodeTimeoutMs; !context.signal.aborted; timeoutMs = frameMs) {
     const pause = sleep(frameMs)
     const topic = view.topic(name)
     await watch.poll(topic, view.brokers, view.silent, timeoutMs)
@@ -156,7 +156,7 @@ export async function* snapshotsOf(
       ({ replica, isSilent }) =>
         !isSilent && replica !== null && replica.leaderEpoch > row.leaderEpoch,
     )
-    if (!isOutdated && performance.now() - sightMs < silenceMs - frameMs / 2) continue
+    if (!isOutdated && performance.now() - sightMs < nodeTimeoutMs - frameMs / 2) continue
     view = await authorizedViewOf(context, [name])
     sightMs = performance.now()
   }

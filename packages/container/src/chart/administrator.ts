@@ -55,17 +55,17 @@ const isTransient = (error: unknown): boolean =>
 /** Retries while the cluster is unavailable, printing each new reason for the wait. */
 export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
   const startedMs = performance.now()
-  let refusedSinceMs = Infinity
+  let rejectedSinceMs = Infinity
   for (let said = ''; ; await sleep(pauseMs)) {
     try {
       return await attempt()
     } catch (error) {
       const nowMs = performance.now()
-      if (isSecurityError(error)) refusedSinceMs = Math.min(refusedSinceMs, nowMs)
+      if (isSecurityError(error)) rejectedSinceMs = Math.min(rejectedSinceMs, nowMs)
       else if (!isTransient(error)) throw error
       if (
         nowMs >
-        Math.min(startedMs + availabilityTimeoutMs, refusedSinceMs + authenticationTimeoutMs)
+        Math.min(startedMs + availabilityTimeoutMs, rejectedSinceMs + authenticationTimeoutMs)
       )
         throw error
       if (said !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
@@ -87,8 +87,8 @@ export const isAccepted = (plan: Plan, login: Login): Promise<boolean> =>
 export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Promise<Login> =>
   withRetries(async () => {
     if (known !== undefined && wanted.password !== undefined && known !== wanted.password) {
-      const former = { ...wanted, password: known }
-      if (await isAccepted(plan, former)) return former
+      const previous = { ...wanted, password: known }
+      if (await isAccepted(plan, previous)) return previous
     }
     await withAdminClient(plan, wanted, client => client.metadata([]))
     return wanted

@@ -27,8 +27,8 @@ export async function prepare(
     (await namespace.list(kind)).filter(({ name }) => own.test(name))
   const hasData = (await listOwn('persistentvolumeclaims')).length > 0
   const before = hasData ? await readState(namespace, plan) : null
-  const refusal = before && upgradeErrorOf(plan, before, await listOwn('pods'))
-  if (refusal !== null) throw new CliError(refusal)
+  const rejection = before && upgradeErrorOf(plan, before, await listOwn('pods'))
+  if (rejection !== null) throw new CliError(rejection)
   if (before !== null && before.podsChecksum !== plan.podsChecksum && !plan.restartWhileUnready)
     await requireSafeRollout(() => listOwn('pods'), timeoutMs)
 

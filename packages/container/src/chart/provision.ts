@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describeUsers, scramIterations, setCredential } from '@trimaran/admin/users'
 import { RetriableError, type ClusterClient } from '@trimaran/client'
 import type { Login } from '@trimaran/local-cluster/secure/credentials'
-import { usualLogin } from '@trimaran/local-cluster/secure/node-settings'
+import { defaultAuthentication } from '@trimaran/local-cluster/secure/node-settings'
 import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
@@ -81,7 +81,7 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
 }
 
 async function setPassword(client: ClusterClient, { username = '', password = '' }: Login) {
-  const { mechanism } = usualLogin
+  const { mechanism } = defaultAuthentication
   await setCredential(client, username, { mechanism, password, iterations: scramIterations.min })
   printLine(`Set the password of ${username}.`)
 }

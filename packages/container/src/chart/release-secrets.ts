@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { forJava, propertiesOf, type Login } from '@trimaran/local-cluster/secure/credentials'
-import { usualLogin } from '@trimaran/local-cluster/secure/node-settings'
+import { defaultAuthentication } from '@trimaran/local-cluster/secure/node-settings'
 import { administrator, randomPassword } from '@trimaran/local-cluster/secure/users'
 import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
@@ -103,7 +103,7 @@ export class ReleaseSecrets {
       const login = {
         protocol,
         ...(ca && { ca }),
-        ...(named && { ...usualLogin, ...named, protocol }),
+        ...(named && { ...defaultAuthentication, ...named, protocol }),
       }
       await this.#keep(`user-${username}`, () => ({
         ...named,
@@ -131,7 +131,7 @@ export class ReleaseSecrets {
     if ((await this.knownPassword()) === password) return
     await this.#keep('nodes', () => ({
       'admin-password': password,
-      'first-users': credentialTextOf(usualLogin.mechanism, administrator, password),
+      'first-users': credentialTextOf(defaultAuthentication.mechanism, administrator, password),
     }))
   }
 }

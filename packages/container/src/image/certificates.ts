@@ -70,8 +70,8 @@ export async function keepingStores(
     ([path]) => attempt(() => accessSync(path, constants.R_OK)) === null,
   )
   if (hidden.length === 0) return []
-  const { keepStoreFile } = await import('@trimaran/security/store-files')
-  for (const [path, bytes] of hidden) keepStoreFile(path, bytes)
+  const { cacheStoreFile } = await import('@trimaran/security/store-files')
+  for (const [path, bytes] of hidden) cacheStoreFile(path, bytes)
   const fields = {
     files: hidden.map(([path]) => path),
     hint: `make them readable by user ${process.getuid?.()}`,

@@ -36,8 +36,8 @@ export async function startContainer(
     { ...readArguments(args), ...translated },
     environment,
   )
-  const { refuseKafkasData } = await import('@trimaran/config/data-directory')
-  refuseKafkasData(config.dataDirectory)
+  const { rejectKafkaDataDirectory } = await import('@trimaran/config/data-directory')
+  rejectKafkaDataDirectory(config.dataDirectory)
   const directories = [config.dataDirectory, config.metadataDirectory]
   const isRoot = process.getuid?.() === 0
   const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')

@@ -1,6 +1,6 @@
 import type { BrokerId, Clock, NodeId, Offset, QuorumChange, QuorumEpoch } from '@trimaran/common'
 import type {
-  Asker,
+  ChangeOrigin,
   BrokerImage,
   ControllerRequests,
   DiskReport,
@@ -297,7 +297,7 @@ export class Stamper {
   }
 }
 
-const requesterOf = (trigger: WriteTrigger): Asker | null =>
+const requesterOf = (trigger: WriteTrigger): ChangeOrigin | null =>
   ('request' in trigger && 'asker' in trigger.request ? trigger.request.asker : null) ?? null
 
 /** Returns the key of the open change that `occasion` continues, or ''. */

@@ -1,5 +1,5 @@
 import type { Asked, Clock, EventId, NodeId, Offset } from '@trimaran/common'
-import { type Asker, replicatedEventId, type StampedEvent } from '@trimaran/metadata'
+import { type ChangeOrigin, replicatedEventId, type StampedEvent } from '@trimaran/metadata'
 import type { RecentEvents } from './recent-events.ts'
 
 /**
@@ -12,9 +12,9 @@ export class EventCollector {
   readonly time: number
   readonly nowMs: number
   readonly #offset: Offset
-  readonly #requester: Asker | null
+  readonly #requester: ChangeOrigin | null
 
-  constructor(clock: Clock, recent: RecentEvents, offset: Offset, asker: Asker | null) {
+  constructor(clock: Clock, recent: RecentEvents, offset: Offset, asker: ChangeOrigin | null) {
     this.recent = recent
     this.time = Math.round(clock.wallMs())
     this.nowMs = clock.monotonicMs()

@@ -46,7 +46,7 @@ function reportOf(disk: Disk, logStartOffset: number, highWatermark: number): Re
     logStartOffset,
     logEndOffset: log.length,
     highWatermark,
-    formerEndOffset: disk.formerEnd,
+    previousEndOffset: disk.formerEnd,
     isKnownEmpty: disk.isKnownEmpty,
     hasLostSyncedRecords: false,
     isDamaged: false,

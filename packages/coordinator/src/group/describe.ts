@@ -1,7 +1,7 @@
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { DescribeGroupResponse, ListGroupsRequest, ListGroupsResponse } from '../requests.ts'
-import type { GroupFace } from './face.ts'
+import type { GroupSummary } from './face.ts'
 import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
@@ -41,7 +41,7 @@ export const groupError = (
   members: [],
 })
 
-export function listed(group: GroupFace): ListGroupsResponse['groups'][number] {
+export function listed(group: GroupSummary): ListGroupsResponse['groups'][number] {
   return {
     groupId: group.groupId,
     protocolType: group.protocolType ?? '',
@@ -51,7 +51,7 @@ export function listed(group: GroupFace): ListGroupsResponse['groups'][number] {
 }
 
 /** Matches case-insensitively, because users type these filters. */
-export function listFilter(request: ListGroupsRequest): (group: GroupFace) => boolean {
+export function listFilter(request: ListGroupsRequest): (group: GroupSummary) => boolean {
   const states = new Set(request.statesFilter.map(state => state.toLowerCase()))
   const types = new Set(request.typesFilter.map(type => type.toLowerCase()))
   return group =>

@@ -14,7 +14,7 @@ export interface TopicNames {
 }
 
 /** The view of a group of any type that listings, metrics, deletion and offset expiry use. */
-export interface GroupFace {
+export interface GroupSummary {
   readonly groupId: string
   readonly type: GroupTypeName
   /** Null for a classic group that has only offsets. */

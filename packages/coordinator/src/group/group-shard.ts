@@ -1,4 +1,4 @@
-import { type Clock, type LogEvent, type Random, Timer, type Tell } from '@trimaran/common'
+import { type Clock, type LogEvent, type Random, Timer, type EmitEvent } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, pendingCommitsMax, pendingOffsetsMax } from '../config.ts'
 import { Decisions } from '../modern/decisions.ts'
@@ -33,7 +33,7 @@ interface GroupShardOptions extends ShardPlace {
   readonly config: GroupConfig
   readonly log: OffsetsLog
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
 }
 
 /**
@@ -42,7 +42,7 @@ interface GroupShardOptions extends ShardPlace {
 export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements GroupHost {
   readonly config: GroupConfig
   readonly random: Random
-  readonly emit: Tell
+  readonly emit: EmitEvent
   readonly monotonicMs: () => number
   readonly stored: StoredGroups
   readonly decisions: Decisions
@@ -62,7 +62,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     })
     this.config = options.config
     this.random = options.random
-    this.emit = options.tell
+    this.emit = options.emit
     this.monotonicMs = () => options.clock.monotonicMs()
     this.stored = stored
     this.#log = options.log

@@ -1,7 +1,7 @@
 import { assert, must, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupProtocol } from '../requests.ts'
-import type { GroupFace } from './face.ts'
+import type { GroupSummary } from './face.ts'
 import type { Rebalance } from './group-events.ts'
 import type { Member } from './member.ts'
 import type { PendingOfGroup } from './pending-offsets.ts'
@@ -17,7 +17,7 @@ import { subscribedTopics } from './subscription.ts'
  * Every mailbox has one instance. It has no members while the ID belongs to a consumer or share
  * group.
  */
-export class ClassicGroup implements GroupFace {
+export class ClassicGroup implements GroupSummary {
   readonly type = 'classic'
   readonly groupId: string
   readonly #stored: StoredGroups
@@ -66,7 +66,7 @@ export class ClassicGroup implements GroupFace {
   }
 
   /** The consumer or share group with this ID if there is one; otherwise this group. */
-  get summary(): GroupFace {
+  get summary(): GroupSummary {
     return this.stored.modern ?? this
   }
 

@@ -1,4 +1,4 @@
-import type { LogEvent, Random, Timer, TimerQueue, Tell } from '@trimaran/common'
+import type { LogEvent, Random, Timer, TimerQueue, EmitEvent } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
 import type { WriteOutcome } from '../shard/append-queue.ts'
 import type { ClassicGroup } from './group.ts'
@@ -10,7 +10,7 @@ export interface GroupHost {
   readonly random: Random
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
-  readonly emit: Tell
+  readonly emit: EmitEvent
   /** The partition of `__consumer_offsets`. */
   readonly partition: number
   wallMs(): number

@@ -1,7 +1,7 @@
-import type { LeaderEpoch, LogEvent, Random, Tell, TimerQueue } from '@trimaran/common'
+import type { LeaderEpoch, LogEvent, Random, EmitEvent, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupConfig } from '../config.ts'
-import type { GroupFace } from '../group/face.ts'
+import type { GroupSummary } from '../group/face.ts'
 import type { ClassicGroup } from '../group/group.ts'
 import type { GroupShard } from '../group/group-shard.ts'
 import type { Reply } from '../group/member.ts'
@@ -37,7 +37,7 @@ export class Decisions implements ModernHost {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
-  readonly emit: Tell
+  readonly emit: EmitEvent
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   readonly timers: TimerQueue
@@ -76,7 +76,7 @@ export class Decisions implements ModernHost {
     return this.config.topics()
   }
 
-  summaryOf(groupId: string): GroupFace | null {
+  summaryOf(groupId: string): GroupSummary | null {
     return this.#shard.stored.get(groupId).modern ?? this.classicOf(groupId) ?? null
   }
 

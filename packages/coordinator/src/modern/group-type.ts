@@ -3,9 +3,16 @@
  * group consists of the state replayed from its records (its "fold") and functions that compute
  * decisions from that state. The types are registered in `group-types.ts`.
  */
-import type { LeaderEpoch, LogEvent, Random, Tell, TimerQueue, TopicId } from '@trimaran/common'
+import type {
+  LeaderEpoch,
+  LogEvent,
+  Random,
+  EmitEvent,
+  TimerQueue,
+  TopicId,
+} from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
-import type { CommitRules, GroupFace, GroupTypeName } from '../group/face.ts'
+import type { CommitRules, GroupSummary, GroupTypeName } from '../group/face.ts'
 import type { ClassicGroup } from '../group/group.ts'
 import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupRecord } from '../group/records.ts'
@@ -31,7 +38,7 @@ export interface ModernRecord {
 }
 
 /** The state built by replaying one group's records of one type. */
-export interface ModernGroup<Rec extends ModernRecord = ModernRecord> extends GroupFace {
+export interface ModernGroup<Rec extends ModernRecord = ModernRecord> extends GroupSummary {
   readonly type: ModernTypeName
   /**
    * Null if the type has no committed offsets. Such a group never expires, and never becomes a
@@ -148,7 +155,7 @@ export interface ModernHost {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
-  readonly emit: Tell
+  readonly emit: EmitEvent
   /** The partition of `__consumer_offsets`. */
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
@@ -166,7 +173,7 @@ export interface ModernHost {
    * Returns the group of any type with this ID. An ID that has only offsets is an empty classic
    * group.
    */
-  summaryOf(groupId: string): GroupFace | null
+  summaryOf(groupId: string): GroupSummary | null
   /** Returns the classic group with this ID. The caller must not modify or retain it. */
   classicOf(groupId: string): ClassicGroup | undefined
   isArmed(groupId: string, deadlineName: string): boolean

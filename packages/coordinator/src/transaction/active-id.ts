@@ -151,7 +151,7 @@ export class ActiveId {
 
   #emitAbort(reason: 'timeout' | 'fenced'): void {
     const { producerId = -1, producerEpoch } = this.stored ?? {}
-    this.#shard.options.tell({
+    this.#shard.options.emit({
       kind: 'transaction.aborted',
       about: { transactionalId: this.#id },
       facts: { reason, producerId },
@@ -254,14 +254,14 @@ export class ActiveId {
     { producerId, producerEpoch }: Transaction,
     due: readonly TransactionPartition[],
   ): void {
-    const { clock, tell } = this.#shard.options
+    const { clock, emit } = this.#shard.options
     const named = Map.groupBy(due.slice(0, eventPartitionsMax), ({ topic }) => topic)
     const topics = [...named].map(([name, partitions]) => ({
       name,
       partitions: partitions.map(({ partition }) => [partition, partition] as const),
     }))
     const waitMs = Math.round(clock.monotonicMs() - (this.#completion?.sinceMs ?? 0))
-    tell({
+    emit({
       kind: 'transaction.slow',
       about: { transactionalId: this.#id, topics },
       facts: { producerId, waitMs },

@@ -1,4 +1,4 @@
-import type { Clock, LogEvent, ProducerId, Tell } from '@trimaran/common'
+import type { Clock, LogEvent, ProducerId, EmitEvent } from '@trimaran/common'
 import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
 import type { CoordinatorLog } from '../shard/coordinator-log.ts'
 import type { TransactionConfig } from './config.ts'
@@ -12,7 +12,7 @@ export interface TransactionCoordinatorOptions {
   readonly producerIds: ProducerIdSource
   readonly markers: MarkerSender
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
 }
 
 export type NextProducerId =

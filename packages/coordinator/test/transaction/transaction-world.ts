@@ -111,7 +111,7 @@ export class TransactionWorld {
           config: { ...testConfig, ...config },
           log: this.log.of(node),
           logEvent: (_level, phrase) => void this.phrases.push(phrase),
-          tell: event => `0.0.${this.told.push(event)}`,
+          emit: event => `0.0.${this.told.push(event)}`,
           producerIds: { next: async () => this.#takeProducerId() },
           markers: { send: this.#send },
         }),

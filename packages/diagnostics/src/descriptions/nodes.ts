@@ -282,8 +282,8 @@ export const nodeDescribers: Describers<
     rule: `An election needs ${(facts.voters.length >> 1) + 1} of the ${counted(facts.voters.length, 'voter')}.`,
     cost: 'Leaders, ISRs, topics and configs cannot change.',
   }),
-  'quorum.found': ({ node: teller, facts, cost }) => ({
-    sentence: `Node ${teller} found the quorum leader, node ${facts.leader}`,
+  'quorum.found': ({ node: describer, facts, cost }) => ({
+    sentence: `Node ${describer} found the quorum leader, node ${facts.leader}`,
     detail: cost.pauseMs === undefined ? null : `after ${duration(cost.pauseMs)}`,
     severity: 'good',
   }),
@@ -295,8 +295,8 @@ export const nodeDescribers: Describers<
       diskReplaced: 'a voter has a new disk',
     }[event.facts.reason],
   }),
-  'quorum.truncated': ({ node: teller, facts }) => ({
-    sentence: `Node ${teller} truncated uncommitted metadata`,
+  'quorum.truncated': ({ node: describer, facts }) => ({
+    sentence: `Node ${describer} truncated uncommitted metadata`,
     rule: `A follower's log must match that of its leader, node ${facts.leader}.`,
     loss: 'Nothing that was acknowledged to a client.',
   }),
@@ -304,8 +304,8 @@ export const nodeDescribers: Describers<
     sentence: `Node ${event.node} became the active controller`,
     rule: 'The quorum leader becomes the controller once it has replayed its log.',
   }),
-  'controller.resigned': ({ node: teller, facts }) => ({
-    sentence: `Node ${teller} resigned as controller`,
+  'controller.resigned': ({ node: describer, facts }) => ({
+    sentence: `Node ${describer} resigned as controller`,
     detail: {
       stopping: 'shutting down',
       removed: 'no longer a voter',
@@ -316,8 +316,8 @@ export const nodeDescribers: Describers<
     severity: facts.reason === 'noMajority' ? 'warn' : 'plain',
   }),
 
-  'journal.gap': ({ node: teller, facts }) => ({
-    sentence: `Node ${teller} has no events from offset ${figure(facts.fromOffset)} to ${figure(facts.toOffset)}`,
+  'journal.gap': ({ node: describer, facts }) => ({
+    sentence: `Node ${describer} has no events from offset ${figure(facts.fromOffset)} to ${figure(facts.toOffset)}`,
     rule: 'It received this metadata as a snapshot, so only other nodes have the events.',
   }),
   'format.raised': ({ facts }) => ({

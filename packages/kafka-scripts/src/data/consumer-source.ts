@@ -76,7 +76,7 @@ export function recordSource(
     autoCommitMs: commits
       ? (wholeSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
       : null,
-    onGone: logOffsetReset,
+    onOffsetReset: logOffsetReset,
   })
   return groupId !== null
     ? subscription

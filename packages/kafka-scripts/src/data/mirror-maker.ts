@@ -51,7 +51,7 @@ export const mirrorMaker: Script = {
       readCommitted: isReadCommitted(from.get('isolation.level')),
       startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
       autoCommitMs: options.wholeNumber('offset.commit.interval.ms') ?? commitIntervalMs,
-      onGone: logOffsetReset,
+      onOffsetReset: logOffsetReset,
     })
     try {
       const reached = Promise.all([waitForBroker(source), waitForBroker(target)])

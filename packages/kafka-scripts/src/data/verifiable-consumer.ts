@@ -70,7 +70,7 @@ export const verifiableConsumer: Script = {
       startAt: startAtOf(settings.get('auto.offset.reset') ?? 'earliest'),
       member: groupOptionsOf(settings),
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
-      onGone: logOffsetReset,
+      onOffsetReset: logOffsetReset,
       onAssigned: printPartitions('partitions_assigned'),
       onRevoked: printPartitions('partitions_revoked'),
     })

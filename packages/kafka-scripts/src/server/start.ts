@@ -176,7 +176,7 @@ export function announce(
     isSecured: (config.securityProtocols.get(first?.name ?? '') ?? 'PLAINTEXT') !== 'PLAINTEXT',
     nodeAddress: `${config.nodeAdvertised.host}:${config.nodeAdvertised.port}`,
     zookeeper,
-    hasMet: config.meeting?.ensemble != null,
+    hasMet: config.discovery?.ensemble != null,
   }
   announceNode(node)
   return node

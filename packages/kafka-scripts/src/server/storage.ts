@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { systemRandom } from '@trimaran/runtime/random'
 import { randomUuid } from '@trimaran/common'
 import { claimDirectory } from '@trimaran/config/data-directory'
-import { keepCredentials, parseCredential } from '@trimaran/config/initial-users'
+import { saveCredentials, parseCredential } from '@trimaran/config/initial-users'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticResolver } from '@trimaran/config/provider-references'
 import { CliError } from '@trimaran/common/tool'
@@ -11,7 +11,7 @@ import { atMostOneOf, commandOf } from '../actions.ts'
 import { readText } from '../cluster.ts'
 import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { dataDirectoryOf, keepFormatArguments } from '@trimaran/config/format-arguments'
+import { dataDirectoryOf, saveFormatArguments } from '@trimaran/config/format-arguments'
 
 const release = '4.3-IV0'
 
@@ -89,11 +89,11 @@ function format(options: ScriptOptions): void {
   }
   const nodeId = Number(settings.get('node.id') ?? settings.get('broker.id') ?? 1)
   mkdirSync(directory, { recursive: true })
-  if (credentials.length > 0) keepCredentials(directory, credentials)
+  if (credentials.length > 0) saveCredentials(directory, credentials)
   claimDirectory(directory, { clusterId, nodeId }, systemRandom())
   const controllers = options.one('initial-controllers')
   if (controllers !== undefined)
-    keepFormatArguments(directory, `--initial-controllers ${controllers}`)
+    saveFormatArguments(directory, `--initial-controllers ${controllers}`)
   process.stdout.write(
     `Formatting metadata directory ${directory} with metadata.version ${release}.\n`,
   )

@@ -31,15 +31,15 @@ export async function usesZookeeperDiscovery(given: ReadonlyMap<string, string>)
   const zookeeper = given.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
   const { directoriesOf } = await import('@trimaran/config/server-config')
-  const { ensembleOf, storedMeeting } = await import('@trimaran/config/zookeeper')
-  const { isNew, role } = storedMeeting(directoriesOf(given))
+  const { ensembleOf, storedDiscoveryState } = await import('@trimaran/config/zookeeper')
+  const { isNew, role } = storedDiscoveryState(directoriesOf(given))
   if (!isNew) return role !== null
   const [peer] = nodesOf(zookeeper)
   if (peer !== undefined) return peer.hasMet === true
   const address = ensembleOf(given)
   if (address === null) return false
   const { Ensemble } = await import('@trimaran/server/zookeeper-discovery/ensemble')
-  return new Ensemble(address).isThere()
+  return new Ensemble(address).isReachable()
 }
 
 const nodesOf = (zookeeper: string): readonly RunningNode[] =>

@@ -77,7 +77,7 @@ export interface ClusterView {
 }
 
 /** Queries every node, and builds the view from the one with the newest metadata. */
-export async function look(
+export async function fetchView(
   cluster: ManagedCluster,
   includesTopic: (topic: string) => boolean = () => true,
 ): Promise<ClusterView> {
@@ -89,7 +89,7 @@ export interface ViewWithHealth extends ClusterView {
 }
 
 /** Like `fetchView`, but also fetches recent events and evaluates the health rules. */
-export async function lookWithHealth(
+export async function fetchViewWithHealth(
   cluster: ManagedCluster,
   includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {

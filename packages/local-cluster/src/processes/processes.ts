@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { beside } from '@trimaran/common'
+import { siblingModuleUrl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { shellEnvironment } from './shell-environment.ts'
 import {
@@ -17,7 +17,7 @@ import {
   type LocalCluster,
 } from './state.ts'
 
-const nodeProcess = fileURLToPath(beside(import.meta, 'node-process'))
+const nodeProcess = fileURLToPath(siblingModuleUrl(import.meta, 'node-process'))
 /**
  * glibc malloc settings for nodes. Most of a node's memory is buffers of 64 KiB to 1 MiB, and each
  * garbage collection frees hundreds of them. A single arena for all threads saves a loaded node 10%

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/config/properties-file'
-import { secretFiles, securedSettings, usualLogin } from '../secure/node-settings.ts'
-import { hasSecrets, makeSecrets } from '../secure/secrets-directory.ts'
+import { secretFiles, securedSettings, defaultAuthentication } from '../secure/node-settings.ts'
+import { hasSecrets, createSecrets } from '../secure/secrets-directory.ts'
 import { aclsOf, administrator, defaultUserNames, defaultUsers } from '../secure/users.ts'
 import { clientPropertiesFile, type LocalCluster, nodeDirectory, secretsIn } from './state.ts'
 
@@ -16,7 +16,7 @@ const secretPaths = (directory: string): string[] => [
 ]
 
 /** A new cluster must not adopt existing files, because `cluster down --wipe` would delete them. */
-export function requireRoomForSecrets(directory: string): void {
+export function requireNoSecrets(directory: string): void {
   const taken = secretPaths(directory).find(exists)
   if (taken !== undefined)
     throw new UsageError(
@@ -42,7 +42,7 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
         `${secrets} is missing one of ${Object.values(secretFiles).join(', ')}. Restore the file, or delete the cluster and its data with: trimaran cluster down --wipe --dir ${directory}`,
       )
     }
-    makeSecrets(secrets, defaultUserNames)
+    createSecrets(secrets, defaultUserNames)
   }
   // Use a symlink so that all secrets stay in one directory, which is private and ignored by git.
   if (!exists(clientPropertiesFile(directory)))
@@ -51,8 +51,8 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
       clientPropertiesFile(directory),
     )
   return new Map([
-    ...Object.entries(securedSettings(usualLogin.protocol)),
-    ['sasl.enabled.mechanisms', usualLogin.mechanism],
+    ...Object.entries(securedSettings(defaultAuthentication.protocol)),
+    ['sasl.enabled.mechanisms', defaultAuthentication.mechanism],
     ['ssl.keystore.location', join(secrets, secretFiles.node)],
     ['ssl.truststore.location', join(secrets, secretFiles.authority)],
     ['initial.acls', initialAcls()],

@@ -8,13 +8,13 @@ import { join } from 'node:path'
  */
 const terminalFile = (directory: string): string => join(directory, 'terminal.pid')
 
-export const takeOver = (directory: string): void =>
+export const claimForeground = (directory: string): void =>
   writeFileSync(terminalFile(directory), `${process.pid}\n`)
 
-export const leaveAlone = (directory: string): void =>
+export const releaseForeground = (directory: string): void =>
   rmSync(terminalFile(directory), { force: true })
 
-export function isInCharge(directory: string): boolean {
+export function ownsForeground(directory: string): boolean {
   try {
     return Number(readFileSync(terminalFile(directory), 'utf8')) === process.pid
   } catch {

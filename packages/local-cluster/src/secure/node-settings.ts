@@ -24,7 +24,7 @@ export const securedSettings = (protocol: SecurityProtocol): Record<string, stri
   ...(usesTls(protocol) && { 'ssl.keystore.type': 'PEM', 'ssl.truststore.type': 'PEM' }),
 })
 
-export const usualLogin = { protocol: 'SASL_SSL', mechanism: 'SCRAM-SHA-512' } as const
+export const defaultAuthentication = { protocol: 'SASL_SSL', mechanism: 'SCRAM-SHA-512' } as const
 
 /**
  * The files that nodes read from a secrets directory. `users` holds derived SCRAM keys, not

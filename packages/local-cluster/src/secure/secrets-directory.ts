@@ -7,7 +7,7 @@ import { dirname, join, resolve } from 'node:path'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { credentialTextOf } from '@trimaran/config/initial-users'
 import { forJava, forLibrdkafka, propertiesOf } from './credentials.ts'
-import { loopbackHosts, nodeSubject, secretFiles, usualLogin } from './node-settings.ts'
+import { loopbackHosts, nodeSubject, secretFiles, defaultAuthentication } from './node-settings.ts'
 import { randomPassword } from './users.ts'
 
 /** The certificates are never renewed, so they must outlast any development cluster. */
@@ -20,7 +20,7 @@ export const hasSecrets = (directory: string): boolean =>
  * Creates the directory atomically, accessible only to its owner. A non-empty directory is never
  * replaced. The CA's private key is discarded, so trusting `ca.pem` trusts only these nodes.
  */
-export function makeSecrets(
+export function createSecrets(
   directory: string,
   users: readonly string[],
   hosts: readonly string[] = [],
@@ -46,7 +46,11 @@ function secretsOf(users: readonly string[], hosts: readonly string[]): Map<stri
     hosts: [...new Set([...loopbackHosts, ...hosts])],
     notAfter,
   })
-  const logins = users.map(username => ({ ...usualLogin, username, password: randomPassword() }))
+  const logins = users.map(username => ({
+    ...defaultAuthentication,
+    username,
+    password: randomPassword(),
+  }))
   const credentials = logins.map(({ mechanism, username, password }) =>
     credentialTextOf(mechanism, username, password),
   )

@@ -1,7 +1,7 @@
 import {
   type Clock,
   ClusterError,
-  type DiskRoom,
+  type DiskCapacity,
   type LogEvent,
   noThreads,
   type Offset,
@@ -11,7 +11,7 @@ import {
   Slots,
   type Threads,
   type TopicId,
-  unlimitedRoom,
+  unlimitedCapacity,
 } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
@@ -66,7 +66,7 @@ export interface LogDirectoryOptions {
   readonly threads?: Threads
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
-  readonly room?: DiskRoom
+  readonly room?: DiskCapacity
   readonly openFileCountMax?: number
   /**
    * How many logs may create their files per event loop iteration. The simulator has few logs, so
@@ -135,7 +135,7 @@ export class LogContext {
   readonly threads: Threads
   readonly compactionKeyBytesMax: () => number
   readonly events: DirectoryEvents
-  readonly room: DiskRoom
+  readonly room: DiskCapacity
   /**
    * This many bytes at the end of a log are assumed to be in the page cache. Older bytes may need a
    * device read.
@@ -178,7 +178,7 @@ export class LogContext {
     this.threads = options.threads ?? noThreads
     this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? (() => compactionKeyBytesMax)
     this.events = events
-    this.room = options.room ?? unlimitedRoom
+    this.room = options.room ?? unlimitedCapacity
     this.warmBytes = options.warmBytes ?? warmBytes
     this.tails = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
       this.later(delayMs, work),
@@ -249,12 +249,12 @@ export class LogContext {
   }
 
   /** Frees disk space by running the scheduled removals immediately. */
-  makeRoom(): void {
+  reclaimSpace(): void {
     for (const remove of this.#removals) {
       this.#removals.delete(remove)
       remove()
     }
-    if (this.room.state !== 'hasRoom') this.strays.expire({ isRoomShort: true })
+    if (this.room.state !== 'hasRoom') this.strays.expire({ isSpaceLow: true })
   }
 
   /** Resolves when there is free space for a copy of this size, or `isWanted` returns false. */

@@ -118,7 +118,7 @@ export class DirectoryCheckpoints {
     partition,
   }: Omit<LogIdentity, 'topicId'>): Omit<
     LogCheckpoints,
-    'formerEndOffset' | 'isAllWritten' | 'isClean' | 'isListed'
+    'previousEndOffset' | 'isAllWritten' | 'isClean' | 'isListed'
   > {
     return {
       recoveryPoint: this.#recoveryPoints.get(topicName, partition),

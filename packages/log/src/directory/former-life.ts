@@ -144,7 +144,7 @@ export class PreviousRun {
     return {
       ...offsets,
       logStartOffset: isExact && listed ? listed.startOffset : offsets.logStartOffset,
-      formerEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
+      previousEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
       isListed: this.isInventoryComplete && listed !== undefined && listed.loss === undefined,
       isClean: this.wasCleanShutdown,
       isAllWritten: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,

@@ -3,7 +3,7 @@ import {
   type BrokerEpoch,
   ByPartition,
   ClusterError,
-  type DiskRoom,
+  type DiskCapacity,
   type LeaderEpoch,
   type ServingDisk,
   noEpoch,
@@ -39,7 +39,7 @@ import { keyOf, type ListedLog } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
 import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './life-marker.ts'
 import {
-  type DamagedLog,
+  type CorruptLog,
   firstRecordEndOffset,
   type Loss,
   type NamedLosses,
@@ -50,7 +50,7 @@ import {
 } from './losses.ts'
 import { MissingPrefixes } from './missing-prefixes.ts'
 
-export type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void
+export type CorruptionListener = (topicId: TopicId, partition: number, error: ClusterError) => void
 
 /**
  * Delay before checkpointing a new log start offset. It is short, because records that a client
@@ -84,13 +84,13 @@ export class LogDirectory {
   readonly #checkpoints: DirectoryCheckpoints
   readonly #inventory: Inventory
   readonly #logs = new ByPartition<PartitionLog>()
-  readonly #corrupt = new Map<string, DamagedLog>()
+  readonly #corrupt = new Map<string, CorruptLog>()
   readonly #losses = new Map<string, Loss>()
-  readonly #salvages = new Map<DamagedLog, Salvage>()
+  readonly #salvages = new Map<CorruptLog, Salvage>()
   readonly #salvageSlots = new Slots(concurrentSalvagesMax)
   #hasTornTail = false
   #isStartCheckpointDue = false
-  #onCorruption: DamageListener = () => {}
+  #onCorruption: CorruptionListener = () => {}
 
   private constructor(options: LogDirectoryOptions) {
     const { disk, directory } = options
@@ -171,7 +171,7 @@ export class LogDirectory {
     return this.#disk.volume()
   }
 
-  get room(): DiskRoom {
+  get room(): DiskCapacity {
     return this.#context.room
   }
 
@@ -179,8 +179,8 @@ export class LogDirectory {
    * Frees disk space: removes deleted files without waiting for their delay and, if the disk is
    * full, the stray folders that may expire early.
    */
-  makeRoom(): void {
-    this.#context.makeRoom()
+  reclaimSpace(): void {
+    this.#context.reclaimSpace()
   }
 
   get failed(): ClusterError | null {
@@ -188,7 +188,7 @@ export class LogDirectory {
   }
 
   /** Call this once the broker is registered. All later writes belong to this broker epoch. */
-  beginLife(brokerEpoch: BrokerEpoch): void {
+  beginIncarnation(brokerEpoch: BrokerEpoch): void {
     this.#guarded(this.directory, () => {
       this.missingPrefixes.markReported()
       this.#inventory.beginIncarnation(brokerEpoch)
@@ -210,11 +210,11 @@ export class LogDirectory {
     return this.#logs.values()
   }
 
-  damaged(): Iterable<DamagedLog> {
+  damaged(): Iterable<CorruptLog> {
     return this.#corrupt.values()
   }
 
-  damagedLog(topicId: TopicId, partition: number): DamagedLog | undefined {
+  corruptLog(topicId: TopicId, partition: number): CorruptLog | undefined {
     return this.#corrupt.size === 0
       ? undefined
       : this.#corrupt.get(partitionKey(topicId, partition))
@@ -269,7 +269,7 @@ export class LogDirectory {
   resumeAfterLoss(log: PartitionLog, terms: Resumption): void {
     const loss = this.lossOf(log)
     if (loss === undefined) return
-    skipLostOffsets(log, loss.formerEndOffset, terms)
+    skipLostOffsets(log, loss.previousEndOffset, terms)
     this.acceptLoss(loss)
   }
 
@@ -281,7 +281,7 @@ export class LogDirectory {
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
-    const damaged = this.damagedLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
+    const damaged = this.corruptLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
     if (damaged === undefined || this.#salvages.has(damaged)) return false
     const salvage = new Salvage(this.#context, damaged, damaged.remains, leaderEpoch)
     this.#salvages.set(damaged, salvage)
@@ -291,7 +291,7 @@ export class LogDirectory {
       this.#corrupt.delete(partitionKey(topicId, partition))
       const log = this.#add(damaged, open)
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
-      this.#recordLoss({ ...damaged, endOffset: damaged.formerEndOffset }, log, null)
+      this.#recordLoss({ ...damaged, endOffset: damaged.previousEndOffset }, log, null)
       return true
     } catch (error) {
       if (error instanceof ClusterError && error.code === 'STOPPING') return false
@@ -299,14 +299,14 @@ export class LogDirectory {
     }
   }
 
-  #closeCorrupt(topicId: TopicId, partition: number): DamagedLog | undefined {
+  #closeCorrupt(topicId: TopicId, partition: number): CorruptLog | undefined {
     const log = this.log(topicId, partition)
     const segments = log && this.#context.segmentsOf.get(log)
     if (log === undefined || segments?.isOnDisk !== true) return undefined
     const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
     const found = { gaps: unlocatedGaps(logStartOffset), files: filesOf(segments) }
     const remains = { logStartOffset, logEndOffset, latestEpoch, ...found }
-    const formerEndOffset = Math.max(logEndOffset, this.lossOf(log)?.formerEndOffset ?? 0)
+    const previousEndOffset = Math.max(logEndOffset, this.lossOf(log)?.previousEndOffset ?? 0)
     const damaged = {
       topicId,
       topicName,
@@ -314,7 +314,7 @@ export class LogDirectory {
       config,
       directory,
       error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
-      formerEndOffset,
+      previousEndOffset,
       remains,
     }
     this.#logs.delete(topicId, partition)
@@ -333,7 +333,7 @@ export class LogDirectory {
    * `listener` is called whenever a read of an open log fails or finds corruption. It must not
    * modify logs synchronously.
    */
-  onDamage(listener: DamageListener): void {
+  onCorruption(listener: CorruptionListener): void {
     this.#onCorruption = listener
   }
 
@@ -477,7 +477,7 @@ export class LogDirectory {
     const { topicId, topicName, partition } = found
     if (topicId === null) return retireUnidentified(this.#context, path, found)
     const log = { topicId, topicName, partition, config: options.configFor(topicName) }
-    if ((this.log(topicId, partition) ?? this.damagedLog(topicId, partition)) !== undefined) {
+    if ((this.log(topicId, partition) ?? this.corruptLog(topicId, partition)) !== undefined) {
       retire(this.#context, path, log, 'replaced')
       return
     }
@@ -491,8 +491,8 @@ export class LogDirectory {
 
   #openLog(log: NewLog, path: string, recorded: LogCheckpoints, previous: PreviousRun): void {
     const { topicId, partition } = log
-    const endOffset = previousEndOffsetOf(this.#disk, path, recorded.formerEndOffset)
-    const checkpoints = { ...recorded, formerEndOffset: endOffset }
+    const endOffset = previousEndOffsetOf(this.#disk, path, recorded.previousEndOffset)
+    const checkpoints = { ...recorded, previousEndOffset: endOffset }
     try {
       const opened = this.#add(log, owner => openLogState(this.#context, owner, checkpoints))
       this.#recordLoss({ ...log, endOffset }, opened, previous)
@@ -501,8 +501,8 @@ export class LogDirectory {
       if (quarantineSuperseded({ context: this.#context, log, directory: path }))
         return this.#openLog(log, path, recorded, previous)
       const { remains } = error
-      const formerEndOffset = Math.max(endOffset, remains.logEndOffset)
-      const damaged = { ...log, directory: path, error, formerEndOffset, remains }
+      const previousEndOffset = Math.max(endOffset, remains.logEndOffset)
+      const damaged = { ...log, directory: path, error, previousEndOffset, remains }
       this.#corrupt.set(partitionKey(topicId, partition), damaged)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }
@@ -517,19 +517,26 @@ export class LogDirectory {
     log: PartitionLog | null,
     previous: PreviousRun | null,
   ): void {
-    const { topicId, topicName, partition, endOffset: formerEndOffset } = listed
+    const { topicId, topicName, partition, endOffset: previousEndOffset } = listed
     const endOffset = log?.logEndOffset ?? 0
-    if (endOffset >= formerEndOffset) return
+    if (endOffset >= previousEndOffset) return
     const { recoveryPoint } = this.#checkpoints.offsetsOf(listed)
     const known = previous?.lossOf(listed)
     const mayBeUnwritten =
       known === undefined
-        ? previous?.brokerEpoch === noEpoch || formerEndOffset === firstRecordEndOffset
+        ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
         : known.isOfUnsyncedTail &&
           (endOffset >= known.fromOffset || previous?.brokerEpoch === noEpoch)
     const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
     const logEndOffset = log === null ? null : endOffset
-    const loss = { topicId, topicName, partition, formerEndOffset, logEndOffset, isOfUnsyncedTail }
+    const loss = {
+      topicId,
+      topicName,
+      partition,
+      previousEndOffset,
+      logEndOffset,
+      isOfUnsyncedTail,
+    }
     this.#losses.set(keyOf(loss), loss)
   }
 

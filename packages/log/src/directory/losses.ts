@@ -7,7 +7,7 @@ import type { KnownLoss, ListedLog, ListedName } from './inventory-file.ts'
 
 /** A log that ends before an offset it had previously reached. The remaining records are intact. */
 export interface Loss extends ListedName {
-  readonly formerEndOffset: Offset
+  readonly previousEndOffset: Offset
   /** Null if the log's directory is missing. */
   readonly logEndOffset: Offset | null
   /**
@@ -26,10 +26,10 @@ const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
  * A log that is corrupt before its end and therefore not open. `setAside` quarantines it so that it
  * can be replicated again, and `salvage` repairs it.
  */
-export interface DamagedLog extends NewLog {
+export interface CorruptLog extends NewLog {
   readonly directory: string
   readonly error: ClusterError
-  readonly formerEndOffset: Offset
+  readonly previousEndOffset: Offset
   readonly remains: SurvivingData
 }
 
@@ -88,7 +88,7 @@ export function skipLostOffsets(log: PartitionLog, endOffset: Offset, terms: Res
 interface LogLookup {
   logs(): Iterable<PartitionLog>
   log(topicId: TopicId, partition: number): PartitionLog | undefined
-  damaged(): Iterable<DamagedLog>
+  damaged(): Iterable<CorruptLog>
   losses(): Iterable<Loss>
   lossOf(log: LogIdentity): Loss | undefined
 }
@@ -101,20 +101,20 @@ export function* inventoryEntries(directory: LogLookup): Generator<ListedLog> {
   for (const log of directory.logs()) {
     const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
     const lost = directory.lossOf(log)
-    const endOffset = Math.max(logEndOffset, lost?.formerEndOffset ?? 0)
+    const endOffset = Math.max(logEndOffset, lost?.previousEndOffset ?? 0)
     const loss = lost && knownLoss(lost)
     if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
   }
-  for (const { topicId, topicName, partition, formerEndOffset, remains } of directory.damaged())
+  for (const { topicId, topicName, partition, previousEndOffset, remains } of directory.damaged())
     yield {
       topicId,
       topicName,
       partition,
       startOffset: remains.logStartOffset,
-      endOffset: formerEndOffset,
+      endOffset: previousEndOffset,
     }
   for (const lost of directory.losses()) {
-    const { topicId, topicName, partition, formerEndOffset: endOffset } = lost
+    const { topicId, topicName, partition, previousEndOffset: endOffset } = lost
     if (topicId === null || directory.log(topicId, partition)?.isOnDisk !== true)
       yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: knownLoss(lost) }
   }

@@ -41,7 +41,7 @@ export interface LogCheckpoints {
   readonly highWatermark: Offset
   readonly firstDirtyOffset: Offset
   /** The log has reached at least this offset. */
-  readonly formerEndOffset: Offset
+  readonly previousEndOffset: Offset
   /**
    * True if no write of the previous process was lost: it shut down cleanly, or the machine stayed
    * up.
@@ -316,7 +316,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   const lostBelowHighWatermark = nextOffset < options.highWatermark
   const report = {
     scannedBytes,
-    truncatedBytes: truncatedBytes,
+    truncatedBytes,
     problem: corruption?.problem ?? null,
     logEndOffset: nextOffset,
     lostBelowHighWatermark,
@@ -409,9 +409,9 @@ function truncateAtCorruption(
     }) !== null
   // The high watermark checkpoint is seconds old. If no write was lost, the inventory is more
   // recent.
-  const { highWatermark, formerEndOffset, isAllWritten } = options
+  const { highWatermark, previousEndOffset, isAllWritten } = options
   const mayBeCommitted =
-    corruption.offset < Math.max(highWatermark, isAllWritten ? formerEndOffset : 0)
+    corruption.offset < Math.max(highWatermark, isAllWritten ? previousEndOffset : 0)
   if (hasLater && mayBeCommitted) fail('valid batches follow, which may be committed')
   const truncatedBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - corruption.position

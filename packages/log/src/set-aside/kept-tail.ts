@@ -13,7 +13,7 @@ import {
 } from './stray-note.ts'
 
 /** Describes a truncation that a follower is about to perform. */
-export interface CutTerms {
+export interface TruncationOptions {
   /** The argument of `truncateTo`; null for `truncateFullyAndStartAt`. */
   readonly toOffset: Offset | null
   /** Records below this offset were deleted intentionally, so they need not be kept. */
@@ -33,7 +33,7 @@ const chunkBytes = 1024 * 1024
 const spareBytes = 1024 * 1024
 
 /** See PartitionLog.keepTail. */
-export function keepTail(state: LogState, terms: CutTerms): KeptTail | null {
+export function keepTail(state: LogState, terms: TruncationOptions): KeptTail | null {
   const { toOffset, leaderLogStartOffset } = terms
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
   const cut = toOffset === null ? null : truncationPlanFor(state, toOffset)
@@ -53,7 +53,7 @@ export class KeptTail {
   /** Resolves when the copy has finished, successfully or not. */
   readonly done: Promise<void>
   readonly #state: LogState
-  readonly #terms: CutTerms
+  readonly #terms: TruncationOptions
   readonly #cut: TruncationPlan | null
   readonly #version: number
   /** Segments that start at or after this offset are moved instead of copied. */
@@ -62,7 +62,12 @@ export class KeptTail {
   #status: 'copying' | 'durable' | 'noRoom' | 'over' = 'copying'
   #failure: ClusterError | null = null
 
-  constructor(state: LogState, terms: CutTerms, cut: TruncationPlan | null, firstOffset: Offset) {
+  constructor(
+    state: LogState,
+    terms: TruncationOptions,
+    cut: TruncationPlan | null,
+    firstOffset: Offset,
+  ) {
     const { segments, context, log } = state
     this.#state = state
     this.#terms = terms
@@ -101,7 +106,7 @@ export class KeptTail {
    * truncation has changed since the copy started.
    * @throws ClusterError if the disk has failed
    */
-  statusFor(terms: CutTerms): 'copying' | 'durable' | 'noRoom' | 'outdated' {
+  statusFor(terms: TruncationOptions): 'copying' | 'durable' | 'noRoom' | 'outdated' {
     if (this.#failure !== null) throw this.#failure
     const own = this.#terms
     const isSame =

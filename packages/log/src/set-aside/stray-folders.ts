@@ -174,7 +174,7 @@ export class StrayFolders {
 
   async #poll(): Promise<void> {
     const isSweep = ++this.#pollCount % pollsPerSweep === 0
-    if (isSweep) this.expire({ isRoomShort: false })
+    if (isSweep) this.expire({ isSpaceLow: false })
     const all = [...this.all()]
     const lasting = all.filter(stray => !expires(stray))
     const lossesFirst = lasting.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
@@ -211,7 +211,7 @@ export class StrayFolders {
     }
   }
 
-  expire({ isRoomShort }: { readonly isRoomShort: boolean }): void {
+  expire({ isSpaceLow }: { readonly isSpaceLow: boolean }): void {
     const nowMs = this.#context.clock.wallMs()
     const newestFirst = [...this.all()]
       .filter(expires)
@@ -220,7 +220,7 @@ export class StrayFolders {
     for (const [number, stray] of newestFirst.entries()) {
       sizeBytes += stray.sizeBytes ?? 0
       const ageMs = nowMs - expiringSinceMs(stray)
-      const isBeyond = isRoomShort || sizeBytes > expiringBytesMax || number >= expiringCountMax
+      const isBeyond = isSpaceLow || sizeBytes > expiringBytesMax || number >= expiringCountMax
       const mayGoEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
       if (ageMs < expiringAgeMaxMs && !(isBeyond && mayGoEarly)) continue
       this.#byPath.delete(stray.path)

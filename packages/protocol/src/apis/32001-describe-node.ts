@@ -58,7 +58,7 @@ const node = struct({
   /** The nodes that this one has not reached for some seconds. */
   unreachable: array(struct({ nodeId: int32, reason: string, forMs: int64 })),
   disk: struct({
-    /** hasRoom, full or exhausted */
+    /** hasCapacity, full or exhausted */
     state: string,
     /** The sizes are −1 if the volume does not report them. */
     totalBytes: int64,

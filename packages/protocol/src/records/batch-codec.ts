@@ -19,7 +19,7 @@ import {
   type TimestampType,
   compressions,
   readBatchHeader,
-  renewCrc,
+  updateCrc,
 } from './batch.ts'
 import { compress, decompress } from './compression.ts'
 import { RecordCursor, varintBytes, varlongBytes } from './record.ts'
@@ -136,7 +136,7 @@ function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: n
   setInt16(bytes, 51, batch.producerEpoch ?? -1)
   setInt32(bytes, 53, batch.baseSequence ?? -1)
   setInt32(bytes, 57, records.length)
-  renewCrc(bytes, 0, bytes.length)
+  updateCrc(bytes, 0, bytes.length)
 }
 
 /** Bytes of a record after its length. */

@@ -183,9 +183,9 @@ export function stampBatch(
 export function stampAppendTime(bytes: Uint8Array, at: number, timestampMs: number): void {
   setInt16(bytes, at + attributesAt, int16At(bytes, at + attributesAt) | timestampTypeBit)
   setInt64(bytes, at + maxTimestampAt, timestampMs)
-  renewCrc(bytes, at, batchSizeBytes(bytes, at))
+  updateCrc(bytes, at, batchSizeBytes(bytes, at))
 }
 
-export function renewCrc(bytes: Uint8Array, at: number, sizeBytes: number): void {
+export function updateCrc(bytes: Uint8Array, at: number, sizeBytes: number): void {
   setInt32(bytes, at + crcAt, batchCrc(bytes, at, sizeBytes))
 }

@@ -20,7 +20,7 @@ export interface BatchRules extends ProduceRules {
 }
 
 /** The job's output bytes are the `changed` batches, in order. */
-export type BatchVerdict = 'same' | 'changed' | BatchRejection
+export type BatchCheckResult = 'same' | 'changed' | BatchRejection
 
 const MiB = 1024 * 1024
 /**
@@ -50,7 +50,7 @@ export function needsCodec(batch: Uint8Array, { codec }: BatchRules): boolean {
  * requires another codec. The only change to the input is correcting a maximum timestamp, so
  * running the job again yields the same batch.
  */
-export const checkBatches: Job<readonly BatchRules[], readonly BatchVerdict[]> = {
+export const checkBatches: Job<readonly BatchRules[], readonly BatchCheckResult[]> = {
   name: 'check-batches',
   run: input => checkAll(input, { leftBytes: requestBytesMax }),
   runBriefly(input) {
@@ -67,9 +67,9 @@ type DecompressionBudget = NonNullable<ProduceRules['unpacking']>
 function checkAll(
   { data, bytes }: Parcel<readonly BatchRules[]>,
   unpacking: DecompressionBudget,
-): Parcel<readonly BatchVerdict[]> {
+): Parcel<readonly BatchCheckResult[]> {
   const changed: Uint8Array[] = []
-  const results = bytes.map((batch, at): BatchVerdict => {
+  const results = bytes.map((batch, at): BatchCheckResult => {
     const checked = check(batch, { ...(data[at] as BatchRules), unpacking })
     if (checked === 'same' || 'ok' in checked) return checked
     changed.push(checked)

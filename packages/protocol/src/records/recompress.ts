@@ -6,7 +6,7 @@ import {
   type Compression,
   compressions,
   LOG_OVERHEAD,
-  renewCrc,
+  updateCrc,
   transactionalBit,
 } from './batch.ts'
 import { compress, decompress } from './compression.ts'
@@ -40,6 +40,6 @@ export function recompress(
     attributesAt,
     compressions.indexOf(codec) | (header.attributes & transactionalBit),
   )
-  renewCrc(bytes, 0, bytes.length)
+  updateCrc(bytes, 0, bytes.length)
   return bytes
 }

@@ -21,7 +21,7 @@ import {
   type TimestampType,
   batchSizeBytes,
   readBatchHeader,
-  renewCrc,
+  updateCrc,
   verifyBatchCrc,
 } from './batch.ts'
 import { recordCursor } from './batch-codec.ts'
@@ -312,6 +312,6 @@ function walk(
   }
   if (maxTimestampMs === header.maxTimestampMs) return { ok: true, header }
   setInt64(bytes, maxTimestampAt, maxTimestampMs)
-  renewCrc(bytes, 0, header.sizeBytes)
+  updateCrc(bytes, 0, header.sizeBytes)
   return { ok: true, header: readBatchHeader(bytes, 0) }
 }

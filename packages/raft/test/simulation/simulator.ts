@@ -199,9 +199,13 @@ class Simulation {
         checkpointChanged: () => {
           if (driver.checkpoint !== null) this.#recorded.set(nodeId, driver.checkpoint)
         },
-        troubleChanged: () => {
-          const { asideBecause, strangers, directoryId } = driver.status
-          const seen = JSON.stringify({ asideBecause, strangers: [...strangers], directoryId })
+        problemChanged: () => {
+          const { withdrawalReason, strangers, directoryId } = driver.status
+          const seen = JSON.stringify({
+            withdrawalReason,
+            strangers: [...strangers],
+            directoryId,
+          })
           throw new Violation(`R18: node ${nodeId} doubts its history or its store: ${seen}`)
         },
         leading: epoch => this.#note(mix(nodeId, epoch)),

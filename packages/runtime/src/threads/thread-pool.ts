@@ -1,4 +1,4 @@
-import { beside } from '@trimaran/common'
+import { siblingModuleUrl } from '@trimaran/common'
 import type { Clock, Job, LateResult, LogEvent, Parcel, Threads } from '@trimaran/common'
 import { Demand } from './demand.ts'
 import { JobThread, type Task } from './job-thread.ts'
@@ -100,7 +100,8 @@ export class ThreadPool implements Threads {
   }
 
   #start(): void {
-    const { entry = new URL(beside(import.meta, 'jobs')), idleMs = defaultIdleMs } = this.#options
+    const { entry = new URL(siblingModuleUrl(import.meta, 'jobs')), idleMs = defaultIdleMs } =
+      this.#options
     try {
       const thread: JobThread = new JobThread(entry, idleMs, {
         hasCapacity: () => this.#scheduleDispatch(),

@@ -21,7 +21,7 @@ export interface ConsoleNode {
  * Loads the console on its first request, so that a node whose console is unused pays nothing for
  * it.
  */
-export class ConsoleDoor {
+export class LazyConsole {
   readonly #node: ConsoleNode
   readonly #openedMs = Date.now()
   #thread: Promise<ConsoleThread> | null = null

@@ -18,7 +18,7 @@ export async function readKey(dataDirectory: string): Promise<string | null> {
 }
 
 /** Returns the node's console key. A missing or truncated key is replaced with a new one. */
-export async function keepKey(dataDirectory: string): Promise<string> {
+export async function ensureKey(dataDirectory: string): Promise<string> {
   const known = await readKey(dataDirectory)
   if (known !== null) return known
   const key = newSecret()

@@ -39,7 +39,7 @@ export function exposureOf(config: ServerConfig, links: LinkSecurity): Exposure 
     })
     return { ...socket, addresses, isLoopback, services }
   })
-  const { isAsked, principals, isAnythingSecured } = config.links
+  const { isEnabled: isAsked, principals, isAnythingSecured } = config.links
   if (!isAsked && principals !== null) {
     const message = 'node.link.principals has no effect, because inter-node links are not secured'
     findings.push(finding('warning', 'configuration', message, { hint: secureLinksHint }))

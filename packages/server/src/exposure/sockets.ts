@@ -32,9 +32,9 @@ export function socketsOf(config: ServerConfig): readonly NodeSocket[] {
 }
 
 /** Before ZooKeeper discovery has run, returns the listener that it will share with nodes. */
-const pendingSharedListener = ({ meeting, sharedListenerName }: ServerConfig): string | null =>
-  sharedListenerName === null && meeting?.ensemble != null
-    ? (meeting.sharedListener?.name ?? null)
+const pendingSharedListener = ({ discovery, sharedListenerName }: ServerConfig): string | null =>
+  sharedListenerName === null && discovery?.ensemble != null
+    ? (discovery.sharedListener?.name ?? null)
     : null
 
 function brokerSockets(config: ServerConfig): NodeSocket[] {

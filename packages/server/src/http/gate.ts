@@ -2,7 +2,7 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import {
   isEncrypted,
-  isFromForeignSite,
+  isCrossSiteRequest,
   isLocalRequest,
   isLoopback,
   isOwnHost,
@@ -57,7 +57,7 @@ export function admit(
   const isKnownHost = hasToken || isOwnHost(headers.host, access)
   // Links from other sites are allowed, because Prometheus links to its targets.
   const mayBeLinked = !/^\/(?:profile$|faults\/|api\/)/.test(path)
-  const isForeignSite = isFromForeignSite(request, access, mayBeLinked)
+  const isForeignSite = isCrossSiteRequest(request, access, mayBeLinked)
   const isLocal = access.trustsLoopback && isLocalRequest(request)
   const needsTls = access.https !== null && !isEncrypted(request) && !isLocal
   const isTrusted = hasToken || isLocal

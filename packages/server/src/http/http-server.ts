@@ -15,7 +15,7 @@ import {
 } from './gate.ts'
 import { serveJolokia } from './jolokia/answer.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
-import type { ConsoleDoor } from '../console/door.ts'
+import type { LazyConsole } from '../console/door.ts'
 import { healthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
@@ -52,7 +52,7 @@ export async function serveHttp(
   node: () => ClusterNode | null,
   faults: RequestHandler | null = null,
   access: HttpAccess = openAccess,
-  getConsole: (() => ConsoleDoor | null) | null = null,
+  getConsole: (() => LazyConsole | null) | null = null,
 ): Promise<HttpServer> {
   const connections = new ConnectionTable()
   // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
@@ -189,8 +189,8 @@ const asHeader = (texts: readonly string[]): string =>
 /** Returns why the node cannot serve clients, or null if it can. */
 function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null {
   if (node.isDiskHung) return 'disk is hung'
-  const { leaderId, role, asideBecause } = node.raft.status
-  if (asideBecause !== null)
+  const { leaderId, role, withdrawalReason } = node.raft.status
+  if (withdrawalReason !== null)
     return maySeeNames
       ? node.status().warnings.join(' ')
       : 'this node has withdrawn from the quorum'

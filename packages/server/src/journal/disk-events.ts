@@ -1,8 +1,8 @@
-import type { Clock, DiskFacts, DiskState, EventId, NodeId, Tell } from '@trimaran/common'
+import type { Clock, DiskFacts, DiskState, EventId, NodeId, EmitEvent } from '@trimaran/common'
 
 /** Emits events as a disk fills up and is freed. Each event names the previous one as its cause. */
 export class DiskEvents {
-  readonly #options: { readonly nodeId: NodeId; readonly clock: Clock; readonly tell: Tell }
+  readonly #options: { readonly nodeId: NodeId; readonly clock: Clock; readonly emit: EmitEvent }
   /** The last event since the disk had ample free space. */
   #cause: EventId | null = null
   /** The next `disk.low` is emitted below this multiple of the reserve: 4, then 2, then never. */
@@ -10,19 +10,23 @@ export class DiskEvents {
   #last: { readonly atMs: number; readonly usableBytes: number } | null = null
   #isLow = false
 
-  constructor(options: { readonly nodeId: NodeId; readonly clock: Clock; readonly tell: Tell }) {
+  constructor(options: {
+    readonly nodeId: NodeId
+    readonly clock: Clock
+    readonly emit: EmitEvent
+  }) {
     this.#options = options
   }
 
   stateChanged(state: DiskState, sizes: DiskFacts): void {
-    const { nodeId, tell } = this.#options
+    const { nodeId, emit } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
     this.#isLow = false
     this.#nextReserves = 0
     if (state === 'hasRoom') {
-      tell({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'full' } })
+      emit({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'full' } })
       this.#cause = null
-    } else this.#cause = tell({ ...common, kind: 'disk.full', facts: { ...sizes, state } })
+    } else this.#cause = emit({ ...common, kind: 'disk.full', facts: { ...sizes, state } })
   }
 
   /**
@@ -32,21 +36,21 @@ export class DiskEvents {
   checked(sizes: DiskFacts): void {
     const { totalBytes, usableBytes, reserveBytes } = sizes
     if (totalBytes === null || usableBytes === null || !reserveBytes) return
-    const { nodeId, clock, tell } = this.#options
+    const { nodeId, clock, emit } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
     // A small volume that is half full deserves no warning.
     const firstThreshold = lowFromReserves * reserveBytes > totalBytes / 4 ? 2 : lowFromReserves
     const reserves = usableBytes / reserveBytes
     const now = { atMs: clock.monotonicMs(), usableBytes }
     if (reserves >= 1.5 * firstThreshold) {
-      if (this.#isLow) tell({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'low' } })
+      if (this.#isLow) emit({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'low' } })
       this.#isLow = false
       this.#cause = null
       this.#last = now
       this.#nextReserves = firstThreshold
     } else if (reserves < Math.min(this.#nextReserves, firstThreshold)) {
       const facts = { ...sizes, fullInMs: this.#fullInMs(now.atMs, usableBytes, reserveBytes) }
-      this.#cause = tell({ ...common, kind: 'disk.low', facts })
+      this.#cause = emit({ ...common, kind: 'disk.low', facts })
       this.#isLow = true
       this.#last = now
       this.#nextReserves = reserves < 2 ? 0 : 2

@@ -34,12 +34,12 @@ export async function claimFolder(
   }
   const isOwn = (name: string): boolean => name === reserveFileName || parseFileName(name) !== null
   const names = (await fs.readdir(folder)).filter(isOwn)
-  const former = join(folder, 'former')
-  await fs.mkdir(former, { recursive: true })
+  const previous = join(folder, 'former')
+  await fs.mkdir(previous, { recursive: true })
   if (names.length > 0)
-    for (const name of (await fs.readdir(former)).filter(isOwn)) await fs.rm(join(former, name))
+    for (const name of (await fs.readdir(previous)).filter(isOwn)) await fs.rm(join(previous, name))
   for (const name of [...names, ownerFileName])
-    await fs.rename(join(folder, name), join(former, name))
+    await fs.rename(join(folder, name), join(previous, name))
   return null
 }
 

@@ -10,7 +10,7 @@ import type {
 } from '@trimaran/common'
 import { lastTimeOf, lineOf, offsetOf, streamOf, streams } from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
-import { amended, foldingOf, mayTakeIn } from '@trimaran/journal/folding'
+import { amended, foldingOf, canAbsorbRepeats } from '@trimaran/journal/folding'
 import { causeOf } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
 import { eventOf, RecentEvents } from './recent-events.ts'
@@ -113,7 +113,7 @@ export class Journal {
   }
 
   /** Records a local event. This implements the `EmitEvent` port. */
-  readonly tell = (newEvent: NewEvent): EventId => {
+  readonly emit = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
     this.#hasDied ||= newEvent.kind === 'node.died'
     const event = this.#complete(newEvent, this.#ports)
@@ -133,10 +133,10 @@ export class Journal {
    * Records a fatal error, unless the node already has. It logs nothing, because the caller logs
    * the error.
    */
-  tellDeath(death: NewEvent): void {
+  recordCrash(death: NewEvent): void {
     if (this.#ports === null || this.#hasDied) return
     this.#ports = { ...this.#ports, logEvent: () => {} }
-    this.tell(death)
+    this.emit(death)
   }
 
   /**
@@ -241,7 +241,7 @@ export class Journal {
     const fold = this.#folds.get(key)
     if (fold !== undefined && nowMs < fold.untilMs) {
       const earlier = fold.count >= apartCount ? recent.get(fold.id) : undefined
-      if (earlier !== undefined && mayTakeIn(earlier)) return earlier
+      if (earlier !== undefined && canAbsorbRepeats(earlier)) return earlier
       Object.assign(fold, { id: event.id, count: fold.count + 1 })
       return undefined
     }

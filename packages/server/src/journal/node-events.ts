@@ -5,7 +5,7 @@ import {
   nextRunMs,
   type NodeId,
   type Offset,
-  type Tell,
+  type EmitEvent,
 } from '@trimaran/common'
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
@@ -37,7 +37,7 @@ export class NodeEvents {
   readonly #journal: Journal
   readonly #links: Pick<PeerLinks, 'unreachable'>
   readonly #clock: Clock
-  readonly #tell: Tell
+  readonly #emit: EmitEvent
   readonly #absent = new Map<NodeId, Absence>()
   #leaderlessChecks = 0
   #quorumLoss: EventId | null = null
@@ -46,13 +46,13 @@ export class NodeEvents {
     nodeId: NodeId,
     journal: Journal,
     links: Pick<PeerLinks, 'unreachable'>,
-    ports: { readonly clock: Clock; readonly tell: Tell },
+    ports: { readonly clock: Clock; readonly emit: EmitEvent },
   ) {
     this.#nodeId = nodeId
     this.#journal = journal
     this.#links = links
     this.#clock = ports.clock
-    this.#tell = ports.tell
+    this.#emit = ports.emit
   }
 
   started(properties: ReadonlyMap<string, string>, quorum: () => QuorumState): void {
@@ -61,7 +61,7 @@ export class NodeEvents {
     const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(endings, kind))
     const isKnown = last !== undefined || before !== null
     const previous = endings[last?.kind ?? ''] ?? (isKnown ? 'killed' : 'unknown')
-    this.#tell({
+    this.#emit({
       kind: 'node.started',
       about: { nodes: [this.#nodeId] },
       cause: previous === 'killed' ? null : (last?.id ?? null),
@@ -76,7 +76,7 @@ export class NodeEvents {
   }
 
   emitLifecycle(kind: 'node.stopping' | 'node.stopped'): void {
-    this.#tell({ kind, about: { nodes: [this.#nodeId] }, facts: {} })
+    this.#emit({ kind, about: { nodes: [this.#nodeId] }, facts: {} })
   }
 
   /**
@@ -90,11 +90,11 @@ export class NodeEvents {
       toOffset: loaded.toOffset,
     }
     if ((loaded.isOwn && lastOffset >= 0) || facts.fromOffset >= facts.toOffset) return
-    this.#tell({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
+    this.#emit({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
   }
 
   peerGone(nodeId: NodeId, isRefused: boolean): void {
-    const eventId = this.#tell({
+    const eventId = this.#emit({
       kind: 'peer.gone',
       about: { nodes: [nodeId] },
       facts: { isRefused },
@@ -112,7 +112,7 @@ export class NodeEvents {
     if (absence === undefined) return
     this.#absent.delete(nodeId)
     const facts = { awayMs: Math.round(this.#clock.monotonicMs() - absence.sinceMs) }
-    this.#tell({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: absence.eventId, facts })
+    this.#emit({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: absence.eventId, facts })
   }
 
   #scheduleCheck(quorum: () => QuorumState): void {
@@ -121,7 +121,7 @@ export class NodeEvents {
       const pauseMs = Math.round(this.#clock.monotonicMs() - dueMs)
       if (pauseMs >= pausedFromMs) {
         const about = { nodes: [this.#nodeId] }
-        this.#tell({ kind: 'node.paused', about, facts: {}, cost: { pauseMs } })
+        this.#emit({ kind: 'node.paused', about, facts: {}, cost: { pauseMs } })
       }
       this.#reportUnreachable()
       this.#reportQuorum(quorum())
@@ -139,14 +139,14 @@ export class NodeEvents {
       const cost = { pauseMs: this.#leaderlessChecks * checkIntervalMs }
       const cause = this.#quorumLoss
       if (cause !== null)
-        this.#tell({ kind: 'quorum.found', about, cause, facts: { leader: leaderId }, cost })
+        this.#emit({ kind: 'quorum.found', about, cause, facts: { leader: leaderId }, cost })
       this.#quorumLoss = null
       this.#leaderlessChecks = 0
     } else if (
       ++this.#leaderlessChecks > leaderlessChecksMax[hasHeardLeader ? 'running' : 'starting']
     ) {
       const facts = { voters: voters.map(({ nodeId }) => nodeId) }
-      this.#quorumLoss ??= this.#tell({ kind: 'quorum.lost', about, facts })
+      this.#quorumLoss ??= this.#emit({ kind: 'quorum.lost', about, facts })
     }
   }
 
@@ -154,7 +154,7 @@ export class NodeEvents {
     for (const { nodeId, reason, forMs } of this.#links.unreachable?.() ?? []) {
       if (nodeId === null || this.#absent.get(nodeId)?.isUnreachable === true) continue
       const about = { nodes: [nodeId] }
-      const eventId = this.#tell({ kind: 'peer.unreachable', about, facts: { reason } })
+      const eventId = this.#emit({ kind: 'peer.unreachable', about, facts: { reason } })
       const sinceMs = this.#clock.monotonicMs() - forMs
       this.#absent.set(nodeId, {
         sinceMs,

@@ -15,7 +15,7 @@ export function controllerConfigOf(
   return {
     clusterId: config.clusterId,
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
-    detectsSilence: fencesUnresponsive(settings),
+    detectsUnresponsiveNodes: fencesUnresponsive(settings),
     defaultPartitionCount: settings.number('num.partitions'),
     defaultReplicationFactor: settings.number('default.replication.factor'),
     staticBrokerConfig: config.properties,

@@ -2,10 +2,10 @@ import { diskStates, nextRunMs, pause } from '@trimaran/common'
 import type {
   Clock,
   DiskFacts,
-  DiskRoom,
+  DiskCapacity,
   DiskState,
-  RoomUse,
-  Tell,
+  CapacityUse,
+  EmitEvent,
   VolumeSize,
 } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
@@ -37,7 +37,7 @@ export interface DiskSpaceOptions {
   readonly volume: () => Promise<VolumeSize | null>
   readonly clock: Clock
   readonly metrics: MetricsRegistry
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly nodeId: number
   /** `disk.reserve.bytes`; −1 derives it from the volume size. */
   readonly reserveBytes: number
@@ -62,7 +62,7 @@ export const defaultReserveBytes = (totalBytes: number): number =>
  * - 1/2 × reserve: followers stop replicating, even records that their leader is waiting for.
  * - The floor: state `exhausted`. Offset commits and transaction markers are rejected too.
  */
-export class DiskSpace implements DiskRoom {
+export class DiskSpace implements DiskCapacity {
   state: DiskState = 'hasRoom'
   readonly #options: DiskSpaceOptions
   readonly #events: DiskEvents
@@ -150,7 +150,7 @@ export class DiskSpace implements DiskRoom {
     return this.isLow || isGettingLow ? { ...sizes, state: 'low' } : null
   }
 
-  spareBytes(use: RoomUse): number {
+  spareBytes(use: CapacityUse): number {
     if (this.state === 'exhausted') return -1
     return this.#usableBytes - this.#keptBytes(use)
   }
@@ -159,7 +159,7 @@ export class DiskSpace implements DiskRoom {
     this.#listeners.push(listener)
   }
 
-  #keptBytes(use: RoomUse): number {
+  #keptBytes(use: CapacityUse): number {
     if (use !== 'compaction') return this.#reserveBytes / 2
     // Compaction must not be what fills a disk. Once the disk is full, compaction may be the only
     // way to free space.

@@ -1,4 +1,4 @@
-import type { Clock, ClusterError, LogEvent, NodeId, Tell } from '@trimaran/common'
+import type { Clock, ClusterError, LogEvent, NodeId, EmitEvent } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
 import type { QuorumStore } from '@trimaran/raft'
@@ -19,7 +19,7 @@ interface Ports {
   readonly failed: (error: unknown) => void
   readonly clock: Clock
   readonly logEvent: LogEvent
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly metrics: MetricsRegistry
 }
 
@@ -81,7 +81,7 @@ export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: 
   return { guarded, writeBehind, space, hungDisk, store, diskReport }
 }
 
-function missingFileReporter({ clock, metrics, nodeId, tell }: Ports & { nodeId: NodeId }) {
+function missingFileReporter({ clock, metrics, nodeId, emit }: Ports & { nodeId: NodeId }) {
   const counter = metrics.counter(
     bean(
       'trimaran.log',
@@ -96,6 +96,6 @@ function missingFileReporter({ clock, metrics, nodeId, tell }: Ports & { nodeId:
     if (clock.monotonicMs() - reportedMs < missingFileReportIntervalMs) return
     reportedMs = clock.monotonicMs()
     const facts = { reason: 'missingFile', code: 'ENOENT' } as const
-    tell({ kind: 'storage.error', about: { nodes: [nodeId] }, facts, details: { err } })
+    emit({ kind: 'storage.error', about: { nodes: [nodeId] }, facts, details: { err } })
   }
 }

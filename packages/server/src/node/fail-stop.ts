@@ -1,10 +1,10 @@
-import type { Clock, LogEvent, NodeId, Tell, Threads } from '@trimaran/common'
+import type { Clock, LogEvent, NodeId, EmitEvent, Threads } from '@trimaran/common'
 import { deathOf } from '../journal/node-events.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'> & {
   readonly nodeId: NodeId
-  readonly tell: Tell
+  readonly emit: EmitEvent
 }
 
 /**
@@ -46,7 +46,7 @@ export class FailStop {
     if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields)
   }
 
-  readonly tell: Tell = event => (this.#isHalted ? '' : this.#ports.tell(event))
+  readonly emit: EmitEvent = event => (this.#isHalted ? '' : this.#ports.emit(event))
 
   constructor(ports: Ports, haltParts: () => void) {
     this.#ports = ports
@@ -82,7 +82,7 @@ export class FailStop {
   fail(error: unknown): void {
     if (this.#isHalted) return
     this.halt()
-    this.#ports.tell(deathOf(this.#ports.nodeId, error))
+    this.#ports.emit(deathOf(this.#ports.nodeId, error))
     this.#ports.onFatal?.(error)
   }
 

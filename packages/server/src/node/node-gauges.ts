@@ -54,7 +54,7 @@ export function registerNodeGauges(
     now => now.strangers.size,
   )
   gauge('stands-aside', '1 while the node has withdrawn from the quorum', now =>
-    now.asideBecause === null ? 0 : 1,
+    now.withdrawalReason === null ? 0 : 1,
   )
   gauge(
     'format-version',

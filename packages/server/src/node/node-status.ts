@@ -13,7 +13,7 @@ import type {
 import type {
   Broker,
   HostedPartition,
-  LackingReplica,
+  IncompleteReplica,
   LifecycleState,
   ReplicationStatus,
   StrayStatus,
@@ -21,7 +21,7 @@ import type {
 import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
-import { explainDamagedLeader, leaderlessLines } from '@trimaran/diagnostics/leaderless'
+import { explainCorruptLeader, leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { type Wait, waitText } from '../readiness/waits.ts'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import type { NodeConfig } from './node-options.ts'
@@ -216,7 +216,7 @@ function corruptionWarnings(
         leader === nodeId && isr.length === 1 && local?.missingCount !== undefined,
     )
     .filter(each => !unreadable.has(partitionKey(each.topicId, each.partition)))
-    .map(each => explainDamagedLeader(each, null))
+    .map(each => explainCorruptLeader(each, null))
   return reports.slice(0, corruptionWarningsMax).map(report =>
     leaderlessLines([report], null)
       .map(line => line.trim())
@@ -233,7 +233,7 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
   const hosted = new Map<string, HostedPartition>()
   for (const one of broker?.partitions() ?? [])
     hosted.set(partitionKey(one.topicId, one.partition), one)
-  const lacking = new Map<string, LackingReplica>()
+  const lacking = new Map<string, IncompleteReplica>()
   for (const one of broker?.replicas.lacking() ?? [])
     lacking.set(partitionKey(one.topicId, one.partition), one)
   const parts: PartitionStatus[] = []
@@ -265,7 +265,7 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 function withMissingRecords(
   local: PartitionStatus['local'],
-  lack: LackingReplica | undefined,
+  lack: IncompleteReplica | undefined,
 ): PartitionStatus['local'] {
   if (lack === undefined) return local
   const { logStartOffset, logEndOffset, sizeBytes, missingCount } = lack

@@ -1,14 +1,14 @@
 import type { ControllerRequests, LeaderLease } from '@trimaran/broker'
 import { type Clock, ClusterError, type LogEvent, type NodeId, type Offset } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
-import { type RaftDriver, patienceMinMs } from '@trimaran/raft'
+import { type RaftDriver, suspicionTimeoutMinMs } from '@trimaran/raft'
 import { describeQuorum } from './node-status.ts'
 
 type QuorumView = ControllerRequests['describeQuorum']['response']
 
 const retryIntervalMs = 250
 /** The controller cannot suspect a node this soon after it has received a request from it. */
-const leaseMs = patienceMinMs - retryIntervalMs
+const leaseMs = suspicionTimeoutMinMs - retryIntervalMs
 const renewAfterMs = leaseMs / 2
 /**
  * Ten seconds: Kafka's session timeout, and a second to reconnect. Counting retries instead of

@@ -1,5 +1,5 @@
 import type { Clock, LogEvent, NodeId } from '@trimaran/common'
-import type { RaftStatus, StandingAside } from '@trimaran/raft'
+import type { RaftStatus, Withdrawal } from '@trimaran/raft'
 import type { NodeConfig } from './node-options.ts'
 
 /** States that every startup passes through cause a warning only if they last this long. */
@@ -63,9 +63,9 @@ export class QuorumWatch {
 
   #problems(status: RaftStatus): readonly QuorumProblem[] {
     const { nodeId } = this.#config
-    const { asideBecause, history, strangers } = status
-    if (asideBecause !== null) {
-      const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${withdrawalText(asideBecause, history)}`
+    const { withdrawalReason, history, strangers } = status
+    if (withdrawalReason !== null) {
+      const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${withdrawalText(withdrawalReason, history)}`
       return [{ level: 'error', phrase: 'node withdrew from the quorum', text }]
     }
     const conflicts = [...strangers].map(([peer, theirs]): QuorumProblem => ({
@@ -86,7 +86,7 @@ export class QuorumWatch {
    */
   #waitingText({
     history,
-    isFounding,
+    isBootstrapping,
     isVoter,
     hasHeardLeader,
     voters,
@@ -94,7 +94,7 @@ export class QuorumWatch {
     if (hasHeardLeader) return null
     const { nodeId, roles } = this.#config
     const ids = voters.map(voter => voter.nodeId).join(', ')
-    if (isFounding) {
+    if (isBootstrapping) {
       return this.#otherCluster === null
         ? `Node ${nodeId} is new and is waiting for a majority of the voters ${ids}.`
         : `Node ${nodeId} is new and will not bootstrap a quorum while voter ${this.#otherCluster} has a different cluster ID. ` +
@@ -126,7 +126,7 @@ export class QuorumWatch {
   }
 }
 
-function withdrawalText({ cause, peer, history }: StandingAside, own: string | null): string {
+function withdrawalText({ cause, peer, history }: Withdrawal, own: string | null): string {
   const choice =
     "To keep this node's metadata, stop it and run trimaran quorum recover on it. " +
     'To discard that metadata, stop the node, move its metadata directory away and restart it.'

@@ -2,7 +2,7 @@ import type { Broker } from '@trimaran/broker'
 import { type Clock, ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
 import type { Controller } from '@trimaran/controller'
 import { type Image, Settings } from '@trimaran/metadata'
-import { type RaftDriver, SilenceDetector } from '@trimaran/raft'
+import { type RaftDriver, FailureDetector } from '@trimaran/raft'
 import { lanes } from '@trimaran/transport/rpc/peer-links'
 import type { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 import type { ClusterNodeOptions } from './node-options.ts'
@@ -39,7 +39,7 @@ interface Ports {
  */
 export class PeerMonitor {
   readonly lease: QuorumLease
-  readonly #detector = new SilenceDetector()
+  readonly #detector = new FailureDetector()
   readonly #options: Pick<ClusterNodeOptions, 'config' | 'links'>
   readonly #ports: Ports
   readonly #node: Node
@@ -87,13 +87,13 @@ export class PeerMonitor {
     for (const nodeId of this.#watched) if (this.#isReceiving(nodeId)) detector.heard(nodeId, nowMs)
     this.#checkedMs = nowMs
     this.#watched = this.#expectedPeers() ?? this.#watched
-    const { probe, suspected } = detector.look(this.#watched, nowMs)
+    const { probe, suspected } = detector.check(this.#watched, nowMs)
     if (detector.deadlineMs < Infinity) clock.wakeAt(detector.deadlineMs, () => this.#check())
     for (const nodeId of probe) this.#probe(nodeId)
     for (const nodeId of suspected) {
       const patienceMs = detector.suspects.get(nodeId)?.patienceMs
       logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs })
-      if (this.#deposes) this.#node.raft.peerSilent(nodeId)
+      if (this.#deposes) this.#node.raft.peerUnresponsive(nodeId)
     }
     if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#notifyController()
   }
@@ -136,6 +136,6 @@ export class PeerMonitor {
   }
 
   #notifyController(): void {
-    if (this.#fences) this.#node.controller?.peersSilent(this.#detector.suspects)
+    if (this.#fences) this.#node.controller?.peersUnresponsive(this.#detector.suspects)
   }
 }

@@ -1,4 +1,10 @@
-import { type Clock, type LogEvent, nextRunMs, overrideWarning, type Tell } from '@trimaran/common'
+import {
+  type Clock,
+  type LogEvent,
+  nextRunMs,
+  overrideWarning,
+  type EmitEvent,
+} from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
@@ -19,7 +25,7 @@ interface Options {
 }
 interface Ports {
   readonly clock: Clock
-  readonly tell: Tell
+  readonly emit: EmitEvent
   readonly logEvent: LogEvent
 }
 interface WatchedNode {
@@ -82,14 +88,14 @@ export class OverrideWatch {
   }
 
   #report(overrides: Map<string, Override>): void {
-    const { tell } = this.#ports
+    const { emit } = this.#ports
     const about = { nodes: [this.#options.config.nodeId] }
     for (const key of this.#overrides.keys())
-      if (!overrides.has(key)) tell({ kind: 'config.override.ended', about, facts: { key } })
+      if (!overrides.has(key)) emit({ kind: 'config.override.ended', about, facts: { key } })
     for (const [key, facts] of overrides) {
       const before = this.#overrides.get(key)
       if (before?.effective !== facts.effective || before.remedy !== facts.remedy)
-        tell({ kind: 'config.overridden', about, facts })
+        emit({ kind: 'config.overridden', about, facts })
     }
     this.#overrides = overrides
   }

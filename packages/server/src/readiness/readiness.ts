@@ -73,7 +73,7 @@ export class Readiness {
   /** Empty if the node is ready. */
   get waits(): readonly Wait[] {
     if (this.#isStopped) return [{ what: 'its shutdown to finish' }]
-    if (!this.#options.node.raft.standsAside) return this.#waits
+    if (!this.#options.node.raft.isWithdrawn) return this.#waits
     return [{ what: 'an operator, because it has withdrawn from the quorum' }]
   }
 

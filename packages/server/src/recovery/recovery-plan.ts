@@ -128,7 +128,7 @@ export function compareSurvivors(
  * Returns the folder to which the previous store was moved, or null if there was none.
  * @throws ClusterError WRONG_DIRECTORY if the node is running
  */
-export async function carryOut({
+export async function executeRecovery({
   place,
   identity,
   survivor,
@@ -140,10 +140,10 @@ export async function carryOut({
     (broker === undefined ? place.nodeAdvertised : { host: broker.nodeHost, port: broker.nodePort })
   const name = newHistoryName({ clock: systemClock, random: systemRandom() })
   const write = recoverQuorum(survivor, { voter: { nodeId, directoryId, host, port }, name })
-  const former = await replaceStore(place.metadataDirectory, write, name)
+  const previous = await replaceStore(place.metadataDirectory, write, name)
   await beginLineage(place.metadataDirectory, name)
   giveToOwnerOf(join(place.dataDirectory, 'meta.properties'), place.metadataDirectory)
-  return former
+  return previous
 }
 
 function storeIn(from: string, own: DirectoryIdentity): string {

@@ -53,16 +53,16 @@ async function take<T>(path: string): Promise<T | null> {
  * Returns null if the node did not accept the request, because it has a leader or runs an earlier
  * release.
  */
-export async function askForRecovery(
+export async function requestRecovery(
   directory: string,
   from?: string,
 ): Promise<RecoveryResult | null> {
-  const [request, answer] = [join(directory, requestFile), join(directory, outcomeFile)]
-  await rm(answer, { force: true })
+  const [request, response] = [join(directory, requestFile), join(directory, outcomeFile)]
+  await rm(response, { force: true })
   const untilMs = Date.now() + takenWithinMs
   await put(request, { from, untilMs })
   while (Date.now() < untilMs + doneWithinMs) {
-    const outcome = await take<RecoveryResult>(answer)
+    const outcome = await take<RecoveryResult>(response)
     if (outcome !== null) return outcome
     if (Date.now() > untilMs && (await take(request)) !== null) return null
     await sleep(pauseMs)
@@ -98,31 +98,31 @@ function lacksLeader(node: ClusterNode | null): boolean {
   if (node === null) return false
   const { leaderId, role } = node.raft.status
   return (
-    leaderId === null || role === 'prospective' || role === 'candidate' || node.raft.standsAside
+    leaderId === null || role === 'prospective' || role === 'candidate' || node.raft.isWithdrawn
   )
 }
 
 async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<void> {
   const request = await take<Request>(join(config.metadataDirectory, requestFile))
   if (request === null || !(Date.now() <= request.untilMs)) return
-  const answer = (outcome: RecoveryResult): Promise<void> =>
+  const response = (outcome: RecoveryResult): Promise<void> =>
     put(join(config.metadataDirectory, outcomeFile), outcome).catch((err: unknown) =>
       logEvent('warn', 'cannot write the result of the quorum recovery', { err }),
     )
   if (!config.roles.controller)
-    return answer({
+    return response({
       failure: 'it does not have the controller role; recover on a controller, with --from',
     })
-  const { carryOut, planRecovery } = await import('./recovery-plan.ts')
+  const { executeRecovery, planRecovery } = await import('./recovery-plan.ts')
   logEvent('warn', 'restarting the node for a quorum recovery requested by trimaran quorum recover')
   await whileClosed(async () => {
     try {
-      const formerLog = await carryOut(await planRecovery(config, request.from))
+      const formerLog = await executeRecovery(await planRecovery(config, request.from))
       logEvent('warn', 'quorum recovered', { formerLog })
-      await answer({ formerLog })
+      await response({ formerLog })
     } catch (err) {
       logEvent('error', 'quorum recovery failed', { err })
-      await answer({ failure: (err as Error).message })
+      await response({ failure: (err as Error).message })
     }
   })
 }

@@ -85,7 +85,7 @@ export class Ensemble {
   }
 
   /** Returns true if any of the servers is a running ZooKeeper. */
-  async isThere(): Promise<boolean> {
+  async isReachable(): Promise<boolean> {
     const result = await this.visit(() => ({}))
     this.#session?.close()
     this.#session = null
@@ -96,7 +96,7 @@ export class Ensemble {
   async #connect(): Promise<ZookeeperSession | Unavailability> {
     const { servers } = this.#address
     await this.#lookUp(servers)
-    const reasons = servers.flatMap(({ host }) => this.#names.troubleOf(host) ?? [])
+    const reasons = servers.flatMap(({ host }) => this.#names.problemOf(host) ?? [])
     let isExpected = false
     let isRejected = false
     const attempts = servers.flatMap(({ host, port }) =>

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'
-import type { MeetingConfig } from '@trimaran/config/zookeeper'
+import type { DiscoveryConfig } from '@trimaran/config/zookeeper'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
 import { type Hello, helloIn } from '@trimaran/transport/rpc/envelope'
@@ -24,7 +24,7 @@ const reportAfterMs = 5_000
 const reportEveryMs = 30_000
 
 export interface FirstStart {
-  readonly meeting: MeetingConfig
+  readonly discovery: DiscoveryConfig
   readonly ensemble: Ensemble
   readonly self: Newcomer
   /** The address on which this broker will accept inter-node connections. */
@@ -50,17 +50,17 @@ export interface Wait {
 
 /** Decides whether a new broker stops waiting for ZooKeeper and bootstraps its own cluster. */
 export function startsAlone(
-  { signOfOthers, isContainer, timeoutMs }: MeetingConfig,
+  { multiBrokerHint, isContainer, timeoutMs }: DiscoveryConfig,
   { waitedMs, zookeeper }: Wait,
 ): boolean {
-  if (isRunning(zookeeper) || (signOfOthers !== null && isContainer)) return false
-  const isAwaited = zookeeper === 'expected' || signOfOthers !== null
+  if (isRunning(zookeeper) || (multiBrokerHint !== null && isContainer)) return false
+  const isAwaited = zookeeper === 'expected' || multiBrokerHint !== null
   return waitedMs >= Math.max(dialledWithinMs, isAwaited ? timeoutMs : 0)
 }
 
 /** Finds the cluster of a broker with an empty data directory. It writes nothing to disk. */
 export async function findCluster(start: FirstStart): Promise<Admission> {
-  const { meeting, ensemble, self, clusterId, logEvent } = start
+  const { discovery, ensemble, self, clusterId, logEvent } = start
   const callers = await listenForPeers(start)
   const startMs = performance.now()
   let reportAtMs = startMs + reportAfterMs
@@ -76,8 +76,8 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
           clusterId,
           quietMs: nowMs - quiet.sinceMs,
           memberResponseMs,
-          extendedWaitMs: Math.max(memberResponseMs, meeting.timeoutMs),
-          suspectsLoneBroker: wasLate && meeting.mayHaveLoneNeighbour,
+          extendedWaitMs: Math.max(memberResponseMs, discovery.timeoutMs),
+          suspectsLoneBroker: wasLate && discovery.mayHaveStandalonePeer,
         })
       })
       const step = 'step' in result ? result.step : null
@@ -90,7 +90,7 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
         quiet = { ...quiet, attendance: '' }
         wasLate ||= waitedMs > dialledWithinMs
         const zookeeper = hasSeenZookeeper ? 'present' : result.absence.zookeeper
-        if (startsAlone(meeting, { waitedMs, zookeeper })) return alone(result.absence, start)
+        if (startsAlone(discovery, { waitedMs, zookeeper })) return alone(result.absence, start)
       }
       const isQuiet = performance.now() - quiet.sinceMs > reportAfterMs
       const missing = step?.kind === 'wait' && isQuiet ? step.missing : []
@@ -145,57 +145,58 @@ async function listenForPeers(
 
 async function admitted(admission: Admission, start: FirstStart): Promise<Admission> {
   const { role, clusterId, nodeId: brokerId } = admission
-  const { meeting, ensemble, logEvent } = start
+  const { discovery, ensemble, logEvent } = start
   if (start.isClusterIdGiven && clusterId !== start.clusterId) {
     throw badConfig(
-      `the brokers at ${meeting.connect} belong to cluster ${clusterId}, but this broker is configured for ${start.clusterId}; set cluster.id to their ID, or remove it`,
+      `the brokers at ${discovery.connect} belong to cluster ${clusterId}, but this broker is configured for ${start.clusterId}; set cluster.id to their ID, or remove it`,
     )
   }
   const phrase = role === 'founder' ? 'cluster bootstrapped' : 'cluster joined'
-  logEvent('info', phrase, { clusterId, brokerId, zookeeper: meeting.connect })
+  logEvent('info', phrase, { clusterId, brokerId, zookeeper: discovery.connect })
   const count = await ensemble.countKafkasBrokers()
   if (count > 0) {
-    const reason = `Apache Kafka brokers are registered at ${meeting.connect}. They form a separate cluster, and their znodes are not modified.`
+    const reason = `Apache Kafka brokers are registered at ${discovery.connect}. They form a separate cluster, and their znodes are not modified.`
     logEvent('warn', 'zookeeper is shared with Kafka', { count, reason })
   }
   return admission
 }
 
 function alone({ reason }: Unavailability, start: FirstStart): Admission {
-  const { meeting, loneId: nodeId, clusterId, logEvent } = start
+  const { discovery, loneId: nodeId, clusterId, logEvent } = start
   logEvent('warn', 'zookeeper is unreachable, starting as a single-node cluster', {
     reason,
-    hint: `new brokers can join once ${meeting.connect} is reachable; a single broker does not need zookeeper.connect`,
+    hint: `new brokers can join once ${discovery.connect} is reachable; a single broker does not need zookeeper.connect`,
   })
   return { role: 'founder', nodeId, clusterId, brokerCount: 1 }
 }
 
-const idInUse = ({ self, meeting }: FirstStart): ClusterError =>
+const idInUse = ({ self, discovery }: FirstStart): ClusterError =>
   badConfig(
     self.nodeId === null
-      ? `a running broker at ${meeting.connect} already has the address ${self.host}:${self.port}; give each broker its own advertised.listeners`
-      : `a running broker at ${meeting.connect} already has the ID ${self.nodeId}; give each broker its own broker.id, or each cluster its own path in zookeeper.connect`,
+      ? `a running broker at ${discovery.connect} already has the address ${self.host}:${self.port}; give each broker its own advertised.listeners`
+      : `a running broker at ${discovery.connect} already has the ID ${self.nodeId}; give each broker its own broker.id, or each cluster its own path in zookeeper.connect`,
   )
 
-function absenceText({ reason, zookeeper }: Unavailability, { meeting }: FirstStart): string {
-  const { connect, signOfOthers, votersLine } = meeting
+function absenceText({ reason, zookeeper }: Unavailability, { discovery }: FirstStart): string {
+  const { connect, multiBrokerHint, votersLine } = discovery
   if (zookeeper === 'denied') {
     return (
       `ZooKeeper at ${connect} denies access (${reason}), and Trimaran connects to it without authentication or TLS. ` +
       `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${votersLine}.`
     )
   }
-  const why = signOfOthers === null ? '' : `, and ${signOfOthers} indicates that there are several`
+  const why =
+    multiBrokerHint === null ? '' : `, and ${multiBrokerHint} indicates that there are several`
   return (
     `New brokers discover each other through ZooKeeper at ${connect}${why}. ZooKeeper is unavailable (${reason}). Start it. ` +
     `To run without it, give every broker an empty data directory and the same ${votersLine} (a single broker lists only itself).`
   )
 }
 
-function missingText(missing: readonly Member[], { meeting, ensemble }: FirstStart): string {
+function missingText(missing: readonly Member[], { discovery, ensemble }: FirstStart): string {
   const names = missing.map(({ nodeId, host, port }) => `${nodeId} (${host}:${port})`).join(', ')
   return (
-    `ZooKeeper at ${meeting.connect} lists a cluster with the brokers ${names}, but none of them responds. This broker has an empty data directory, ` +
+    `ZooKeeper at ${discovery.connect} lists a cluster with the brokers ${names}, but none of them responds. This broker has an empty data directory, ` +
     'and will not bootstrap a second cluster while they may still have their data. Start them: if all have empty data directories, they form a new cluster. ' +
     `If they are permanently gone, run "delete ${ensemble.path}" in zkCli.sh, or append a new path such as /new to zookeeper.connect.`
   )

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
-import { type MeetingRole, refuseKafkasData } from '@trimaran/config/data-directory'
+import { type DiscoveryRole, rejectKafkaDataDirectory } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import type { MeetingConfig, StoredMeeting } from '@trimaran/config/zookeeper'
+import type { DiscoveryConfig, StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
 import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
@@ -26,7 +26,7 @@ export interface DiscoveryPorts {
 export interface Discovery {
   readonly config: ServerConfig
   /** Stored with the node's identity. */
-  readonly role: MeetingRole | null
+  readonly role: DiscoveryRole | null
   /** Starts polling ZooKeeper, so that this broker can admit new ones. */
   attend(): void
 }
@@ -37,22 +37,22 @@ export interface Discovery {
  */
 export async function discoverCluster(
   config: ServerConfig,
-  meeting: MeetingConfig,
-  stored: StoredMeeting,
+  discovery: DiscoveryConfig,
+  stored: StoredDiscoveryState,
   ports: DiscoveryPorts,
 ): Promise<Discovery> {
-  refuseKafkasData(config.dataDirectory)
+  rejectKafkaDataDirectory(config.dataDirectory)
   const { random, logEvent } = ports
-  const ensemble = meeting.ensemble === null ? null : new Ensemble(meeting.ensemble)
-  const { sharedListener, nodeAdvertised } = meeting
+  const ensemble = discovery.ensemble === null ? null : new Ensemble(discovery.ensemble)
+  const { sharedListener, nodeAdvertised } = discovery
   const ticket = randomUuid(random)
-  const knownId = meeting.isIdGiven ? config.nodeId : stored.nodeId
+  const knownId = discovery.isIdGiven ? config.nodeId : stored.nodeId
   const knownClusterId = config.isClusterIdGiven ? config.clusterId : stored.clusterId
   const clusterId = knownClusterId ?? randomUuid(random)
   const found =
     stored.isNew && ensemble !== null
       ? await findCluster({
-          meeting,
+          discovery,
           ensemble,
           self: { ticket, nodeId: knownId, ...nodeAdvertised },
           listen: sharedListener ?? config.nodeListener,
@@ -69,7 +69,7 @@ export async function discoverCluster(
   // The default inter-node port may be another broker's client port. A directory without a stored
   // role has always used it, and keeps it.
   const needsNodePort = sharedListener === null || role === null
-  const properties = new Map(meeting.properties)
+  const properties = new Map(discovery.properties)
     .set('node.id', String(nodeId))
     .set('internal.topics.replicas.min', String(Math.min(brokerCount, internalReplicas)))
   return {
@@ -89,7 +89,7 @@ export async function discoverCluster(
       voters: role === 'joiner' ? [] : [self],
       nodeListener: needsNodePort ? config.nodeListener : { host: '127.0.0.1', port: 0 },
       nodeAdvertised,
-      advertised: role === null || role === 'alone' ? config.advertised : meeting.advertised,
+      advertised: role === null || role === 'alone' ? config.advertised : discovery.advertised,
       sharedListenerName: sharedListener?.name ?? null,
       properties,
     },
@@ -115,7 +115,7 @@ async function maintainRoster(
   let reported = 'listed'
   for (;;) {
     const node = host()?.node ?? null
-    const hasHistory = node !== null && node.raft.history !== null && !node.raft.standsAside
+    const hasHistory = node !== null && node.raft.history !== null && !node.raft.isWithdrawn
     const brokers = [...(node?.image.brokers.values() ?? [])].map(broker => ({
       nodeId: broker.id,
       host: broker.nodeHost,

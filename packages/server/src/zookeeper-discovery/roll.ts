@@ -202,8 +202,8 @@ export function memberStep(roster: Roster, presence: Presence): MemberStep {
   for (const newcomer of roster.newcomers) {
     if (newcomer.ticket === self.ticket) continue
     const listed = { ...roster, members: [...members.values()] }
-    const former = listed.members.find(member => replaces(newcomer, member))
-    const nodeId = former?.nodeId ?? newcomer.nodeId ?? freeId(listed)
+    const previous = listed.members.find(member => replaces(newcomer, member))
+    const nodeId = previous?.nodeId ?? newcomer.nodeId ?? freeId(listed)
     if (nodeId === ownId) newcomers.push({ ...newcomer, isRefused: true })
     else if (!hasHistory || newcomer.isRefused === true || isLive(nodeId)) newcomers.push(newcomer)
     else members.set(nodeId, { ...newcomer, nodeId })

@@ -6,7 +6,7 @@ export function begun(journal = new Journal(), clock = new SimClock()) {
   const lines = []
   const logEvent = (level, phrase, fields) => lines.push({ level, phrase, ...fields })
   journal.begin({ nodeId: 1, clock, logEvent })
-  return { journal, clock, lines, tell: journal.tell }
+  return { journal, clock, lines, emit: journal.emit }
 }
 
 export const about = (name, partition) => ({

@@ -81,23 +81,23 @@ export class FaultyDisk implements AsyncDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #nameChanges = new Set<Promise<void>>()
-  readonly #trouble: DiskFaults
+  readonly #problem: DiskFaults
 
-  constructor(disk: AsyncDisk, root: string, trouble: DiskFaults) {
+  constructor(disk: AsyncDisk, root: string, problem: DiskFaults) {
     this.#disk = disk
     this.#root = root
-    this.#trouble = trouble
+    this.#problem = problem
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
     const isNew = options?.create === true && !this.#disk.exists(path)
-    if (isNew) this.#trouble.requireSpace('open', path)
+    if (isNew) this.#problem.requireSpace('open', path)
     return this.#opened(path, isNew, this.#disk.open(path, options))
   }
 
   async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
     const isNew = options?.create === true && !(await this.#existsAsync(path))
-    if (isNew) this.#trouble.requireSpace('open', path)
+    if (isNew) this.#problem.requireSpace('open', path)
     return this.#opened(path, isNew, await this.#disk.openAsync(path, options))
   }
 
@@ -110,23 +110,23 @@ export class FaultyDisk implements AsyncDisk {
 
   #opened(path: string, isNew: boolean, file: AsyncFile): AsyncFile {
     const state = this.unsynced.opened(this.#full(path), isNew, file.sizeBytes)
-    return new FaultyFile(file, this.#trouble, state)
+    return new FaultyFile(file, this.#problem, state)
   }
 
   async makeDirectoryAsync(directory: string): Promise<void> {
-    await this.#trouble.delay()
+    await this.#problem.delay()
     const made: string[] = []
     for (let at = this.#full(directory); !(await this.#existsAsync(at)); at = dirname(at))
       made.unshift(at)
     if (made.length === 0) return
-    this.#trouble.requireSpace('make directory', directory)
+    this.#problem.requireSpace('make directory', directory)
     await this.#changeName(this.#disk.makeDirectoryAsync(directory), () => {
       for (const path of made) this.unsynced.madeDirectory(path)
     })
   }
 
   async renameAsync(from: string, to: string): Promise<void> {
-    await this.#trouble.delay()
+    await this.#problem.delay()
     const replaces = await this.#existsAsync(to)
     await this.#changeName(this.#disk.renameAsync(from, to), () =>
       this.unsynced.renamed(this.#full(from), this.#full(to), replaces),
@@ -134,7 +134,7 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   async removeFileAsync(path: string): Promise<void> {
-    await this.#trouble.delay()
+    await this.#problem.delay()
     await this.#changeName(this.#disk.removeFileAsync(path), () =>
       this.unsynced.removed(this.#full(path)),
     )
@@ -156,9 +156,9 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    this.#trouble.requireSpace('write', path)
+    this.#problem.requireSpace('write', path)
     const names = this.unsynced.namesIn(dirname(this.#full(path)))
-    await this.#trouble.delay()
+    await this.#problem.delay()
     await this.#disk.writeFileAtomicAsync(path, content)
     this.unsynced.directorySynced(names)
   }
@@ -173,7 +173,7 @@ export class FaultyDisk implements AsyncDisk {
 
   makeDirectory(directory: string): void {
     if (this.#disk.exists(directory)) return
-    this.#trouble.requireSpace('make directory', directory)
+    this.#problem.requireSpace('make directory', directory)
     const made: string[] = []
     for (let at = this.#full(directory); !this.#disk.exists(at); at = dirname(at)) made.push(at)
     this.#disk.makeDirectory(directory)
@@ -205,15 +205,15 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
-    this.#trouble.requireSpace('write', path)
-    this.#trouble.stall()
+    this.#problem.requireSpace('write', path)
+    this.#problem.stall()
     const names = this.unsynced.namesIn(dirname(this.#full(path)))
     this.#disk.writeFileAtomic(path, content)
     this.unsynced.directorySynced(names)
   }
 
   syncDirectory(directory: string): void {
-    this.#trouble.stall()
+    this.#problem.stall()
     const names = this.unsynced.namesIn(this.#full(directory))
     this.#disk.syncDirectory(directory)
     this.unsynced.directorySynced(names)
@@ -222,7 +222,7 @@ export class FaultyDisk implements AsyncDisk {
   async syncDirectoryAsync(directory: string): Promise<void> {
     const names = this.unsynced.namesIn(this.#full(directory))
     await this.#disk.syncDirectoryAsync(directory)
-    await this.#trouble.delay()
+    await this.#problem.delay()
     this.unsynced.directorySynced(names)
   }
 
@@ -236,7 +236,7 @@ export class FaultyDisk implements AsyncDisk {
 
   async volume(): Promise<VolumeSize | null> {
     const size = await this.#disk.volume()
-    return size !== null && this.#trouble.isFull ? { ...size, usableBytes: 0 } : size
+    return size !== null && this.#problem.isFull ? { ...size, usableBytes: 0 } : size
   }
 
   modifiedAtMs(path: string): number | null {
@@ -255,13 +255,13 @@ export class FaultyDisk implements AsyncDisk {
 class FaultyFile implements AsyncFile {
   readonly path: string
   readonly #file: AsyncFile
-  readonly #trouble: DiskFaults
+  readonly #problem: DiskFaults
   readonly #state: FileState
 
-  constructor(file: AsyncFile, trouble: DiskFaults, state: FileState) {
+  constructor(file: AsyncFile, problem: DiskFaults, state: FileState) {
     this.path = file.path
     this.#file = file
-    this.#trouble = trouble
+    this.#problem = problem
     this.#state = state
   }
 
@@ -271,18 +271,18 @@ class FaultyFile implements AsyncFile {
 
   /** A full disk still accepts part of the data, as if into its last free block. */
   append(parts: readonly Uint8Array[]): void {
-    if (this.#trouble.isFull) {
+    if (this.#problem.isFull) {
       const [first] = parts
       if (first !== undefined) this.#file.append([first.subarray(0, first.length >> 1)])
       throw diskFull('append to', this.path)
     }
-    this.#trouble.stallSometimes()
+    this.#problem.stallSometimes()
     this.#file.append(parts)
   }
 
   async appendAsync(parts: readonly Uint8Array[]): Promise<void> {
-    if (this.#trouble.isFull) this.append(parts)
-    await this.#trouble.delayWrite(totalLength(parts))
+    if (this.#problem.isFull) this.append(parts)
+    await this.#problem.delayWrite(totalLength(parts))
     await this.#file.appendAsync(parts)
   }
 
@@ -297,7 +297,7 @@ class FaultyFile implements AsyncFile {
 
   async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     const bytes = await this.#file.readAsync(position, lengthBytes)
-    await this.#trouble.delay()
+    await this.#problem.delay()
     return bytes
   }
 
@@ -309,12 +309,12 @@ class FaultyFile implements AsyncFile {
   async sync(): Promise<void> {
     const synced = this.#state.syncing(this.#file.sizeBytes)
     await this.#file.sync()
-    await this.#trouble.delay()
+    await this.#problem.delay()
     synced()
   }
 
   syncNow(): void {
-    this.#trouble.stall()
+    this.#problem.stall()
     this.#file.syncNow()
     this.#state.syncing(this.#file.sizeBytes)()
   }

@@ -10,24 +10,24 @@ const retryEveryMs = 250
  */
 export class FaultyQuorumStore implements QuorumStore {
   readonly #store: QuorumStore
-  readonly #trouble: DiskFaults
+  readonly #problem: DiskFaults
   #waiting = 0
   #last: Promise<void> = Promise.resolve()
 
-  constructor(store: QuorumStore, trouble: DiskFaults) {
+  constructor(store: QuorumStore, problem: DiskFaults) {
     this.#store = store
-    this.#trouble = trouble
+    this.#problem = problem
   }
 
   write(write: QuorumWrite, done: () => void): void {
-    if (!this.#trouble.isFull && this.#trouble.slowMaxMs === 0 && this.#waiting === 0) {
+    if (!this.#problem.isFull && this.#problem.slowMaxMs === 0 && this.#waiting === 0) {
       this.#store.write(write, done)
       return
     }
     this.#waiting++
     this.#last = this.#last.then(async () => {
-      await this.#trouble.delay()
-      while (this.#trouble.isFull) await sleep(retryEveryMs)
+      await this.#problem.delay()
+      while (this.#problem.isFull) await sleep(retryEveryMs)
       this.#waiting--
       this.#store.write(write, done)
     })

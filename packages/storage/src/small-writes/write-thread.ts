@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import { beside, type LogEvent } from '@trimaran/common'
+import { siblingModuleUrl, type LogEvent } from '@trimaran/common'
 import { lightThread } from '@trimaran/runtime/threads/light-thread'
 import { batchBytesMax, countAt, newWriteBatch, turnAt, turns, writesMax } from './write-batch.ts'
 
@@ -48,7 +48,7 @@ export class WriteThread {
   }
 
   private constructor(logEvent: LogEvent) {
-    this.#worker = new Worker(new URL(beside(import.meta, 'write-worker')), {
+    this.#worker = new Worker(new URL(siblingModuleUrl(import.meta, 'write-worker')), {
       ...lightThread(),
       name: 'writes',
       workerData: this.#batch,

@@ -1,4 +1,4 @@
-import type { Clock, EventId, NodeId, Tell } from '@trimaran/common'
+import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
 import { bean, type Histogram, type MetricsRegistry } from '@trimaran/common/metrics'
 
 /** A healthy device takes a few milliseconds per operation, or 100 ms under heavy writeback. */
@@ -23,7 +23,7 @@ interface Work {
  */
 export class DiskWatch {
   readonly #clock: Clock
-  readonly #tell: Tell
+  readonly #emit: EmitEvent
   readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
   readonly #inFlight = new Set<Work>()
@@ -35,11 +35,11 @@ export class DiskWatch {
   constructor(options: {
     readonly clock: Clock
     readonly nodeId: NodeId
-    readonly tell: Tell
+    readonly emit: EmitEvent
     readonly metrics: MetricsRegistry
   }) {
     this.#clock = options.clock
-    this.#tell = options.tell
+    this.#emit = options.emit
     this.#about = { nodes: [options.nodeId] }
     const disk = (name: string, help: string) => bean('trimaran.log', 'Disk', name, help)
     this.#time = options.metrics.histogram(
@@ -107,7 +107,7 @@ export class DiskWatch {
     if (this.#slow !== null) this.#slow.lastMs = nowMs
     if (nowMs - this.#reportedMs < quietMs) return
     this.#reportedMs = nowMs
-    const eventId = this.#tell({
+    const eventId = this.#emit({
       kind: 'disk.slow',
       about: this.#about,
       cause: this.#slow?.eventId ?? null,
@@ -122,6 +122,6 @@ export class DiskWatch {
     const { eventId: cause, sinceMs, lastMs } = this.#slow
     this.#slow = null
     const facts = { slowMs: Math.round(lastMs - sinceMs) }
-    this.#tell({ kind: 'disk.recovered', about: this.#about, cause, facts })
+    this.#emit({ kind: 'disk.recovered', about: this.#about, cause, facts })
   }
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import {
   type Acl,
   type ClientQuota,
-  type Outcome,
+  type CallOutcome,
   quotaComponentsOf,
   quotaEntityKey,
   type ScramCredential,
@@ -53,7 +53,7 @@ export class Access {
     const changes = changesTo(wanted, admin.members.image)
     if (isNone(changes)) return
     const { creations, filters, upsertions, deletions, entries } = changes
-    const check = (response: Outcome & { readonly results: readonly Outcome[] }): void => {
+    const check = (response: CallOutcome & { readonly results: readonly CallOutcome[] }): void => {
       for (const outcome of [response, ...response.results]) mustSucceed('security', outcome)
     }
     await Promise.all([

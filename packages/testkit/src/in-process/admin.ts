@@ -1,5 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import type { ControllerRequests, Image, Outcome } from '@trimaran/metadata'
+import type { ControllerRequests, Image, CallOutcome } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterNode } from '@trimaran/server/node'
 import type { Members } from './members.ts'
@@ -65,7 +65,7 @@ export class Admin {
   }
 }
 
-export function mustSucceed(what: string, outcome: Outcome | undefined): void {
+export function mustSucceed(what: string, outcome: CallOutcome | undefined): void {
   const { errorCode = errorCodes.UNKNOWN_SERVER_ERROR, errorMessage = null } = outcome ?? {}
   if (errorCode === errorCodes.NONE) return
   const { name, text } = errorInfo(errorCode)

@@ -5,7 +5,7 @@ import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { mustSucceed } from './admin.ts'
-import { committedLag, mayHaveBegun, queueLag } from './lag.ts'
+import { committedLag, mayHaveBegun, shareGroupLag } from './lag.ts'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
@@ -126,7 +126,7 @@ export class Groups {
   #lag(coordinator: GroupCoordinator | null, groupId: string, name: string): number {
     const topic = this.#members.image?.topicsByName.get(name)
     if (topic === undefined) return Infinity
-    if (isShareGroup(coordinator, groupId)) return queueLag(this.#members, groupId, topic)
+    if (isShareGroup(coordinator, groupId)) return shareGroupLag(this.#members, groupId, topic)
     const partitions = topic.partitions.map(({ partition }) => partition)
     const fetched = coordinator?.fetchOffsets({
       groupId,

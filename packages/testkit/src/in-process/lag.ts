@@ -41,7 +41,7 @@ export const committedLag = (
  * Returns the number of records that a share group has neither acknowledged nor archived, or
  * Infinity if unknown.
  */
-export function queueLag(members: Members, groupId: string, topic: TopicImage): number {
+export function shareGroupLag(members: Members, groupId: string, topic: TopicImage): number {
   const { image } = members
   if (!image) return Infinity
   const { autoOffsetReset, isolationLevel } = groupSettingsOf(image, noProperties, groupId).share

@@ -2,7 +2,7 @@ import { must, type LogEvent } from '@trimaran/common'
 import { linkOf, newSecret } from '@trimaran/security/link-codes'
 import { consoleConfigOf } from '@trimaran/config/console-config'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { ConsoleDoor } from '@trimaran/server/console/door'
+import { LazyConsole } from '@trimaran/server/console/door'
 import type { HttpServer } from '@trimaran/server/http/http-server'
 import type { NodeHost } from '@trimaran/server/node-host'
 import { loopbackHost } from './member-config.ts'
@@ -13,7 +13,7 @@ export class MemberConsole {
   #hasKey = false
   #port = 0
   #server: HttpServer | null = null
-  #door: ConsoleDoor | null = null
+  #door: LazyConsole | null = null
 
   get url(): string {
     return `http://${loopbackHost}:${this.#port}`
@@ -31,7 +31,7 @@ export class MemberConsole {
     const own = must(consoleConfigOf(config), 'a member with a console has its settings')
     this.#hasKey = own.hasKey
     const key = own.hasKey ? this.#key : null
-    this.#door = new ConsoleDoor({ config, own, host, key, startedBy: 'unknown', logEvent })
+    this.#door = new LazyConsole({ config, own, host, key, startedBy: 'unknown', logEvent })
     const address = { host: loopbackHost, port: this.#port }
     const access = await httpAccessOf(config, logEvent)
     this.#server = await serveHttp(

@@ -15,7 +15,7 @@ import {
   loopbackHosts,
   nodeSubject,
   securedSettings,
-  usualLogin,
+  defaultAuthentication,
 } from '@trimaran/local-cluster/secure/node-settings'
 import {
   aclsOf,
@@ -47,8 +47,8 @@ export class ClusterSecurity {
 
   constructor(options: SecurityOptions) {
     const {
-      protocol = usualLogin.protocol,
-      mechanism = usualLogin.mechanism,
+      protocol = defaultAuthentication.protocol,
+      mechanism = defaultAuthentication.mechanism,
       users = defaultUsers,
     } = options
     this.protocol = protocol

@@ -12,7 +12,7 @@ import { jaasPasswords, type Passwords, secretPasswords } from './passwords.ts'
 
 export type LinkConfig = Pick<
   ServerConfig,
-  'links' | 'properties' | 'roles' | 'listeners' | 'meeting' | 'jvmTrustStore'
+  'links' | 'properties' | 'roles' | 'listeners' | 'discovery' | 'jvmTrustStore'
 >
 
 export interface LinkAuthMethod extends Passwords {
@@ -90,7 +90,7 @@ async function methodOf(
   secrets: readonly string[],
   controllerMethod: LinkAuthMethod | null = null,
 ): Promise<LinkAuthMethod> {
-  const { links: plan, meeting } = config
+  const { links: plan, discovery } = config
   const hasSecret = secrets.length > 0
   const isInterBroker = listener === 'inter-broker'
   const listeners = isInterBroker ? [plan.interBroker, plan.controller] : [plan.controller]
@@ -119,7 +119,9 @@ async function methodOf(
     ofControllers?.material.verifiesHostNames === true &&
     ofControllers.material.options.cert === tls?.material.options.cert
   const verifiesAll =
-    ofTls !== undefined && meeting?.ensemble != null && meeting.sharedListener?.name === ofTls.name
+    ofTls !== undefined &&
+    discovery?.ensemble != null &&
+    discovery.sharedListener?.name === ofTls.name
   // These words form the negotiated method name, so they must not change.
   const parts = [
     tls && 'TLS',

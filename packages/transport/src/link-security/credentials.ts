@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { refusalPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
+import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
 import type { Connected } from './link-guard.ts'
 
 export type Secure = (socket: Socket, signal: AbortSignal) => Promise<Connected>
@@ -36,7 +36,7 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
       return { socket: connected.socket, secure: false }
     } catch (error) {
       const { message } = error as Error
-      if (message.startsWith(refusalPrefix)) securing.refusal = message
+      if (message.startsWith(rejectionPrefix)) securing.refusal = message
       throw error
     } finally {
       inProgress.delete(handshake)

@@ -120,7 +120,7 @@ export async function acceptHandshake(
   acceptor: Acceptor,
 ): Promise<Authenticated | null> {
   const { message: offer, frame } = await readMessage(socket, messages.offer)
-  const refusalOf = (why: string): string => {
+  const rejectionOf = (why: string): string => {
     acceptor.refused(offer, why)
     return `the peer rejected node ${offer.nodeId}: ${why}`
   }
@@ -131,7 +131,7 @@ export async function acceptHandshake(
       methods.length === 0
         ? acceptor.unavailableReason
         : `it offers '${offered}', but ${namesOf(methods)} is required; use the same inter-node security protocols on all nodes, and set node.link.secret.fallback=true while only some have node.link.secret`
-    socket.resume().end(choiceOfNone(refusalOf(why)))
+    socket.resume().end(choiceOfNone(rejectionOf(why)))
     return null
   }
   const choice = frameOf(messages.choice, {
@@ -149,7 +149,7 @@ export async function acceptHandshake(
   const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null
   const result =
     proved === null
-      ? { ...emptyResult, refusal: refusalOf(problem ?? wrongKeyText(method, proofs)) }
+      ? { ...emptyResult, refusal: rejectionOf(problem ?? wrongKeyText(method, proofs)) }
       : { ...proved.result, objection: printable(acceptor.objectionTo(offer) ?? '') }
   await send(connection, frameOf(messages.result, result))
   if (proved !== null && result.objection === '')

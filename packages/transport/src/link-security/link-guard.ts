@@ -5,7 +5,7 @@ import { emptyImage, type Image, isDynamicTlsKey } from '@trimaran/metadata'
 import { badConfig } from '@trimaran/config/notices'
 import { hasSecret, readSecrets } from '@trimaran/config/secrets'
 import { securedPreface } from '@trimaran/listener/node-port'
-import { type Claim, refusalPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
+import { type Claim, rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
 import { type LinkAuthMethod, type LinkConfig, loadAuthMethods } from './auth-methods.ts'
 import { allScopes, type LinkGrant, plaintextGrant } from './grant.ts'
 import {
@@ -30,8 +30,8 @@ const unauthenticatedMax = 256
  * Rejections are rate limited in the log: rejected nodes redial twice a second, and other peers at
  * any rate.
  */
-const refusalLinesMax = 10
-const refusalLinesIntervalMs = 60_000
+const rejectionLinesMax = 10
+const rejectionLinesIntervalMs = 60_000
 const filesIntervalMs = 10_000
 
 type Entries = readonly (readonly [key: string, value: string])[]
@@ -109,7 +109,7 @@ export class LinkGuard {
       const secured = await acceptHandshake(socket, this.#credentials(), {
         unavailableReason: this.#unavailableReason,
         objectionTo,
-        refused: ({ nodeId }, reason) => this.#logRefusal(nodeId, remoteAddress, reason),
+        refused: ({ nodeId }, reason) => this.#logRejection(nodeId, remoteAddress, reason),
       })
       if (secured === null) return null
       this.#unauthenticated.get(socket)?.()
@@ -143,7 +143,7 @@ export class LinkGuard {
       this.#methods.length === 0
         ? this.#unavailableReason
         : `it connected in plaintext, but ${namesOf(this.#methods)} is required; give it the same ssl.* keys, JAAS config or node.link.secret as the other nodes, or set node.link.security=accept on them`
-    this.#logRefusal(nodeId, remoteAddress, why)
+    this.#logRejection(nodeId, remoteAddress, why)
     return `${unauthenticatedPrefix}the peer rejected node ${nodeId}: ${why}`
   }
 
@@ -169,7 +169,7 @@ export class LinkGuard {
     } catch (error) {
       socket.destroy()
       if (error instanceof WrongPeerError)
-        throw new Error(`${refusalPrefix}${error.message}`, { cause: error })
+        throw new Error(`${rejectionPrefix}${error.message}`, { cause: error })
       // Releases without secured links read the preface as an oversized Kafka request, and close
       // the connection.
       const isUnsecured = error instanceof UnsecuredPeerError || !hasAnswered
@@ -305,14 +305,14 @@ export class LinkGuard {
     )
   }
 
-  #logRefusal(peer: NodeId, remoteAddress: string | undefined, reason: string): void {
+  #logRejection(peer: NodeId, remoteAddress: string | undefined, reason: string): void {
     const nowMs = performance.now()
-    if (nowMs - this.#loggedSinceMs > refusalLinesIntervalMs) {
+    if (nowMs - this.#loggedSinceMs > rejectionLinesIntervalMs) {
       this.#loggedSinceMs = nowMs
       this.#logged.clear()
     }
     const line = `${peer} ${reason}`
-    if (this.#logged.has(line) || this.#logged.size >= refusalLinesMax) return
+    if (this.#logged.has(line) || this.#logged.size >= rejectionLinesMax) return
     this.#logged.add(line)
     this.#logEvent('warn', 'link refused', { peer, remoteAddress, reason })
   }

@@ -14,7 +14,7 @@ export const secureLinksHint =
 
 /** Throws BAD_CONFIG if the node has peers and lacks the credentials that its settings require. */
 export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity> {
-  const { mode, isAsked, isAnythingSecured, peers } = config.links
+  const { mode, isEnabled: isAsked, isAnythingSecured, peers } = config.links
   try {
     const methods = isAsked ? await (await import('./auth-methods.ts')).loadAuthMethods(config) : []
     if (methods.length > 0) return { kind: 'secured', methods }

@@ -11,12 +11,12 @@ export const anyNodeId = -1
  * Starts the gRPC status text of an explicit rejection, so that the dialing node can distinguish it
  * from a dead peer. Peers of all releases match it, so it must not change.
  */
-export const refusalPrefix = 'refused: '
+export const rejectionPrefix = 'refused: '
 /**
  * Starts a rejection for wrong or missing credentials. Such a peer is running, so it is not
  * reported as gone. Peers match it, so it must not change.
  */
-export const unauthenticatedPrefix = `${refusalPrefix}not authenticated: `
+export const unauthenticatedPrefix = `${rejectionPrefix}not authenticated: `
 /**
  * Starts the reason for rejecting another cluster's node. Peers of all releases match it, so it
  * must not change. No other rejection may contain it.

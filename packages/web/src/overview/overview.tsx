@@ -1,4 +1,4 @@
-import type { Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { type ResponseOf, useApi } from '../api.ts'
@@ -19,7 +19,7 @@ const urgencies = {
   good: 'No action required',
 }
 
-function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
+function Sentence({ verdict }: { readonly verdict: HealthVerdict }): VNode {
   const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
   const lasted = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
   return (
@@ -55,7 +55,7 @@ function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
   )
 }
 
-const SuggestedFixes = ({ verdict }: { readonly verdict: Verdict }): VNode => (
+const SuggestedFixes = ({ verdict }: { readonly verdict: HealthVerdict }): VNode => (
   <Card title="Suggested fix">
     <ol class="body remedies">
       {verdict.remedies.map(({ text, command }) => (

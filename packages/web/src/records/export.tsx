@@ -75,10 +75,15 @@ async function save(
 }
 
 function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () => void }): VNode {
-  const [progress, tell] = useState<Progress>({ rows: 0, bytes: 0, notices: [], isDone: false })
+  const [progress, setProgress] = useState<Progress>({
+    rows: 0,
+    bytes: 0,
+    notices: [],
+    isDone: false,
+  })
   const stop = useRef(new AbortController()).current
   useEffect(() => {
-    void save(job, stop.signal, tell)
+    void save(job, stop.signal, setProgress)
     return () => stop.abort('closed')
   }, [])
   const amount = `${counted(progress.rows, 'record')}, ${bytes(progress.bytes)}`

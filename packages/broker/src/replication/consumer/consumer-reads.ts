@@ -79,7 +79,7 @@ export class ConsumerReads {
   /** A fetch with neither memory nor results keeps its place in the queue for memory. */
   #attemptIn(requester: Requester, attempt: Attempt, isDue: boolean): Attempted {
     const results = this.#attempt(attempt, isDue)
-    if (results !== null || attempt.hasRoom) releaseUnusedMemory(requester, results)
+    if (results !== null || attempt.hasCapacity) releaseUnusedMemory(requester, results)
     return results
   }
 
@@ -90,15 +90,15 @@ export class ConsumerReads {
   fetch(original: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
     const needsFiles = this.#inFiles(original).length > 0
     const fitted = reserveFetchMemory(original, requester, nothing)
-    const { hasRoom } = fitted
-    const request = hasRoom
+    const { hasCapacity } = fitted
+    const request = hasCapacity
       ? original
       : { ...original, maxWaitMs: Math.max(original.maxWaitMs, memoryWaitMinMs) }
-    const triesParked = (needsFiles || !hasRoom) && !requester.closed
+    const triesParked = (needsFiles || !hasCapacity) && !requester.closed
     if (triesParked) releaseUnusedMemory(requester, null)
     else {
       const isDue = request.maxWaitMs <= 0 || requester.closed
-      const attempt = { request: fitted.request, hasRoom, files: nothingLoaded }
+      const attempt = { request: fitted.request, hasCapacity, files: nothingLoaded }
       const results = this.#attemptIn(requester, attempt, isDue)
       if (results) return Promise.resolve(results)
     }
@@ -140,7 +140,7 @@ export class ConsumerReads {
 
   /** Serves a fetch synchronously, blocking on the disk if needed. For the test kit only. */
   peek(request: FetchRequest): readonly FetchResult[] {
-    return this.#attempt({ request, hasRoom: true, files: 'wait' }, true) ?? []
+    return this.#attempt({ request, hasCapacity: true, files: 'wait' }, true) ?? []
   }
 
   /** A lookup by timestamp blocks on the disk, so request handlers use `listOffsetAsync`. */
@@ -215,7 +215,12 @@ export class ConsumerReads {
     let isUrgent = isDue
     for (const part of request.partitions) {
       const remainingBytes = request.maxBytes - sizeBytes
-      const result = this.#read(part, attempt, remainingBytes, sizeBytes === 0 && attempt.hasRoom)
+      const result = this.#read(
+        part,
+        attempt,
+        remainingBytes,
+        sizeBytes === 0 && attempt.hasCapacity,
+      )
       results.push(result)
       sizeBytes += result.records.length
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
@@ -226,7 +231,9 @@ export class ConsumerReads {
     // An empty request has nothing to wait for.
     if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
       return results
-    return usefulBytes > 0 && attempt.hasRoom && this.#hasBacklog(attempt, results) ? results : null
+    return usefulBytes > 0 && attempt.hasCapacity && this.#hasBacklog(attempt, results)
+      ? results
+      : null
   }
 
   /**
@@ -362,8 +369,8 @@ function fetchFrom(
   files: Attempt['files'],
 ): Fetched {
   const { fetchOffset } = part
-  const hasRoom = limits.minOneBatch || limits.maxBytes > 0
-  if (fetchOffset >= limits.endOffset || !hasRoom) return nothingFetched(limits)
+  const hasCapacity = limits.minOneBatch || limits.maxBytes > 0
+  if (fetchOffset >= limits.endOffset || !hasCapacity) return nothingFetched(limits)
   if (files === 'wait' || log.isInMemory(fetchOffset, limits.reader))
     return log.fetch(fetchOffset, limits)
   const loaded = files.get(part)

@@ -20,35 +20,35 @@ export const memoryWaitMinMs = 500
 export interface FittedRequest {
   readonly request: FetchRequest
   /** If false, not even the first batch may exceed `maxBytes`, and no file is read. */
-  readonly hasRoom: boolean
+  readonly hasCapacity: boolean
 }
 
 /** Reserves memory for a fetch. If none is available, `granted` is called once there is. */
 export function reserveFetchMemory(
   request: FetchRequest,
-  { recordRoom }: Requester,
+  { recordMemory }: Requester,
   granted: () => void,
 ): FittedRequest {
   const batchBytes = request.batchBytesMax ?? 0
-  const reservedBytes = recordRoom?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
-  const hasRoom = reservedBytes > 0
-  const maxBytes = hasRoom ? reservedBytes : unreservedBytesMax
-  if (maxBytes >= request.maxBytes) return { request, hasRoom }
+  const reservedBytes = recordMemory?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
+  const hasCapacity = reservedBytes > 0
+  const maxBytes = hasCapacity ? reservedBytes : unreservedBytesMax
+  if (maxBytes >= request.maxBytes) return { request, hasCapacity }
   // Complete batches rarely fill the reservation exactly, so a `minBytes` close to it would never
   // be reached.
-  const minBytes = Math.min(request.minBytes, hasRoom ? 1 : maxBytes)
-  return { request: { ...request, maxBytes, minBytes }, hasRoom }
+  const minBytes = Math.min(request.minBytes, hasCapacity ? 1 : maxBytes)
+  return { request: { ...request, maxBytes, minBytes }, hasCapacity }
 }
 
 /**
  * Releases the part of the reservation that the results do not use, or all of it if there are none.
  */
 export function releaseUnusedMemory(
-  { recordRoom }: Requester,
+  { recordMemory }: Requester,
   results: readonly FetchResult[] | null,
 ): void {
-  if (recordRoom === undefined) return
+  if (recordMemory === undefined) return
   let sizeBytes = 0
   if (results !== null) for (const { records } of results) sizeBytes += records.length
-  recordRoom.keep(sizeBytes)
+  recordMemory.keep(sizeBytes)
 }

@@ -62,7 +62,7 @@ export class FileFetches {
     if (coldBytes === 0) return this.#load(pending.requester, fit(), respond)
     return this.#coldSlots.run(async () => {
       const fitted = fit()
-      if (fitted.hasRoom) {
+      if (fitted.hasCapacity) {
         await this.#coldReadThrottle.acquire(Math.min(coldBytes, fitted.request.maxBytes))
       }
       return this.#load(pending.requester, fitted, respond)
@@ -76,7 +76,7 @@ export class FileFetches {
   ): Promise<T> {
     const pending = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
-    while (fitted.hasRoom && !requester.closed) {
+    while (fitted.hasCapacity && !requester.closed) {
       // Logs can change during a read, so recheck what is missing before returning an empty
       // response.
       const parts = this.#inFiles(pending.request)

@@ -83,13 +83,13 @@ export class CorruptReplicas {
     return this.#corrupt.values()
   }
 
-  onDamage(partition: Partition, error: ClusterError): void {
+  onCorruption(partition: Partition, error: ClusterError): void {
     const { topicId, partition: number } = partition
     const key = partitionKey(topicId, number)
     if (partition.failure || this.#corrupt.has(key)) return
     if (this.#wasRebuiltRecently(key)) return
     this.#corrupt.set(key, { topicId, partition: number })
-    this.#context.tell({
+    this.#context.emit({
       kind: 'replica.damaged',
       about: aboutReplica(this.#context.brokerId, partition),
       facts: { reason: 'corrupt', code: error.code },

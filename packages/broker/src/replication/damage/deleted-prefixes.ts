@@ -38,7 +38,7 @@ export function reportMissingPrefix(context: ReplicationContext, partition: Part
   const prefix = context.missingPrefixes.of(partition.log)
   if (prefix === null) return
   const { directory, logStartOffset } = partition.log
-  context.tell({
+  context.emit({
     kind: 'replica.damaged',
     about: aboutReplica(context.brokerId, partition),
     facts: { reason: 'missingStart', code: null },
@@ -128,7 +128,7 @@ export class DeletedPrefixes {
           logStartOffset < partition.logStartOffset &&
           leading.isrState.isr.has(brokerId) &&
           nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
-          !this.#context.disks.lacksRoom(brokerId, usesReserve),
+          !this.#context.disks.lacksSpace(brokerId, usesReserve),
       )
       .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
   }
@@ -142,7 +142,7 @@ export class DeletedPrefixes {
 
   #acceptLoss(partition: Partition, { fromOffset, toOffset }: MissingPrefix): void {
     shrinkMissingPrefix(this.#context, partition, toOffset)
-    this.#context.tell({
+    this.#context.emit({
       kind: 'replica.salvaged',
       about: aboutReplica(this.#context.brokerId, partition),
       facts: { reason: 'missing' },

@@ -25,7 +25,7 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
 export class LeaderlessReplicas {
   readonly #context: ReplicationContext
   readonly #logs: LogDirectory
-  readonly #isDamaged: (topicId: TopicId, partition: number) => boolean
+  readonly #isCorrupt: (topicId: TopicId, partition: number) => boolean
   readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
   readonly #endOfTurn: EndOfTurn
   #isInFlight = false
@@ -41,14 +41,14 @@ export class LeaderlessReplicas {
   ) {
     this.#context = context
     this.#logs = logs
-    this.#isDamaged = isDamaged
+    this.#isCorrupt = isDamaged
     this.#endOfTurn = new EndOfTurn(context.clock, () => this.#report())
   }
 
   onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {
     const key = partitionKey(topicId, partition)
-    const leadsDamaged = leader === this.#context.brokerId && this.#isDamaged(topicId, partition)
-    if (leader !== noLeader && !leadsDamaged) {
+    const leadsCorruptLog = leader === this.#context.brokerId && this.#isCorrupt(topicId, partition)
+    if (leader !== noLeader && !leadsCorruptLog) {
       if (this.#leaderless.size > 0) this.#leaderless.delete(key)
       return
     }
@@ -147,15 +147,15 @@ export class LeaderlessReplicas {
     const name = { topicId, partition: number, leaderEpoch: image.leaderEpoch }
     const partition = table.get(topicId, number)
     if (partition === undefined) {
-      const { remains, formerEndOffset = 0 } = this.#logs.damagedLog(topicId, number) ?? {}
+      const { remains, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, number) ?? {}
       const { latestEpoch = -1, logStartOffset = 0, logEndOffset = -1, gaps = null } = remains ?? {}
-      const extent = { latestEpoch, logStartOffset, logEndOffset, formerEndOffset }
+      const extent = { latestEpoch, logStartOffset, logEndOffset, previousEndOffset }
       const unknown = { highWatermark: 0, isKnownEmpty: false, hasLostSyncedRecords: false }
       return { ...name, ...extent, ...unknown, isDamaged: true, gaps, epochStarts: [] }
     }
     const { log, highWatermark, failure } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
-    const isDamaged = this.#isDamaged(topicId, number)
+    const isDamaged = this.#isCorrupt(topicId, number)
     const loss = this.#logs.lossOf(log)
     // A read found corruption, and there may be more anywhere in the log.
     const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }
@@ -165,7 +165,7 @@ export class LeaderlessReplicas {
       logStartOffset,
       logEndOffset,
       highWatermark,
-      formerEndOffset: loss?.formerEndOffset ?? 0,
+      previousEndOffset: loss?.previousEndOffset ?? 0,
       isDamaged: isDamaged || failure !== null,
       gaps: isDamaged && failure === null ? gaps : null,
       epochStarts: partition.lastEpochs(epochStartsMax),

@@ -1,10 +1,10 @@
 import { ClusterError, noLeader, type TopicId, type NewEvent } from '@trimaran/common'
-import type { DamagedLog, LogDirectory, Loss } from '@trimaran/log'
+import type { CorruptLog, LogDirectory, Loss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
-import type { LackingReplica, PartitionName } from '../types.ts'
+import type { IncompleteReplica, PartitionName } from '../types.ts'
 import { reportMissingPrefix } from './deleted-prefixes.ts'
 
 /**
@@ -40,7 +40,7 @@ export class MissingRecords {
     if (loss === undefined) return
     const reason = loss.logEndOffset === null ? 'missingDirectory' : 'missingEnd'
     const facts = { reason, code: null } as const
-    this.#context.tell({ kind: 'replica.damaged', facts, ...this.#placeOf(partition, loss) })
+    this.#context.emit({ kind: 'replica.damaged', facts, ...this.#placeOf(partition, loss) })
   }
 
   /** Once another broker leads, this is just an ordinary lagging replica. */
@@ -57,10 +57,10 @@ export class MissingRecords {
   beforeLead(partition: Partition, image: PartitionImage): boolean {
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return false
-    this.#context.tell({
+    this.#context.emit({
       kind: 'replica.salvaged',
       facts: { reason: 'missing' },
-      cost: { lostRecords: Math.max(0, loss.formerEndOffset - partition.logEndOffset) },
+      cost: { lostRecords: Math.max(0, loss.previousEndOffset - partition.logEndOffset) },
       ...this.#placeOf(partition, loss),
     })
     const hasOtherReplicas = image.replicas.length > 1
@@ -81,7 +81,7 @@ export class MissingRecords {
   }
 
   /** Returns true if the controller elected this replica despite the reported corruption. */
-  maySalvage({ remains }: DamagedLog, image: PartitionImage): boolean {
+  maySalvage({ remains }: CorruptLog, image: PartitionImage): boolean {
     const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
     return isAlone && (image.recovering || !remains.gaps.needsUncleanElection)
   }
@@ -101,31 +101,31 @@ export class MissingRecords {
    * Returns the replicas with missing records. `damaged` lists the open replicas in which a read
    * found corruption.
    */
-  all(damaged: Iterable<PartitionName>, unreadable: readonly Partition[]): LackingReplica[] {
+  all(damaged: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
     const { table } = this.#context
-    const lacking = Array.from(this.#logs.damaged(), describeDamaged)
+    const lacking = Array.from(this.#logs.damaged(), describeCorrupt)
     for (const open of unreadable)
       lacking.push({ ...describeOpen(open, 1, true), isUnreadable: true })
     for (const { topicId, partition } of damaged) {
       const open = table.get(topicId, partition)
       if (open) lacking.push(describeOpen(open, 1, true))
     }
-    for (const { topicId, topicName, partition, formerEndOffset } of this.#logs.losses()) {
+    for (const { topicId, topicName, partition, previousEndOffset } of this.#logs.losses()) {
       const open = table.get(
         topicId ?? table.image.topicsByName.get(topicName)?.id ?? '',
         partition,
       )
-      if (open) lacking.push(describeOpen(open, formerEndOffset - open.logEndOffset, false))
+      if (open) lacking.push(describeOpen(open, previousEndOffset - open.logEndOffset, false))
     }
     return lacking
   }
 
   #placeOf(partition: Partition, loss: Loss): Pick<NewEvent, 'about' | 'details'> {
     const { directory, logEndOffset } = partition.log
-    const { formerEndOffset, isOfUnsyncedTail } = loss
+    const { previousEndOffset, isOfUnsyncedTail } = loss
     return {
       about: aboutReplica(this.#context.brokerId, partition),
-      details: { directory, logEndOffset, formerEndOffset, isOfUnsyncedTail },
+      details: { directory, logEndOffset, previousEndOffset, isOfUnsyncedTail },
     }
   }
 }
@@ -134,13 +134,13 @@ function describeOpen(
   partition: Partition,
   missingCount: number,
   isDamaged: boolean,
-): LackingReplica {
+): IncompleteReplica {
   const { topicId, topicName, sizeBytes, logStartOffset, logEndOffset } = partition
   const extent = { sizeBytes, logStartOffset, logEndOffset }
   return { topicId, topicName, partition: partition.partition, ...extent, missingCount, isDamaged }
 }
 
-function describeDamaged({ topicId, topicName, partition, ...log }: DamagedLog): LackingReplica {
+function describeCorrupt({ topicId, topicName, partition, ...log }: CorruptLog): IncompleteReplica {
   const { files, gaps, logStartOffset, logEndOffset } = log.remains
   return {
     topicId,
@@ -149,7 +149,7 @@ function describeDamaged({ topicId, topicName, partition, ...log }: DamagedLog):
     sizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
     logStartOffset,
     logEndOffset,
-    missingCount: Math.max(1, gaps.offsetCount + log.formerEndOffset - logEndOffset),
+    missingCount: Math.max(1, gaps.offsetCount + log.previousEndOffset - logEndOffset),
     isDamaged: true,
   }
 }

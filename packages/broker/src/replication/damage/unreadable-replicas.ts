@@ -107,9 +107,9 @@ export class UnreadableReplicas {
   }
 
   #resolve(partition: Partition): void {
-    const { brokerId, tell } = this.#context
+    const { brokerId, emit } = this.#context
     if (this.has(partition))
-      tell({ kind: 'replica.readable', about: aboutReplica(brokerId, partition), facts: {} })
+      emit({ kind: 'replica.readable', about: aboutReplica(brokerId, partition), facts: {} })
     this.#failures.delete(partition)
   }
 
@@ -126,7 +126,7 @@ export class UnreadableReplicas {
 
   async #probe(partition: Partition, failure: Failure): Promise<void> {
     const { error: err } = failure
-    const { brokerId, missingPrefixes, tell } = this.#context
+    const { brokerId, missingPrefixes, emit } = this.#context
     const result = await err.probe()
     const isMissing = result === 'persists' && err.systemCode === 'ENOENT'
     failure.deletedBelow = isMissing ? await missingPrefixes.findDeleted(partition.log) : null
@@ -143,7 +143,7 @@ export class UnreadableReplicas {
       failure.isConfirmed = true
       const facts = { reason: 'unreadable', code: err.systemCode } as const
       const details = { role: partition.role, isr: partition.isr, err }
-      tell({ kind: 'replica.damaged', about: aboutReplica(brokerId, partition), facts, details })
+      emit({ kind: 'replica.damaged', about: aboutReplica(brokerId, partition), facts, details })
       this.#failOver(partition, failure)
     }
     if (this.dropDeletedPrefix(partition)) this.#actions.recovered(partition)

@@ -308,7 +308,7 @@ export class ReplicaFetcher {
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
         // A replica with a full disk would drop the records, but still needs the leader's log start
         // offset.
-        maxBytes: follower.lacksRoom ? 1 : maxBytes,
+        maxBytes: follower.lacksSpace ? 1 : maxBytes,
       })
     }
     this.#changed.clear()

@@ -221,8 +221,9 @@ export class FollowerSide {
     const { log } = partition
     const { records, leaderLogStartOffset } = action
     follower.agreesWithLeader = true
-    follower.lacksRoom = records.length > 0 && !this.#context.disks.mayReplicate(partition, records)
-    if (records.length > 0 && !follower.lacksRoom) {
+    follower.lacksSpace =
+      records.length > 0 && !this.#context.disks.mayReplicate(partition, records)
+    if (records.length > 0 && !follower.lacksSpace) {
       // Records that start below the log end offset are duplicates from a fetch at an earlier
       // position. An empty log is the exception, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
@@ -245,7 +246,7 @@ export class FollowerSide {
       log.incrementLogStartOffset(startOffset)
       partition.checkOrder()
     }
-    if (follower.lacksRoom) return 'backOff'
+    if (follower.lacksSpace) return 'backOff'
     if (records.length === 0) return startMoves ? 'again' : 'idle'
     if (!partition.claimsLater) return 'again'
     this.#flusher.request(partition)

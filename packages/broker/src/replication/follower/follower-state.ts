@@ -55,7 +55,7 @@ export class FollowerState {
   /** Set once the leader reports that it won an unclean election. */
   isLeaderUnclean = false
   /** True if the last records from the leader were dropped, because the disk is full. */
-  lacksRoom = false
+  lacksSpace = false
   /**
    * True while the follower only asks where the leader's log starts. It fetches beyond any log end,
    * which acknowledges nothing, so the leader cannot add it to the ISR before it empties its log.

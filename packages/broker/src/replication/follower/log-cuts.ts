@@ -1,5 +1,5 @@
 import { ClusterError, type Offset } from '@trimaran/common'
-import type { CutTerms, KeptTail } from '@trimaran/log'
+import type { TruncationOptions, KeptTail } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
@@ -96,7 +96,7 @@ export class LogTruncator {
    * Returns the quarantine copy for this truncation, starting it if necessary. Returns null if no
    * records are removed.
    */
-  #keep(partition: Partition, terms: CutTerms): KeptTail | null {
+  #keep(partition: Partition, terms: TruncationOptions): KeptTail | null {
     const known = this.#kept.get(partition)
     if (known !== undefined && known.statusFor(terms) !== 'outdated') return known
     this.forget(partition)
@@ -131,7 +131,7 @@ export class LogTruncator {
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
     const lostRecords = Math.min(records, Math.max(0, (highWatermark ?? 0) - (firstOffset ?? 0)))
     const acknowledgedRecords = this.#reportAcknowledged(partition, kept)
-    this.#context.tell({
+    this.#context.emit({
       kind: 'log.truncated',
       about: aboutReplica(this.#context.brokerId, partition),
       facts: {
@@ -183,7 +183,7 @@ function termsOf(
   { highWatermark, image, config }: Partition,
   follower: FollowerState,
   truncation: TruncationRequest,
-): CutTerms {
+): TruncationOptions {
   // The metadata shows `recovering` only briefly, so a follower that was down misses it.
   const mayLose =
     image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true

@@ -47,12 +47,12 @@ export class LeaderSide {
       me: context.brokerId,
       lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
       broker: brokerId => context.table.image.brokers.get(brokerId),
-      lacksRoom: brokerId => context.disks.lacksRoom(brokerId, false),
+      lacksSpace: brokerId => context.disks.lacksSpace(brokerId, false),
       areReadsStalled: context.hungDisk?.areReadsStalled,
     }
     this.#internalContext = {
       ...this.#leaderContext,
-      lacksRoom: brokerId => context.disks.lacksRoom(brokerId, true),
+      lacksSpace: brokerId => context.disks.lacksSpace(brokerId, true),
     }
     this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
       this.sessions.wakeSoon(positions),

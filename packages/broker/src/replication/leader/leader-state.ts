@@ -7,7 +7,7 @@ import {
   type Offset,
   type PartitionEpoch,
 } from '@trimaran/common'
-import type { IsrTrouble, PartitionImage } from '@trimaran/metadata'
+import type { IsrProblem, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
@@ -63,7 +63,7 @@ export interface IsrProposal {
   readonly partitionEpoch: PartitionEpoch
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
   /** The reason for removing the first member that `newIsr` omits. */
-  readonly trouble?: IsrTrouble
+  readonly trouble?: IsrProblem
 }
 
 export interface AlterPartitionResponse {
@@ -87,7 +87,7 @@ export interface LeaderContext {
   /** Finds a broker in the newest metadata. */
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
   /** True if the broker's disk is too full for the records of this partition. */
-  readonly lacksRoom?: (brokerId: BrokerId) => boolean
+  readonly lacksSpace?: (brokerId: BrokerId) => boolean
   /** Followers then lag because of this leader, and must stay in the ISR to replace it. */
   readonly areReadsStalled?: (() => boolean) | undefined
 }
@@ -190,15 +190,15 @@ export class LeaderState {
    */
   get shouldTransferLeadership(): boolean {
     const { kind, isr } = this.#state
-    if (kind !== 'committed' || !this.#lacksRoom(this.#context.me)) return false
+    if (kind !== 'committed' || !this.#lacksSpace(this.#context.me)) return false
     const members = this.#others.filter(({ brokerId }) => isr.has(brokerId))
     if (members.some(({ logEndOffset }) => logEndOffset < this.#logEndOffset)) return false
-    const withSpace = members.filter(({ brokerId }) => !this.#lacksRoom(brokerId))
+    const withSpace = members.filter(({ brokerId }) => !this.#lacksSpace(brokerId))
     return withSpace.length >= this.effectiveMinIsr
   }
 
-  #lacksRoom(brokerId: BrokerId): boolean {
-    return this.#context.lacksRoom?.(brokerId) === true
+  #lacksSpace(brokerId: BrokerId): boolean {
+    return this.#context.lacksSpace?.(brokerId) === true
   }
 
   #progressOf(brokerId: BrokerId): ReplicaProgress | undefined {
@@ -433,23 +433,23 @@ export class LeaderState {
     const replica = first === undefined ? undefined : this.#progressOf(first)
     this.#propose(
       { kind: 'pendingShrink', isr, removing },
-      replica && this.#troubleOf(replica, nowMs),
+      replica && this.#problemOf(replica, nowMs),
     )
   }
 
-  #troubleOf(replica: ReplicaProgress, nowMs: number | null): IsrTrouble {
+  #problemOf(replica: ReplicaProgress, nowMs: number | null): IsrProblem {
     const { brokerId, logEndOffset, lastCaughtUpMs } = replica
     const lagRecords = logEndOffset < 0 ? null : this.#logEndOffset - logEndOffset
     if (nowMs === null) return { reason: 'lostLog', lagMs: null, lagRecords }
     const lagMs = Number.isFinite(lastCaughtUpMs) ? Math.round(nowMs - lastCaughtUpMs) : null
-    return { reason: this.#lacksRoom(brokerId) ? 'diskFull' : 'lagging', lagMs, lagRecords }
+    return { reason: this.#lacksSpace(brokerId) ? 'diskFull' : 'lagging', lagMs, lagRecords }
   }
 
   /** Followers with a full disk are removed only if that lets the partition accept writes again. */
   #addFull(removing: Set<BrokerId>): void {
-    if (this.#lacksRoom(this.#context.me)) return
+    if (this.#lacksSpace(this.#context.me)) return
     const staying = [...this.#state.isr].filter(brokerId => !removing.has(brokerId))
-    const full = staying.filter(brokerId => this.#lacksRoom(brokerId))
+    const full = staying.filter(brokerId => this.#lacksSpace(brokerId))
     if (staying.length - full.length < this.effectiveMinIsr) return
     for (const brokerId of full) removing.add(brokerId)
   }
@@ -469,7 +469,7 @@ export class LeaderState {
     this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
   }
 
-  #propose(state: IsrState, trouble?: IsrTrouble): void {
+  #propose(state: IsrState, trouble?: IsrProblem): void {
     this.#state = state
     this.#maximal = maximalIsr(state)
     this.#proposal = {
@@ -505,7 +505,7 @@ export class LeaderState {
    */
   #isEligible(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
     // A replica with a full disk joins only an ISR that cannot commit without it.
-    if (this.hasEnoughReplicas && this.#lacksRoom(brokerId)) return false
+    if (this.hasEnoughReplicas && this.#lacksSpace(brokerId)) return false
     const broker = this.#context.broker(brokerId)
     return broker?.epoch === brokerEpoch && !broker.fenced && !broker.inControlledShutdown
   }

@@ -118,7 +118,7 @@ export class Produces {
     }
     if (part.refusal)
       return { ...refused(part.refusal.errorCode), errorMessage: part.refusal.errorMessage }
-    const diskFull = this.#context.disks.refusalOf(partition, part)
+    const diskFull = this.#context.disks.rejectionOf(partition, part)
     const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
     if (diskFull || isUnderMinIsr)
       this.#rejectedWrites.record(partition, diskFull?.brokerId ?? null)

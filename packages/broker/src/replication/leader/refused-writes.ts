@@ -78,7 +78,7 @@ export class RejectedWrites {
   #emitRejections(episode: Episode): void {
     const { fullNode, eventId, unreportedCount, inSync, required } = episode
     episode.unreportedCount = 0
-    episode.eventId = this.#context.tell({
+    episode.eventId = this.#context.emit({
       kind: 'writes.refused',
       ...(eventId !== null && { continues: eventId }),
       about: this.#about(episode, [...episode.partitions]),
@@ -99,7 +99,7 @@ export class RejectedWrites {
       if (reason === null) continue
       for (const partition of ended) episode.partitions.delete(partition)
       const about = this.#about(episode, ended)
-      this.#context.tell({ kind: 'writes.resumed', about, facts: { reason }, cost: { pauseMs } })
+      this.#context.emit({ kind: 'writes.resumed', about, facts: { reason }, cost: { pauseMs } })
       // Start a new event for the remaining partitions, because the current one lists those that
       // have resumed.
       episode.eventId = null
@@ -115,7 +115,7 @@ export class RejectedWrites {
     }
     const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
     if (!isNeeded) return 'enoughInSync'
-    return disks.lacksRoom(fullNode, internalTopics.has(partition.topicName)) ? null : 'diskFreed'
+    return disks.lacksSpace(fullNode, internalTopics.has(partition.topicName)) ? null : 'diskFreed'
   }
 
   #about({ topicName: name }: Episode, partitions: readonly Partition[]) {

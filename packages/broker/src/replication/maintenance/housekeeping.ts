@@ -84,7 +84,7 @@ export class Housekeeping {
     const { disks, table } = context
     if (disks.isAnyFull) this.#spread(table, partition => leaderSide.tick([partition]))
     if (!disks.own.isLow) return
-    logs.makeRoom()
+    logs.reclaimSpace()
     if (this.#isFreeingSpace) return
     this.#isFreeingSpace = true
     this.#spread(
@@ -166,12 +166,12 @@ export class Housekeeping {
     segments: number,
     before: Pick<Partition, 'logStartOffset' | 'sizeBytes'>,
   ): void {
-    const { brokerId, tell } = this.#options.context
+    const { brokerId, emit } = this.#options.context
     const { retentionBytes } = partition.log.config
     const records = partition.logStartOffset - before.logStartOffset
     const isForSize = retentionBytes >= 0 && partition.sizeBytes >= retentionBytes
     const reason = records === 0 ? 'deleteRecords' : isForSize ? 'size' : 'time'
-    tell({
+    emit({
       kind: 'segments.deleted',
       about: aboutReplica(brokerId, partition),
       facts: { reason, segments, bytes: before.sizeBytes - partition.sizeBytes, records },

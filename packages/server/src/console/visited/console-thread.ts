@@ -1,10 +1,10 @@
 /** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import { anonymous, beside, type HostPort } from '@trimaran/common'
-import { failedReply, type Question, type Reply } from '@trimaran/console/exchange'
-import { Front } from '@trimaran/console/front'
-import { type Memory, newMemory } from '@trimaran/console/host'
+import { anonymous, siblingModuleUrl, type HostPort } from '@trimaran/common'
+import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
+import { HttpAdapter } from '@trimaran/console/front'
+import { type SessionStore, newSessionStore } from '@trimaran/console/host'
 import type { ConsoleNode } from '../door.ts'
 import { anyBroker, serveConnection } from './connections.ts'
 import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
@@ -29,7 +29,7 @@ const textOf = ({ host, port }: HostPort): string =>
 
 function workerDataOf(
   { config, own, host, key, startedBy }: ConsoleNode,
-  memory: Memory,
+  memory: SessionStore,
 ): WorkerData {
   const { admits, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } = own
   const endpoint = host.endpoints.find(({ listener }) => listener === own.listenerName)
@@ -74,9 +74,9 @@ async function* chunksOf(
 }
 
 export class ConsoleThread {
-  readonly front: Front
+  readonly front: HttpAdapter
   readonly #node: ConsoleNode
-  #memory: Memory
+  #memory: SessionStore
   #worker: Worker | null = null
   #requests = 0
   #missedPings = 0
@@ -84,16 +84,16 @@ export class ConsoleThread {
   #startsAgainMs = 0
 
   constructor(node: ConsoleNode, openedMs: number) {
-    this.front = new Front((question, signal) => this.#forward(question, signal), node.own)
+    this.front = new HttpAdapter((question, signal) => this.#forward(question, signal), node.own)
     this.#node = node
-    this.#memory = newMemory(openedMs)
+    this.#memory = newSessionStore(openedMs)
   }
 
   /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
   wake(): Worker | null {
     if (this.#worker !== null || performance.now() < this.#startsAgainMs) return this.#worker
     const { logEvent, idleMs = defaultIdleMs, own } = this.#node
-    const worker = new Worker(new URL(beside(import.meta, 'console-worker')), {
+    const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
       name: 'console',
       execArgv: [],
       workerData: workerDataOf(this.#node, this.#memory),
@@ -156,8 +156,8 @@ export class ConsoleThread {
     }
   }
 
-  async #forward(question: Question, signal: AbortSignal): Promise<Reply> {
-    const failed = failedReply(
+  async #forward(question: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+    const failed = errorResponse(
       503,
       'The console of this node failed and is restarting. The node itself is not affected.',
     )

@@ -6,7 +6,7 @@ import { setPriority } from 'node:os'
 import { Duplex } from 'node:stream'
 import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { assets } from '@trimaran/console/assets'
-import { isWhole, type Question } from '@trimaran/console/exchange'
+import { isBuffered, type HttpRequest } from '@trimaran/console/exchange'
 import type { Identity, Login } from '@trimaran/console/host'
 import { logInOver } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
@@ -100,11 +100,11 @@ const router = new Router({
     const dial = async (to: HostPort) => connect(to, by, told => (login = told))
     return (await logInOver({ bootstrapServers, dial }, mechanisms, account)) && login
   },
-  onMistake: (path, error) =>
+  onInternalError: (path, error) =>
     send({ kind: 'mistake', path, stack: (error as Error | null)?.stack ?? String(error) }),
 })
 
-async function handleRequest(question: Question, port: MessagePort): Promise<void> {
+async function handleRequest(question: HttpRequest, port: MessagePort): Promise<void> {
   const ended = new AbortController()
   port.once('close', () => ended.abort())
   let chunks: AsyncIterator<string> | undefined
@@ -116,8 +116,8 @@ async function handleRequest(question: Question, port: MessagePort): Promise<voi
     )
   })
   const { body, ...head } = await router.answer(question, ended.signal)
-  if (!isWhole(body)) chunks = body[Symbol.asyncIterator]()
-  port.postMessage({ ...head, body: isWhole(body) ? body : null } satisfies Head)
+  if (!isBuffered(body)) chunks = body[Symbol.asyncIterator]()
+  port.postMessage({ ...head, body: isBuffered(body) ? body : null } satisfies Head)
 }
 
 yieldToClients()

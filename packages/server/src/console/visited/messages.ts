@@ -5,22 +5,22 @@
  */
 import type { MessagePort } from 'node:worker_threads'
 import type { HostPort } from '@trimaran/common'
-import type { Question, Reply } from '@trimaran/console/exchange'
-import type { Identity, Login, Memory, Policy } from '@trimaran/console/host'
+import type { HttpRequest, HttpResponse } from '@trimaran/console/exchange'
+import type { Identity, Login, SessionStore, AuthPolicy } from '@trimaran/console/host'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 
 export interface WorkerData {
   readonly settings: ConsoleSettings
-  readonly policy: Policy
-  readonly memory: Memory
+  readonly policy: AuthPolicy
+  readonly memory: SessionStore
   readonly mechanisms: ConsoleConfig['mechanisms']
   /** The bootstrap address of the console's Kafka clients. */
   readonly bootstrapServers: string
 }
 
 export type ToWorker =
-  | { readonly kind: 'question'; readonly question: Question; readonly port: MessagePort }
+  | { readonly kind: 'question'; readonly question: HttpRequest; readonly port: MessagePort }
   | { readonly kind: 'ping' }
 
 /** Without a principal, the connection can be used only to authenticate. */
@@ -36,7 +36,7 @@ export type FromWorker =
       readonly by: Caller
       readonly port: MessagePort
     }
-  | { readonly kind: 'memory'; readonly memory: Memory }
+  | { readonly kind: 'memory'; readonly memory: SessionStore }
   | { readonly kind: 'mistake'; readonly path: string; readonly stack: string }
   | { readonly kind: 'pong' }
 
@@ -44,7 +44,7 @@ export type FromWorker =
  * The first message on a request's channel. If `body` is null, the main thread pulls the body by
  * sending one message per `Chunk`.
  */
-export type Head = Omit<Reply, 'body'> & { readonly body: string | Uint8Array | null }
+export type Head = Omit<HttpResponse, 'body'> & { readonly body: string | Uint8Array | null }
 /** Null ends the body. */
 export type Chunk = string | null
 
