@@ -1,6 +1,6 @@
 import type { Field } from '../../packages/console/src/input.ts'
 import { labRoutes } from '../../packages/console/src/lab.ts'
-import { HttpError } from '../../packages/console/src/refusal.ts'
+import { HttpError } from '../../packages/console/src/http-error.ts'
 import type { RouteTable } from '../../packages/console/src/route.ts'
 import { routes } from '../../packages/console/src/routes.ts'
 import { code, codeList, type Regions, table } from './markdown.ts'

@@ -47,8 +47,8 @@ function chunkOf(id: string): string | null {
   // Only OAUTHBEARER needs these, and they import its library.
   if (/packages\/listener\/src\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
   // A node loads these at the first visit of its console. The rest of that package is for the worker alone.
-  if (/packages\/console\/src\/(exchange|front|host)\.ts$/.test(id)) return 'console-front'
-  if (id.includes('packages/server/src/console/visited/')) return 'console-thread'
+  if (/packages\/console\/src\/(exchange|http-adapter|host)\.ts$/.test(id)) return 'console-front'
+  if (id.includes('packages/server/src/console/worker/')) return 'console-thread'
   const library = libraryOf(id)
   if (library !== null) return libraryChunks.find(([names]) => names.test(library))?.[1] ?? 'level'
   const [, name, part] = /packages\/([a-z-]+)\/src\/(?:([a-z-]+)\/)?/.exec(id) ?? []
@@ -127,6 +127,6 @@ function requireLeanNode(chunks: readonly OutputChunk[]): void {
   const needless = ids.find(id => /packages\/(?:console|web|admin|client)\/src\//.test(id))
   if (needless !== undefined)
     throw new Error(
-      `every node would load ${needless}; import it in server/src/console/visited/ only`,
+      `every node would load ${needless}; import it in server/src/console/worker/ only`,
     )
 }

@@ -73,15 +73,15 @@ const slowServer =
 const slowLibrary =
   'packages/{client,testkit}/test/{producer,transactional-producer,testkit-*,cluster-clock,cluster-faults,voters}'
 const slowCli =
-  'packages/{cli,kafka-scripts,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,server,secure-tools}'
-const corruption = 'test-cluster/hostile/{damage,quorum-damage}'
+  'packages/{cli,kafka-scripts,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-commands,quorum-recover,server,secure-tools}'
+const corruption = 'test-cluster/hostile/{corruption,quorum-corruption}'
 const measuring =
   'packages/{runtime,server,testkit}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
 const electionModel = 'packages/controller/test/election-model'
 const largeRequests = 'test-cluster/hostile/large-requests'
 const leaderKill = 'test-cluster/chaos/leader-kill'
-const everyFault = 'test-cluster/chaos/{faults,verb,operator}'
+const everyFault = 'test-cluster/chaos/{faults,command,operator}'
 const operator = 'test-cluster/chaos/operator-at-length'
 const compose = 'test-cluster/chaos/compose'
 const containers = 'test-cluster/chaos/containers'
@@ -390,7 +390,7 @@ export const stages: readonly Stage[] = [
     tier: 'extended',
     name: 'more-console',
     about: 'the longer console tests',
-    files: ['test-cluster/console/campaign/*'],
+    files: ['test-cluster/console/extended/*'],
     workers: 1,
   },
   {

@@ -1,7 +1,7 @@
 /** Runs the benchmarks for docs/reference/benchmarks.md as an external client; see --help. */
 import { join } from 'node:path'
 import { parseOptions, usage, UsageError, type BenchOptions } from './arguments.ts'
-import { ComparisonCluster } from './beside.ts'
+import { ComparisonCluster } from './comparison-cluster.ts'
 import type { ClusterFacts } from './cluster.ts'
 import { readConditions } from './conditions.ts'
 import { measurements } from './measurements.ts'

@@ -1,5 +1,5 @@
 import type { LoadName } from './arguments.ts'
-import type { ComparisonCluster } from './beside.ts'
+import type { ComparisonCluster } from './comparison-cluster.ts'
 import type { Address } from './client.ts'
 import type { Outcome } from './report.ts'
 import type { ClusterContext, WarmCluster } from './own-cluster.ts'

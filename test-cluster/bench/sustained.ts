@@ -11,7 +11,7 @@ import type { BenchContext, Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
 import { besideNote, inRunningTurns, withRunning } from './running.ts'
 import { samplesOf, type Turns } from './sides.ts'
-import { withEventLoopStall } from './standstills.ts'
+import { withEventLoopStall } from './event-loop-stalls.ts'
 import { warmUpText } from './warm-up.ts'
 
 /** The records per second of a second, latency-sensitive client. */

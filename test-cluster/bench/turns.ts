@@ -1,5 +1,5 @@
 /** Measures the clusters in alternating rounds, so that changing machine conditions affect all. */
-import type { ComparisonCluster } from './beside.ts'
+import type { ComparisonCluster } from './comparison-cluster.ts'
 import type { Cluster } from './cluster.ts'
 import type { BenchContext } from './measurement.ts'
 import { OwnCluster, ownClusters } from './own-cluster.ts'

@@ -26,7 +26,7 @@ export class ReplicatedLogs {
   truncations = 0
   /** The checkers of coordinators, in a cluster with transactions or the new types of groups. */
   readonly watches: LogWatch[] = []
-  /** Counts logs with offset gaps, for the coverage points in marks.ts. */
+  /** Counts logs with offset gaps, for the coverage points in coverage-points.ts. */
   readonly gaps = { opened: 0, copied: 0, copiedWithoutCompaction: 0 }
   /** Avoids the lookup by partition, which would dominate the cost of each check. */
   readonly #mirrorOfReplica = new WeakMap<ReplicaView, Mirror>()

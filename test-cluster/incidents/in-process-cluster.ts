@@ -9,7 +9,7 @@ import { expect, onTestFinished } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { start } from '../../packages/testkit/test/support/clusters.ts'
 import { pollOptions } from './front-ends.ts'
-import { write } from './telling.ts'
+import { write } from './reports.ts'
 
 /** `first` and `second` are the nodes that are not the controller. */
 export async function up(config = {}, nodes = 3) {

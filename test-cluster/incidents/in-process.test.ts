@@ -6,7 +6,7 @@ import { joinGroup } from '../../packages/testkit/test/support/group-member.ts'
 import { allowsHanging, hang } from '../../packages/testkit/test/support/transactions.ts'
 import { pollOptions, verdictAt } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
-import { expectReported, write } from './telling.ts'
+import { expectReported, write } from './reports.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 

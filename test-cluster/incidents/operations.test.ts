@@ -10,7 +10,7 @@ import { patiently, problemsOf, Site } from '../../packages/server/test/support/
 import { allocatePorts } from '../support/ports.ts'
 import { expectSameVerdict, healthy, pollOptions } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
-import { write } from './telling.ts'
+import { write } from './reports.ts'
 
 const firstPort = await allocatePorts()
 

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { expectReported, write } from './telling.ts'
+import { expectReported, write } from './reports.ts'
 
 vi.setConfig({ testTimeout: 90_000 })
 

@@ -12,7 +12,7 @@ import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { expectSameVerdict, pollOptions } from './front-ends.ts'
-import { write } from './telling.ts'
+import { write } from './reports.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 

@@ -2,9 +2,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { runMutations } from './bank/bank-run.ts'
-import { type BugName, groupsOf, operatorsOf, transactionsOf } from './bank/mutations.ts'
-import { SeedRunner } from './campaign.ts'
+import { runMutations } from './mutations/run.ts'
+import { type BugName, groupsOf, operatorsOf, transactionsOf } from './mutations/mutations.ts'
+import { SeedRunner } from './seed-runner.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
 import { runSeed } from './run-seed.ts'
@@ -66,11 +66,11 @@ async function runMany(options: RunOptions): Promise<number> {
   const say = (line: string): void => {
     if (!json) console.log(line)
   }
-  const campaign = new SeedRunner(options, outcome => {
+  const runner = new SeedRunner(options, outcome => {
     tally.add(outcome)
     if (outcome.failure === null) return
     say(failureText(outcome, options))
-    if (stopsAtFirst) campaign.stop()
+    if (stopsAtFirst) runner.stop()
   })
   const progress = setInterval(() => {
     const perSecond = tally.simulatedMs / (performance.now() - startedMs)
@@ -80,9 +80,7 @@ async function runMany(options: RunOptions): Promise<number> {
         : `${tally.seeds} seeds (coverage points missing: ${tally.marksMissed.length})`
     say(`… ${done}, ${Math.round(perSecond)} simulated seconds per second`)
   }, progressEveryMs)
-  await campaign.run(
-    () => options.marks && tally.failed.length === 0 && tally.marksMissed.length > 0,
-  )
+  await runner.run(() => options.marks && tally.failed.length === 0 && tally.marksMissed.length > 0)
   clearInterval(progress)
   const summary = tally.summary(performance.now() - startedMs)
   const [first] = tally.failed.toSorted((a, b) => a.seed - b.seed)

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { type BugName, bugNames, isBugName, mutations } from './bank/mutations.ts'
+import { type BugName, bugNames, isBugName, mutations } from './mutations/mutations.ts'
 import { type FocusName, focusNames, isFocusName } from './focus.ts'
 
 export interface RunOptions {

@@ -11,7 +11,7 @@ import { MetadataChecker } from '../checkers/metadata.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
 import { checkStoredSequences } from '../checkers/stored-sequences.ts'
-import { ClientResponseChecker } from '../checkers/told-clients.ts'
+import { ClientResponseChecker } from '../checkers/client-responses.ts'
 import {
   TransactionChecker,
   type TransactionWatch,

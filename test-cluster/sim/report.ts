@@ -1,5 +1,5 @@
-import type { BugName } from './bank/mutations.ts'
-import { requiredCoveragePoints } from './marks.ts'
+import type { BugName } from './mutations/mutations.ts'
+import { requiredCoveragePoints } from './coverage-points.ts'
 import type { RunOptions } from './options.ts'
 import type { Failure, FailureKind, Outcome } from './simulation.ts'
 

@@ -1,4 +1,4 @@
-import type { BugName } from './bank/mutations.ts'
+import type { BugName } from './mutations/mutations.ts'
 import { type FocusName, isFocusName } from './focus.ts'
 import { type Decision, decisionText } from './plan.ts'
 import { noticedBy } from './report.ts'

@@ -9,12 +9,12 @@ import { ExpectedErrors } from './expected-errors.ts'
 import { Nemesis } from './faults.ts'
 import type { FocusName } from './focus.ts'
 import { livenessProblem, watchReaders } from './liveness.ts'
-import { CoveragePoints } from './marks.ts'
+import { CoveragePoints } from './coverage-points.ts'
 import { waitedForMemory } from './small-budgets.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Disaster } from './operators/disasters.ts'
-import { wipeWithdrawnNodes, bootstrapCluster, settingsOf } from './operators/founding.ts'
+import { wipeWithdrawnNodes, bootstrapCluster, settingsOf } from './operators/bootstrap.ts'
 import type { Stage } from './operators/stage.ts'
 import { VoterChanges } from './operators/voter-changes.ts'
 import { Oracle } from './oracle.ts'
@@ -68,7 +68,7 @@ export interface Outcome {
   readonly hash: number
   readonly faults: Record<FaultKind, number>
   readonly counts: Record<string, number>
-  /** The hit count of each coverage point; see marks.ts. */
+  /** The hit count of each coverage point; see coverage-points.ts. */
   readonly marks: Readonly<Record<string, number>>
   /** Distinct states of leaders, as text. */
   readonly states: readonly string[]

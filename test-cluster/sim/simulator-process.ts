@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { tmpdir } from 'node:os'
-import { type BugName, groupsOf, operatorsOf, transactionsOf } from './bank/mutations.ts'
+import { type BugName, groupsOf, operatorsOf, transactionsOf } from './mutations/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
 /** A seed takes a second or two, so one that takes this long is in an infinite loop. */
@@ -15,7 +15,7 @@ export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJ
   const env = { NODE_COMPILE_CACHE: `${tmpdir()}/trimaran-sim`, ...process.env }
   if (bug === null) return { execArgv, env }
   return {
-    execArgv: [...execArgv, '--import', new URL('bank/mutate.ts', import.meta.url).href],
+    execArgv: [...execArgv, '--import', new URL('mutations/mutate.ts', import.meta.url).href],
     env: { ...env, SIM_BUG: bug },
   }
 }

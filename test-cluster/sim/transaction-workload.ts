@@ -4,7 +4,7 @@ import type { TransactionChecker } from '../checkers/transactions/transaction-ch
 import { Consumer } from './clients/consumer.ts'
 import { GroupMember } from './clients/group-member.ts'
 import { ConsumerMember } from './clients/groups/consumer-member.ts'
-import type { GroupContext } from './clients/groups/scene.ts'
+import type { GroupContext } from './clients/groups/context.ts'
 import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import { Copier, copiesTopic } from './clients/transactions/copier.ts'
 import { HangingTransactions } from './clients/transactions/hanging.ts'

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { isBugName } from '../sim/bank/mutations.ts'
+import { isBugName } from '../sim/mutations/mutations.ts'
 import type { PlanOptions } from './plan.ts'
 
 export interface SoakOptions extends PlanOptions {

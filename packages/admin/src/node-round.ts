@@ -1,5 +1,5 @@
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
-import { softwareOf } from '@trimaran/client/greeting'
+import { softwareOf } from '@trimaran/client/handshake'
 import { apis, ownSoftwareName } from '@trimaran/protocol'
 import { nodeTimeoutMs } from './every-node.ts'
 import { awaitNode } from './node-request.ts'

@@ -9,7 +9,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { Prng } from '@trimaran/common'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { progressTexts } from '../../cli/src/commands/moving.ts'
+import { progressTexts } from '../../cli/src/commands/reassignment-progress.ts'
 
 const upTo = (length: number) => Array.from({ length }, (_, at) => at)
 

@@ -12,7 +12,7 @@ import { rangesOf } from '@trimaran/journal/partition-ranges'
 import type { Image } from '@trimaran/metadata'
 import type { ReplicaManager } from './replication/replica-manager.ts'
 import { aboutReplica } from './replication/replica-events.ts'
-import { StepRunner } from './replication/turns.ts'
+import { StepRunner } from './replication/step-runner.ts'
 import type { HostedPartition } from './replication/types.ts'
 
 export interface StallsOptions {

@@ -1,6 +1,6 @@
 import { startCluster } from '@trimaran/testkit'
 import { apis, decodeResponse, encodeRequest, errorCodes, responseReader } from '@trimaran/protocol'
-import { LazyConsole } from '@trimaran/server/console/door'
+import { LazyConsole } from '@trimaran/server/console/lazy-console'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { apiOf } from '../../console/test/support/console-api.ts'

@@ -13,7 +13,7 @@ import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, stampBatch } from '@
 import { expect, test } from 'vitest'
 import { createTopics } from '@trimaran/admin/topics'
 import { compare } from '../src/strays/comparison.ts'
-import { quarantinedLogsOf } from '../src/strays/copy.ts'
+import { quarantinedLogsOf } from '../src/strays/quarantined-log.ts'
 import { findFolders } from '../src/strays/folders.ts'
 import { targetOf, TargetReader } from '../src/strays/target.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'

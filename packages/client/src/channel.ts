@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream'
 import type { HostPort } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { ConnectionError, NotServingError, ClosedOnConnectError } from './errors.ts'
-import { Handshake, type Versions } from './greeting.ts'
+import { Handshake, type Versions } from './handshake.ts'
 import { openSocket, tlsAlertErrorOf } from './open-socket.ts'
 import type { ClientSecurity } from './security.ts'
 
@@ -155,7 +155,7 @@ export class Channel {
   async #authenticate(handshake: Handshake): Promise<void> {
     const { security } = this.#options
     if (security?.sasl !== undefined) {
-      const { authenticate } = await import('./sasl/log-in.ts')
+      const { authenticate } = await import('./sasl/authenticate.ts')
       const lifetimeMs = await authenticate(handshake, this.#versions, security.sasl)
       this.#authenticatedAtMs = performance.now()
       if (lifetimeMs > 0)

@@ -25,7 +25,7 @@ import {
   RetriableError,
   ClosedOnConnectError,
 } from './errors.ts'
-import { softwareOf } from './greeting.ts'
+import { softwareOf } from './handshake.ts'
 import { outcomeText } from './outcome.ts'
 import type { ClientSecurity } from './security.ts'
 

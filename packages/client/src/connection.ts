@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 import { Channel, type Dial } from './channel.ts'
 import { ConnectionError } from './errors.ts'
-import { commonVersion, decodeResponseFrame, nextResponseFrame } from './greeting.ts'
+import { commonVersion, decodeResponseFrame, nextResponseFrame } from './handshake.ts'
 import type { ClientSecurity } from './security.ts'
 
 /** The address, security settings and timeouts of a `KafkaConnection`. */

@@ -14,7 +14,7 @@ import {
   ClosedOnConnectError,
   type ClientError,
 } from './errors.ts'
-import { tlsRequiredError } from './greeting.ts'
+import { tlsRequiredError } from './handshake.ts'
 import { certificateAdvice, tlsNotEnabledError, openSocket } from './open-socket.ts'
 import type { ClientTls } from './security.ts'
 

@@ -3,7 +3,7 @@ import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-
 import type { ClusterClient } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
 import { CoordinatorLink, noIdentity, type Identity } from './coordinator-link.ts'
-import { softwareOf } from './greeting.ts'
+import { softwareOf } from './handshake.ts'
 import { outcomeText } from './outcome.ts'
 import { partitionName } from './group-member.ts'
 

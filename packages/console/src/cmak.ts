@@ -12,8 +12,8 @@ import { requireGroup } from './groups/detail.ts'
 import { topicsOf } from './groups/rows.ts'
 import { watchGroups, type GroupSnapshot } from './groups/watch.ts'
 import { oneOf, text } from './input.ts'
-import { nodeIdsOf, placedPartitionsOf, type PlacedPartition } from './moves/status.ts'
-import { HttpError } from './refusal.ts'
+import { nodeIdsOf, placedPartitionsOf, type PlacedPartition } from './reassignments/status.ts'
+import { HttpError } from './http-error.ts'
 import { get } from './route.ts'
 
 const ofCluster = { cluster: text() }

@@ -1,6 +1,6 @@
 import type { ClientOptions, ClientSecurity } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
-import type { Ceiling } from './rights.ts'
+import type { Ceiling } from './permissions.ts'
 import type { ConsoleSettings, RouteTable } from './route.ts'
 
 /** The identity under which a Kafka client acts. */

@@ -3,7 +3,7 @@
  * the handler and the web client. In a query, a list is a repeated parameter or JSON, and an object
  * is JSON.
  */
-import { HttpError } from './refusal.ts'
+import { HttpError } from './http-error.ts'
 
 /** A field that the client sends as `S` and the handler receives as `T`. */
 export interface Field<T, S = T> {

@@ -3,7 +3,7 @@
  * the same user name can cause a login to be rejected. Other failures can at most delay it.
  */
 import { createHash } from 'node:crypto'
-import { HttpError } from './refusal.ts'
+import { HttpError } from './http-error.ts'
 
 const freeFailures = 5
 const backoffMsMax = 30_000

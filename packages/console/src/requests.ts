@@ -1,6 +1,6 @@
 /** Matches a request to its route and extracts its input. */
 import type { HttpRequest } from './exchange.ts'
-import { HttpError } from './refusal.ts'
+import { HttpError } from './http-error.ts'
 import type { Route, RouteTable } from './route.ts'
 
 export const apiPrefix = '/api/v1/'

@@ -15,7 +15,7 @@
 import type { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import type { Fields, Input, Sent } from './input.ts'
-import type { Ceiling, Permission } from './rights.ts'
+import type { Ceiling, Permission } from './permissions.ts'
 
 export interface ConsoleSettings {
   /** The node that serves the page; null for a standalone console. */

@@ -1,6 +1,6 @@
 /** Long-lived clients, and the state that routes share through them. */
 import { ClusterClient } from '@trimaran/client'
-import { softwareOf } from '@trimaran/client/greeting'
+import { softwareOf } from '@trimaran/client/handshake'
 import { apis, ownSoftwareName } from '@trimaran/protocol'
 import type { Host, Identity } from './host.ts'
 import type { Scope } from './route.ts'

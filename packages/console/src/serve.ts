@@ -9,7 +9,7 @@ import { anonymous, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { isCrossSiteRequest, isLoopback, isOwnHost, type Sites } from '@trimaran/security/sites'
 import { errorResponse, type HttpResponse } from './exchange.ts'
-import { HttpAdapter, send } from './front.ts'
+import { HttpAdapter, send } from './http-adapter.ts'
 import {
   type Account,
   type Assets,

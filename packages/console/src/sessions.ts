@@ -5,8 +5,8 @@ import type { HttpRequest } from './exchange.ts'
 import type { Account, Host, Identity, Login } from './host.ts'
 import { createdMsOf, newSecret } from '@trimaran/security/link-codes'
 import { LoginThrottle } from './login-throttle.ts'
-import { HttpError } from './refusal.ts'
-import { type Ceiling, ceilings } from './rights.ts'
+import { HttpError } from './http-error.ts'
+import { type Ceiling, ceilings } from './permissions.ts'
 
 const sessionsMax = 100
 const sessionMs = 12 * 3_600_000

@@ -1,7 +1,7 @@
 import type { Traffic } from '@trimaran/admin/nodes'
 import { curveStepMs } from './curve.ts'
 import { sum } from './node-sample.ts'
-import type { AuthorizedView, RateSeries } from './sight.ts'
+import type { AuthorizedView, RateSeries } from './authorized-view.ts'
 
 export const chartSpanMs = 3_600_000
 export const chartPointCount = 180

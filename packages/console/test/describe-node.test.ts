@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { describeNode as handler } from '../../broker/src/api/32001-describe-node.ts'
 import { nodeRows, nodeRowsOf } from '../src/nodes/rows.ts'
 import { samplerOf } from '../src/sampler.ts'
-import { authorizedViewOf } from '../src/sight.ts'
+import { authorizedViewOf } from '../src/authorized-view.ts'
 import { topicRows } from '../src/topics/rows.ts'
 
 const password = 'a password'

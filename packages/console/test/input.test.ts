@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { flag, listOf, long, mapOf, oneOf, optional, shape, text } from '../src/input.ts'
-import { HttpError } from '../src/refusal.ts'
+import { HttpError } from '../src/http-error.ts'
 import { rawInputOf } from '../src/requests.ts'
 
 const fields = shape({

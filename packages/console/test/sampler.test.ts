@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Curve } from '../src/curve.ts'
 import { summarizeQuorum } from '../src/nodes/quorum.ts'
 import { ratesOf } from '../src/rates.ts'
-import { lossOf } from '../src/settings/harm.ts'
+import { lossOf } from '../src/settings/warnings.ts'
 import { balanceOf } from '../src/topics/rows.ts'
 
 const hourMs = 3_600_000

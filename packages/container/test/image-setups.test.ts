@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { loadConfig } from '@trimaran/config/server-config'
 import { expect, onTestFinished, test } from 'vitest'
 import { findBitnamiJaasFile } from '../src/image/environment.ts'
-import { dataDirectory } from '../src/image/places.ts'
+import { dataDirectory } from '../src/image/mounts.ts'
 import { redpandaArgumentsOf, translateRedpanda } from '../src/image/redpanda.ts'
 
 function rootWith(files: Record<string, string> = {}): string {

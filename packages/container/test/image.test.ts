@@ -17,7 +17,7 @@ import { fillIn } from '../src/image/environment.ts'
 import { findProgram } from '../src/image/other-program.ts'
 import { runCustomScript, runFirstScripts } from '../src/image/init-scripts.ts'
 import { imageOwner, requireWriteAccess, takeOver } from '../src/image/owner.ts'
-import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/places.ts'
+import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/mounts.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
 

@@ -22,7 +22,7 @@ import {
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
 import type { DeclinedLeaderships } from './declined-leaderships.ts'
-import type { ReplicaReports } from './reported-copies.ts'
+import type { ReplicaReports } from './replica-reports.ts'
 
 export interface ControllerConfig {
   readonly clusterId: string

@@ -1,5 +1,5 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
-import type { ReplicaLog } from './reported-copies.ts'
+import type { ReplicaLog } from './replica-reports.ts'
 
 /**
  * Bounds the leader epoch of the record at `offset`. A report omits the epochs of deleted records

@@ -9,9 +9,9 @@ import {
   topicConfigIn,
 } from './cluster.ts'
 import type { PartitionRef } from './cluster-index.ts'
-import { standingOf } from './compared-copies.ts'
+import { standingOf } from './recovery-election.ts'
 import { type ElectionRules, electLeader } from './partition-state-machine.ts'
-import type { ReplicaLog } from './reported-copies.ts'
+import type { ReplicaLog } from './replica-reports.ts'
 import { completed, type ReplicaAssignment } from './replica-assignment.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { ElectionBlocker, PartitionImage } from '@trimaran/metadata'
-import { recoveryElection, standingOf, uncleanElection } from './compared-copies.ts'
-import type { ReplicaLog } from './reported-copies.ts'
+import { recoveryElection, standingOf, uncleanElection } from './recovery-election.ts'
+import type { ReplicaLog } from './replica-reports.ts'
 
 export type Election =
   | { readonly kind: 'kept' }

@@ -1,7 +1,7 @@
 import type { BrokerId, ClusterError, Offset, OffsetWaiters, QuorumEpoch } from '@trimaran/common'
 import type { ControllerRequests, Image } from '@trimaran/metadata'
 import type { BrokerSessions } from './broker-sessions.ts'
-import type { ReplicaReports } from './reported-copies.ts'
+import type { ReplicaReports } from './replica-reports.ts'
 import type { Stamper } from './stamps/stamper.ts'
 
 export type Kind = keyof ControllerRequests

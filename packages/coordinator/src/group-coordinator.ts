@@ -2,7 +2,7 @@ import type { Clock, LeaderEpoch, LogEvent, Random, EmitEvent } from '@trimaran/
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
-import type { GroupSummary, GroupTypeName } from './group/face.ts'
+import type { GroupSummary, GroupTypeName } from './group/summary.ts'
 import { type Holding, holdingsOf } from './holdings.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'

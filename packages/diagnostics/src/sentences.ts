@@ -5,10 +5,10 @@ import { clientDescribers } from './descriptions/clients.ts'
 import { faultDescribers } from './descriptions/faults.ts'
 import { nodeDescribers } from './descriptions/nodes.ts'
 import { partitionDescribers } from './descriptions/partitions.ts'
-import type { Describers, EventDescription, DescriptionDraft } from './descriptions/teller.ts'
+import type { Describers, EventDescription, DescriptionDraft } from './descriptions/description.ts'
 import { named } from './words.ts'
 
-export type { Severity, EventDescription } from './descriptions/teller.ts'
+export type { Severity, EventDescription } from './descriptions/description.ts'
 
 /** A new event kind does not compile until it has a description. */
 const describers: Describers<StoryEvent['kind']> = {

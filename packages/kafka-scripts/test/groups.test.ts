@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, beforeEach, expect, test } from 'vitest'
 import { commitOffsets, fetchCommitted, GroupMember } from '@trimaran/client'
-import { durationMs, parseDateTimeMs } from '../src/admin/moments.ts'
+import { durationMs, parseDateTimeMs } from '../src/admin/times.ts'
 import { fill, kafkaScript } from './support/kafka-script.ts'
 import { sharedCluster, scratchDirectory } from '../../cli/test/support/fixtures.ts'
 

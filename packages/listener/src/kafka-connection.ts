@@ -17,8 +17,12 @@ import {
 } from '@trimaran/common'
 import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
-import { ConnectionAuthenticator, type AuthenticationRules, waitsForSasl } from './login.ts'
-import type { RateLimitedLogger } from './rare-lines.ts'
+import {
+  ConnectionAuthenticator,
+  type AuthenticationRules,
+  waitsForSasl,
+} from './connection-authenticator.ts'
+import type { RateLimitedLogger } from './rate-limited-logger.ts'
 import { Mute } from './mute.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 

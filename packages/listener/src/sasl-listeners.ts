@@ -17,9 +17,9 @@ import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { sequentialPasswordSalter } from './salt-password.ts'
 import type { OpenTokenVerifier } from './token-verifier.ts'
-import type { AuthenticationRules } from './login.ts'
-import { PreAuthMemoryPool } from './login-pool.ts'
-import { RateLimitedLogger } from './rare-lines.ts'
+import type { AuthenticationRules } from './connection-authenticator.ts'
+import { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
+import { RateLimitedLogger } from './rate-limited-logger.ts'
 
 /**
  * Authentication takes a few round trips. Without a timeout, unauthenticated clients could hold

@@ -6,7 +6,7 @@ import { subjectOf } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
 import type { TlsMaterial } from '@trimaran/security/tls-options'
 import { addressPairOf, tlsServerOf } from './tls-server.ts'
-import type { RateLimitedLogger } from './rare-lines.ts'
+import type { RateLimitedLogger } from './rate-limited-logger.ts'
 
 /**
  * The first byte of a TLS connection. At the start of a Kafka request it would mean a size of 352

@@ -20,7 +20,7 @@ import { mappingRulesOf } from '@trimaran/security/principal-mapping'
 import { type Settings, settingsOf } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
 import { systemClock } from '@trimaran/runtime/clock'
-import { RateLimitedLogger } from './rare-lines.ts'
+import { RateLimitedLogger } from './rate-limited-logger.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
 
 const defaultHandshakeMaxMs = 10_000

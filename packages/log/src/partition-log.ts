@@ -33,7 +33,7 @@ import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
 import { type Reading, readNow } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
-import { type TruncationOptions, type KeptTail, keepTail } from './set-aside/kept-tail.ts'
+import { type TruncationOptions, type KeptTail, keepTail } from './quarantine/kept-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
 /**

@@ -22,7 +22,7 @@ import {
 } from '@trimaran/common/message-fields'
 import type { Fields, MessageOf } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
-import { type ChangeOrigin, asker } from './asker.ts'
+import { type ChangeOrigin, asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'
 import { securityCalls } from './security-requests.ts'
 

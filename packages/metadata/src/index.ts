@@ -1,4 +1,4 @@
-export type { ChangeOrigin } from './asker.ts'
+export type { ChangeOrigin } from './change-origin.ts'
 export * from './controller-requests.ts'
 export type { ElectionBlocker } from './election-blocker.ts'
 export { deltaBetween } from './delta-between.ts'

@@ -14,7 +14,7 @@ import {
   texts,
 } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
-import { asker } from './asker.ts'
+import { asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'
 
 const acl = {

@@ -7,7 +7,7 @@ import type {
   QuorumEpoch,
   ReplicatedFacts,
 } from '@trimaran/common'
-import type { ChangeOrigin } from './asker.ts'
+import type { ChangeOrigin } from './change-origin.ts'
 
 /**
  * The controller prefixes every entry with a stamp: when it was written, why, and for which client.

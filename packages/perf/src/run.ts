@@ -1,4 +1,4 @@
-import { WorkerPool } from './crew.ts'
+import { WorkerPool } from './worker-pool.ts'
 import {
   checkConsume,
   checkEndToEnd,

@@ -19,7 +19,7 @@ interface End {
 function run(script: string, format = 'json'): Promise<End> {
   const prelude = `
     const { openLogger } = await import(${sourceOf('logger.ts')})
-    const { exitImmediately } = await import(${sourceOf('end-at-once.ts')})
+    const { exitImmediately } = await import(${sourceOf('exit-immediately.ts')})
     const logger = openLogger({ level: 'info', format: '${format}', base: { nodeId: 1 } })
   `
   const child = spawn(process.execPath, ['--input-type=module', '-e', prelude + script], {

@@ -43,7 +43,7 @@ import { QuorumCheckpointWriter, verifiedCheckpoint } from './node/quorum-checkp
 import { QuorumWatch } from './node/quorum-watch.ts'
 import { raftConfigOf } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
-import { PeerMonitor } from './node/silence-watch.ts'
+import { PeerMonitor } from './node/peer-monitor.ts'
 import { StartGate } from './node/start-gate.ts'
 import { OverrideWatch } from './overrides/override-watch.ts'
 import { hashingWith } from '@trimaran/runtime/hashing'

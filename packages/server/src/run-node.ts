@@ -8,15 +8,15 @@ import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
-import type { LazyConsole, ConsoleNode } from './console/door.ts'
+import type { LazyConsole, ConsoleNode } from './console/lazy-console.ts'
 import type { FaultSwitches } from './fault-switches.ts'
 import type { StoredDiscoveryState } from '@trimaran/config/zookeeper'
-import type { DiscoveryPorts } from './zookeeper-discovery/meeting.ts'
-import type { StartupSpace } from './start-room.ts'
+import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
+import type { StartupSpace } from './startup-space.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
-import { exitImmediately } from '@trimaran/runtime/end-at-once'
+import { exitImmediately } from '@trimaran/runtime/exit-immediately'
 import type { Logger } from '@trimaran/runtime/logger'
 
 export interface RunNodeOptions {
@@ -219,7 +219,7 @@ async function loadParts() {
     import('./node-storage.ts'),
     import('@trimaran/runtime/clock'),
     import('@trimaran/runtime/random'),
-    import('./start-room.ts'),
+    import('./startup-space.ts'),
     import('./recovery/recovery-request.ts'),
     import('@grpc/grpc-js'),
     import('@trimaran/storage/quorum-store/load-level').then(({ loadLevel }) => loadLevel()),
@@ -349,7 +349,7 @@ async function claim(
     stored === null || given.discovery === null
       ? null
       : await (
-          await import('./zookeeper-discovery/meeting.ts')
+          await import('./zookeeper-discovery/discovery.ts')
         ).discoverCluster(given, given.discovery, stored, ports)
   const { withSavedCredentials } = await import('@trimaran/config/initial-security')
   const config = withSavedCredentials(discovered?.config ?? given)
@@ -382,7 +382,7 @@ async function prepareConsole(
   const own = (await import('@trimaran/config/console-config')).consoleConfigOf(config)
   if (own === null) return () => null
   const [{ LazyConsole }, { ensureKey }] = await Promise.all([
-    import('./console/door.ts'),
+    import('./console/lazy-console.ts'),
     import('./console/key-file.ts'),
   ])
   const noKey = (err: unknown): null => {

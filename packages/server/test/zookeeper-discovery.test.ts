@@ -7,14 +7,14 @@ import {
   encodeRoster,
   memberStep,
   newcomerStep,
-} from '../src/zookeeper-discovery/roll.ts'
+} from '../src/zookeeper-discovery/roster.ts'
 import type {
   Admission,
   Arrival,
   Newcomer,
   Presence,
   Roster,
-} from '../src/zookeeper-discovery/roll.ts'
+} from '../src/zookeeper-discovery/roster.ts'
 import { nextVoter } from '../src/zookeeper-discovery/voters.ts'
 
 const [memberResponseMs, extendedWaitMs] = [3_000, 18_000]

@@ -10,7 +10,7 @@ import {
   SimDisk,
 } from '@trimaran/log/testing'
 import { DiskFaults, FaultyDisk } from '../src/faults/faulty-disk.ts'
-import { servingDiskOf } from '../../server/src/node/former-disk.ts'
+import { servingDiskOf } from '../../server/src/node/legacy-disk.ts'
 import { GuardedDisk } from '../src/guarded-disk.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 import { MemoryDisk } from '../src/memory-disk.ts'

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { StartClusterOptions } from './index.ts'
 import { framed, FrameReader } from './frames.ts'
-import { ClusterGuard } from './loan.ts'
+import { ClusterGuard } from './cluster-guard.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import {
   type HostResponse,
@@ -17,7 +17,7 @@ import {
   unpack,
 } from './messages.ts'
 import type { ClusterPool } from './pool.ts'
-import { RemoteMethods } from './verbs.ts'
+import { RemoteMethods } from './remote-methods.ts'
 
 const secretBytes = 32
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
 import type { Lease } from './cluster-provider.ts'
-import { ClusterGuard } from './loan.ts'
+import { ClusterGuard } from './cluster-guard.ts'
 import { consumerErrors, type LocalCluster, startCluster } from './local-cluster.ts'
 
 /** How long to wait for the brokers to detect closed client connections. */

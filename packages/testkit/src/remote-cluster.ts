@@ -10,7 +10,7 @@ import type { Caller, HostLink } from './host-link.ts'
 import { testHasEnded } from './messages.ts'
 import { encodeSeed, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
-import type { plainMethods } from './verbs.ts'
+import type { plainMethods } from './remote-methods.ts'
 
 type PlainMethod = (typeof plainMethods)[number]
 /** The type of a member of a cluster by its path, such as `clock.advance`. */

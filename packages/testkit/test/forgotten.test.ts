@@ -21,7 +21,7 @@ function saidBy(script: string, enough: string): Promise<string> {
 test('a script that forgets to stop its cluster gets a warning that explains how to stop it', async () => {
   const script = `
     const { startCluster } = await import(${source('index.ts')})
-    const { warnIfNotStopped } = await import(${source('in-process/forgotten.ts')})
+    const { warnIfNotStopped } = await import(${source('in-process/unstopped-warning.ts')})
     const cluster = await startCluster({ nodes: 1 })
     warnIfNotStopped(cluster.brokers, 20)`
   const said = await saidBy(script, 'await using')

@@ -1,7 +1,7 @@
 import type { Clock, HostPort, LogEvent } from '@trimaran/common'
 import type { Dialer, DialEvents } from './dialer.ts'
 import { authority } from './grpc-transport.ts'
-import type { LinkHealth } from './link-troubles.ts'
+import type { LinkHealth } from './link-health.ts'
 import { isSameAddress } from './relocation/copy-guard.ts'
 
 const unlinkedIntervalMs = 500

@@ -3,7 +3,7 @@
  * with any path prefix.
  */
 import { signal } from '@preact/signals'
-import type { Failure } from '@trimaran/console/refusal'
+import type { Failure } from '@trimaran/console/http-error'
 
 /** An API failure, with a message that can be shown to the user. */
 export class ApiError extends Error {

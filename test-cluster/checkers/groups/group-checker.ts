@@ -8,8 +8,8 @@ import { offsetKey, offsetsTopic } from '../transactions/records.ts'
 import { Deliveries, type ShareRules } from './deliveries.ts'
 import type { PartitionName } from './records.ts'
 import { partitionName, readGroupRecord, readShareState, shareStateTopic } from './records.ts'
-import { MemberResponseChecker } from './told-members.ts'
-import { RebalanceEventChecker } from './told-rebalances.ts'
+import { MemberResponseChecker } from './member-responses.ts'
+import { RebalanceEventChecker } from './rebalance-events.ts'
 
 export interface GroupWatch {
   readonly rules: ShareRules & { readonly sessionTimeoutMs: number }

@@ -17,7 +17,7 @@ import {
 } from './records.ts'
 import type { Identity, StateRecord } from './records.ts'
 import { StableOffsets } from './stable-offsets.ts'
-import { ProducerResponseChecker } from './told-producers.ts'
+import { ProducerResponseChecker } from './producer-responses.ts'
 
 export interface TransactionWatch {
   mark(name: string): void

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createAcls } from '@trimaran/admin/acls'
 import { Prng } from '@trimaran/common'
-import type { Permission } from '@trimaran/console/rights'
+import type { Permission } from '@trimaran/console/permissions'
 import { routes } from '@trimaran/console/routes'
 import { serveConsole } from '@trimaran/console/serve'
 import {

@@ -3,7 +3,7 @@
  * automatically if its fields have the usual names. For other routes, and for every action, the
  * test fails until an entry is added here.
  */
-import type { Permission } from '@trimaran/console/rights'
+import type { Permission } from '@trimaran/console/permissions'
 import type { Route } from '@trimaran/console/route'
 import { common, shops, type Shop } from './marked-world.ts'
 

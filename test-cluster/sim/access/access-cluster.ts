@@ -22,7 +22,7 @@ import { controllerListenerName, SimNode } from '../node-host.ts'
 import type { Streams, Swarm } from '../swarm.ts'
 import { Owner, World } from '../world.ts'
 import type { Call } from './call.ts'
-import type { ClientIdentity } from './slow-oracle.ts'
+import type { ClientIdentity } from './reference-authorizer.ts'
 
 export const admin: ClientIdentity = { principal: 'User:admin', host: '10.0.0.9' }
 

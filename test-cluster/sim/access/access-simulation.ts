@@ -31,7 +31,7 @@ import { adminCalls, creationOf, filterOf, idleResource } from './admin-calls.ts
 import { nameOf, type RequestTargets, type Call, type AuthorizationContext } from './call.ts'
 import { dataCalls, fetchInSession } from './data-calls.ts'
 import { judge } from './judge.ts'
-import { ReferenceAuthorizer, type ClientIdentity } from './slow-oracle.ts'
+import { ReferenceAuthorizer, type ClientIdentity } from './reference-authorizer.ts'
 
 /** Many of these names are prefixes of others. */
 const topicNames = ['a', 'ab', 'aba', 'abc', 'b', 'ba']

@@ -5,7 +5,7 @@
 import type { Image } from '@trimaran/metadata'
 import { aclOperations, errorCodes } from '@trimaran/protocol'
 import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
-import type { Operation, ResourceType, ReferenceAuthorizer } from './slow-oracle.ts'
+import type { Operation, ResourceType, ReferenceAuthorizer } from './reference-authorizer.ts'
 
 export interface Topic {
   readonly name: string

@@ -8,7 +8,7 @@ import { adminCalls, creationOf, idleAcl } from './admin-calls.ts'
 import { nameOf, type RequestTargets, type Call } from './call.ts'
 import { dataCalls } from './data-calls.ts'
 import { judge } from './judge.ts'
-import { ReferenceAuthorizer } from './slow-oracle.ts'
+import { ReferenceAuthorizer } from './reference-authorizer.ts'
 
 const calls = [...dataCalls, ...adminCalls]
 const settings = { superUsers: new Set([admin.principal]), allowsIfNoAclFound: false }

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { OffsetCommit } from 'trimaran/history'
-import { misbehaves } from './groups/scene.ts'
+import { misbehaves } from './groups/context.ts'
 import { type KafkaClient, NoResponse } from './kafka-client.ts'
 import { type Position, Reader, type ReaderOptions } from './reader.ts'
 import type { Offsets } from './transactions/requests.ts'

@@ -10,7 +10,7 @@ import {
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { History } from 'trimaran/history'
 import { ClientPort, clientPlace } from '../client-network.ts'
-import type { CoveragePoints } from '../marks.ts'
+import type { CoveragePoints } from '../coverage-points.ts'
 import type { SimNetwork } from '../network.ts'
 import type { SimNode } from '../node-host.ts'
 import type { VoterChanges } from '../operators/voter-changes.ts'

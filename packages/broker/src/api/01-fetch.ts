@@ -5,7 +5,7 @@
  *   because a response is read in one step and held until the client receives it. The first batch
  *   of the first partition with data is always returned in full (KIP-74). Partitions are served in
  *   request order, which clients rotate for fairness.
- * - When response memory is low, a response has fewer records or none (`fetch-room.ts`).
+ * - When response memory is low, a response has fewer records or none (`fetch-memory.ts`).
  * - Under a `consumer_byte_rate` quota, a response holds 100 ms worth of the quota, or one batch.
  * - v9+ checks leader epochs (KIP-320). v12+ reports divergence (KIP-595) and the current leader,
  *   and v16+ also its endpoint (KIP-951). v13+ identifies topics by id (KIP-516). v11+ consumers

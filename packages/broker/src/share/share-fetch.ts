@@ -1,6 +1,6 @@
 import { emptyBytes, free, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { memoryWaitMinMs } from '../replication/consumer/fetch-room.ts'
+import { memoryWaitMinMs } from '../replication/consumer/fetch-memory.ts'
 import type { FetchPartition, FetchResult, Isolation, Requester } from '../replication/types.ts'
 import type { ShareContext } from './context.ts'
 import { batchesOf, type ReadBatch, recordsOf } from './log-batches.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { FailoverBackoff } from '../../src/replication/damage/failover-backoff.ts'
+import { FailoverBackoff } from '../../src/replication/repair/failover-backoff.ts'
 
 const failovers = (backoff: FailoverBackoff, count: number, intervalSeconds: number) =>
   Array.from({ length: count }, (_, at) => at * intervalSeconds).filter(second =>

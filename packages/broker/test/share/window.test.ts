@@ -54,7 +54,7 @@ function queueOf(log, overrides = {}, stored = { startOffset: 0, batches: [] }) 
       }
       return window.acquire(memberId, { offset, batches }, whole, nowMs).ranges.map(Object.values)
     },
-    emit: (memberId: string, first: number, last: number, type: number, nowMs = 0) =>
+    acknowledge: (memberId: string, first: number, last: number, type: number, nowMs = 0) =>
       window.acknowledge(memberId, [{ first, last, type }], false, nowMs).errorCode,
   }
 }
@@ -76,24 +76,26 @@ describe('acquiring', () => {
   })
 
   test('one record that is held keeps the window from moving, and a full window still delivers again', () => {
-    const { take, emit, window } = queueOf(logOf(50, 50, 50), { partitionMaxRecordLocks: 100 })
+    const { take, acknowledge, window } = queueOf(logOf(50, 50, 50), {
+      partitionMaxRecordLocks: 100,
+    })
     expect(take('a')).toEqual([[0, 99, 1]])
-    emit('a', 1, 99, accept)
+    acknowledge('a', 1, 99, accept)
     expect(take('b')).toEqual([])
-    emit('a', 0, 0, release)
+    acknowledge('a', 0, 0, release)
     expect(take('b')).toEqual([[0, 0, 2]])
-    emit('b', 0, 0, accept)
+    acknowledge('b', 0, 0, accept)
     expect([window.startOffset, take('b')]).toEqual([100, [[100, 149, 1]]])
   })
 
   test('offsets without records use no window capacity, and may be acknowledged with their neighbors', () => {
     const log = [...logOf(2, -1), { first: 1e9, last: 1e9 + 1, isDeliverable: true }]
-    const { take, emit, window } = queueOf(log, { partitionMaxRecordLocks: 100 })
+    const { take, acknowledge, window } = queueOf(log, { partitionMaxRecordLocks: 100 })
     expect(take('a')).toEqual([
       [0, 1, 1],
       [1e9, 1e9 + 1, 1],
     ])
-    expect(emit('a', 0, 1e9 + 1, accept)).toBe(NONE)
+    expect(acknowledge('a', 0, 1e9 + 1, accept)).toBe(NONE)
     expect(window.startOffset).toBe(1e9 + 2)
   })
 
@@ -102,11 +104,11 @@ describe('acquiring', () => {
   })
 
   test('one poison record among 500 is archived alone', () => {
-    const { take, emit, window, poison } = queueOf(logOf(500))
+    const { take, acknowledge, window, poison } = queueOf(logOf(500))
     const sizes = []
     for (let ranges = take('a'); ranges.length > 0; ranges = take('a')) {
       const crashes = ranges.some(([first, last]) => first <= 300 && 300 <= last)
-      for (const [first, last] of ranges) emit('a', first, last, crashes ? release : accept)
+      for (const [first, last] of ranges) acknowledge('a', first, last, crashes ? release : accept)
       sizes.push(ranges.reduce((sum, [first, last]) => sum + last - first + 1, 0))
     }
     expect(sizes.slice(0, 7)).toEqual([500, 500, 500, 250, 250, 1, 1])
@@ -114,20 +116,20 @@ describe('acquiring', () => {
   })
 
   test('suspected poison records are not mixed with other records, of this partition or another', () => {
-    const { take, emit } = queueOf(logOf(1, 1), { deliveryCountLimit: 3 })
+    const { take, acknowledge } = queueOf(logOf(1, 1), { deliveryCountLimit: 3 })
     for (const _ of [1, 2]) {
       take('a', { maxRecords: 1 })
-      emit('a', 0, 0, release)
+      acknowledge('a', 0, 0, release)
     }
     expect(take('a', { hasRecords: true })).toEqual([])
     expect(take('a')).toEqual([[0, 0, 3]])
   })
 
   test('a limit that is lowered archives what has reached it', () => {
-    const { take, emit, settings, poison } = queueOf(logOf(1, 1))
+    const { take, acknowledge, settings, poison } = queueOf(logOf(1, 1))
     for (const _ of [1, 2]) {
       take('a', { maxRecords: 1 })
-      emit('a', 0, 0, release)
+      acknowledge('a', 0, 0, release)
     }
     settings.deliveryCountLimit = 2
     expect([take('a'), poison]).toEqual([[[1, 1, 1]], [[0, 0]]])
@@ -151,14 +153,14 @@ describe('acknowledging', () => {
   })
 
   test('offsets below the start are ignored, and those never delivered rejected', () => {
-    const { take, emit } = queueOf(logOf(3))
-    expect(emit('a', 0, 0, accept)).toBe(INVALID_RECORD_STATE)
+    const { take, acknowledge } = queueOf(logOf(3))
+    expect(acknowledge('a', 0, 0, accept)).toBe(INVALID_RECORD_STATE)
     take('a')
-    expect([emit('a', 0, 0, accept), emit('b', 0, 0, reject), emit('a', 2, 3, accept)]).toEqual([
-      NONE,
-      NONE,
-      INVALID_REQUEST,
-    ])
+    expect([
+      acknowledge('a', 0, 0, accept),
+      acknowledge('b', 0, 0, reject),
+      acknowledge('a', 2, 3, accept),
+    ]).toEqual([NONE, NONE, INVALID_REQUEST])
   })
 
   test('two members in one batch: the one that ends frees exactly its offsets (KAFKA-19953)', () => {
@@ -172,12 +174,12 @@ describe('acknowledging', () => {
   })
 
   test('a renewed lock lasts from its renewal, if the group allows that', () => {
-    const { take, emit, window, settings } = queueOf(logOf(3))
+    const { take, acknowledge, window, settings } = queueOf(logOf(3))
     take('a')
-    expect(emit('a', 1, 1, renew, 600)).toBe(NONE)
+    expect(acknowledge('a', 1, 1, renew, 600)).toBe(NONE)
     expect([window.expire(1000), window.nextExpiryMs]).toEqual([2, 1600])
     settings.renewAcknowledgeEnable = false
-    expect(emit('a', 1, 1, renew, 1200)).toBe(INVALID_RECORD_STATE)
+    expect(acknowledge('a', 1, 1, renew, 1200)).toBe(INVALID_RECORD_STATE)
   })
 
   test.each([
@@ -220,7 +222,7 @@ const step = fc.oneof(
   {
     weight: 5,
     arbitrary: fc.record({
-      kind: fc.constant('tell'),
+      kind: fc.constant('acknowledge'),
       member,
       skip: fc.nat(6),
       types: fc.array(fc.constantFrom(gap, accept, accept, release, release, reject, renew), {
@@ -276,7 +278,7 @@ class Model {
   }
 
   /** The batch begins near the member's first lock, so it is often right and often partly wrong. */
-  emit({ member: memberId, skip, types }) {
+  acknowledge({ member: memberId, skip, types }) {
     const holds = record => record?.state === acquired && record.memberId === memberId
     const firstOffset = this.records.findIndex(holds) + Math.max(skip - 3, 0)
     const named = this.records.slice(firstOffset, firstOffset + types.length)
@@ -374,7 +376,7 @@ test('the runs match a per-offset model, also across failovers, and every record
       for (let round = 0; model.queue.window.startOffset < model.records.length; round++) {
         expect(round).toBeLessThanOrEqual(model.records.length)
         for (const [first, last] of model.take({ member: 'a' }))
-          model.queue.emit('a', first, last, accept)
+          model.queue.acknowledge('a', first, last, accept)
       }
     },
   )

@@ -28,7 +28,12 @@ import { withClient } from '@trimaran/terminal/with-client'
 import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
 import { retireNode, unrestoredFoldersOf } from '../strays/removed-nodes.ts'
-import { moveShowingProgress, planText, reportOf, type ThrottleOptions } from './moving.ts'
+import {
+  moveShowingProgress,
+  planText,
+  reportOf,
+  type ThrottleOptions,
+} from './reassignment-progress.ts'
 import { countedNames } from './name-lists.ts'
 import { foldersTable } from './strays.ts'
 

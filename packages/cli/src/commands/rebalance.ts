@@ -12,7 +12,12 @@ import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { moveShowingProgress, planText, reportOf, type ThrottleOptions } from './moving.ts'
+import {
+  moveShowingProgress,
+  planText,
+  reportOf,
+  type ThrottleOptions,
+} from './reassignment-progress.ts'
 
 interface RebalanceOptions extends ClientCommandOptions, ThrottleOptions {
   readonly dryRun?: boolean

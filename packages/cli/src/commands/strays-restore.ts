@@ -7,7 +7,7 @@ import { confirmed } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 import type { LogComparison } from '../strays/comparison.ts'
-import { quarantinedLogsOf, type QuarantinedLog } from '../strays/copy.ts'
+import { quarantinedLogsOf, type QuarantinedLog } from '../strays/quarantined-log.ts'
 import {
   clusterIdOf,
   type FindOptions,

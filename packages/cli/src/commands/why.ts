@@ -17,7 +17,7 @@ import { messageOf, printJson, printLine, printWarning } from '@trimaran/termina
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { dirOption } from '../find-cluster.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { parseWholeNumber } from '../program/verb.ts'
+import { parseWholeNumber } from '../program/define-command.ts'
 import { parseTime } from '../records/start.ts'
 import {
   clock,

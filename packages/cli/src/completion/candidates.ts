@@ -1,6 +1,6 @@
 /** Computes shell completion candidates from the command declarations. */
 import type { Argument, Command, Option } from 'commander'
-import { suggestions, type TypedOptions } from '../program/verb.ts'
+import { suggestions, type TypedOptions } from '../program/define-command.ts'
 import { leadingOptions, sortWords } from '../program/word-order.ts'
 
 export interface Candidate {

@@ -1,7 +1,7 @@
 import { withClient } from '@trimaran/client'
 import { bootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { apis } from '@trimaran/protocol'
-import type { TypedOptions } from '../program/verb.ts'
+import type { TypedOptions } from '../program/define-command.ts'
 import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'
 
 /** Fetches names from the cluster that the command being completed would connect to. */

@@ -7,7 +7,7 @@ import {
   defineCommand,
   wholeNumber,
   withDefault,
-} from './verb.ts'
+} from './define-command.ts'
 
 export const brokers = commandGroup('brokers|broker', 'list the brokers of any cluster', [
   defineCommand('list|ls', {

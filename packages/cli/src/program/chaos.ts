@@ -1,6 +1,13 @@
 import { createRequire } from 'node:module'
 import { jsonOption, propertyOptions } from './options.ts'
-import { commandGroup, oneOf, repeatable, defineCommand, wholeNumber, withDefault } from './verb.ts'
+import {
+  commandGroup,
+  oneOf,
+  repeatable,
+  defineCommand,
+  wholeNumber,
+  withDefault,
+} from './define-command.ts'
 
 /**
  * Loads the scenarios lazily, because only the help needs them. In the published package they are

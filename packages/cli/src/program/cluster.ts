@@ -13,7 +13,7 @@ import {
   defineCommand,
   wholeNumber,
   withDefault,
-} from './verb.ts'
+} from './define-command.ts'
 
 const nodeId = (text: string): number => parseWholeNumber('the node id', text, 0)
 

@@ -1,5 +1,5 @@
 import { clientOptions } from './options.ts'
-import { orVariable, repeatable, defineCommand, wholeNumber } from './verb.ts'
+import { orVariable, repeatable, defineCommand, wholeNumber } from './define-command.ts'
 
 export const consoleCommand = defineCommand('console', {
   summary: 'print a login link for the web console, or run it standalone',

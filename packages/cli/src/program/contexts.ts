@@ -1,5 +1,5 @@
 import { jsonOption, propertyOptions } from './options.ts'
-import { commandGroup, defineCommand } from './verb.ts'
+import { commandGroup, defineCommand } from './define-command.ts'
 
 const connectionOptions = {
   '-b, --bootstrap-server <host:port,…>':

@@ -1,5 +1,12 @@
 import { bootstrapOption, clientOptions } from './options.ts'
-import { oneOf, repeatable, suggesting, defineCommand, wholeNumber, withDefault } from './verb.ts'
+import {
+  oneOf,
+  repeatable,
+  suggesting,
+  defineCommand,
+  wholeNumber,
+  withDefault,
+} from './define-command.ts'
 
 const encodings = ['text', 'hex', 'base64'] as const
 

@@ -1,4 +1,4 @@
-import { defineCommand, wholeNumber } from './verb.ts'
+import { defineCommand, wholeNumber } from './define-command.ts'
 import type { DumpLogOptions } from '@trimaran/dump/dump-run'
 
 export const dumpLog = defineCommand('dump-log', {

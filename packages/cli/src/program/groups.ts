@@ -1,5 +1,11 @@
 import { clientOptions } from './options.ts'
-import { commandGroup, suggesting, defineCommand, wholeNumber, withDefault } from './verb.ts'
+import {
+  commandGroup,
+  suggesting,
+  defineCommand,
+  wholeNumber,
+  withDefault,
+} from './define-command.ts'
 
 export const groups = commandGroup(
   'groups|group',

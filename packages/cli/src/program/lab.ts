@@ -1,4 +1,4 @@
-import { defineCommand, wholeNumber, withDefault } from './verb.ts'
+import { defineCommand, wholeNumber, withDefault } from './define-command.ts'
 
 export const lab = defineCommand('lab', {
   description: 'run a temporary cluster under load, and inject faults from the browser',

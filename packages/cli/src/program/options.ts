@@ -8,7 +8,7 @@ import {
   withDefault,
   withVariable,
   type TypedOptions,
-} from './verb.ts'
+} from './define-command.ts'
 import {
   bootstrapVariable,
   chooseBrokers,

@@ -7,7 +7,7 @@ import {
   wholeNumber,
   withDefault,
   type TypedOptions,
-} from './verb.ts'
+} from './define-command.ts'
 
 const loadOptions = {
   '--duration <seconds>': wholeNumber('stop after this many seconds', 1),

@@ -1,5 +1,5 @@
 import { clientOptions, throttleOptions } from './options.ts'
-import { defineCommand, wholeNumber } from './verb.ts'
+import { defineCommand, wholeNumber } from './define-command.ts'
 
 export const rebalance = defineCommand('rebalance', {
   description:

@@ -1,4 +1,4 @@
-import { defineCommand } from './verb.ts'
+import { defineCommand } from './define-command.ts'
 
 export const scripts = defineCommand('scripts', {
   description: "write Kafka's scripts (kafka-topics.sh and the others) into a directory",

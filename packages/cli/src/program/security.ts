@@ -1,5 +1,12 @@
 import { clientOptions, jsonOption } from './options.ts'
-import { commandGroup, oneOf, repeatable, defineCommand, wholeNumber, withDefault } from './verb.ts'
+import {
+  commandGroup,
+  oneOf,
+  repeatable,
+  defineCommand,
+  wholeNumber,
+  withDefault,
+} from './define-command.ts'
 
 const principal = ['<user>', 'alice, User:alice, or "*" for all users'] as const
 const operations = [

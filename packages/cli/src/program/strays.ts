@@ -1,5 +1,5 @@
 import { bootstrapOptionWithoutDir, clusterOptions } from './options.ts'
-import { commandGroup, defineCommand } from './verb.ts'
+import { commandGroup, defineCommand } from './define-command.ts'
 
 const paths = [
   '[path...]',

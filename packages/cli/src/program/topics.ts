@@ -6,7 +6,7 @@ import {
   defineCommand,
   wholeNumber,
   wholeNumbers,
-} from './verb.ts'
+} from './define-command.ts'
 
 export const topics = commandGroup(
   'topics|topic',

@@ -1,5 +1,5 @@
 import { clientOptions } from './options.ts'
-import { commandGroup, defineCommand, wholeNumber } from './verb.ts'
+import { commandGroup, defineCommand, wholeNumber } from './define-command.ts'
 
 export const transactions = commandGroup('transactions', 'list, describe and abort transactions', [
   defineCommand('list|ls', {

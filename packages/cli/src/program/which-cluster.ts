@@ -15,7 +15,7 @@ import {
   type Context,
   type ContextFile,
 } from './context-file.ts'
-import type { Discovery, TypedOptions } from './verb.ts'
+import type { Discovery, TypedOptions } from './define-command.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
 /** The client properties file that applies only to the brokers in `bootstrapVariable`. */

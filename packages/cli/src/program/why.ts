@@ -1,6 +1,6 @@
 import { runningBootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { clientOptions } from './options.ts'
-import { defineCommand, type TypedOptions } from './verb.ts'
+import { defineCommand, type TypedOptions } from './define-command.ts'
 
 const brokerFlags = '-b, --bootstrap-server <host:port,…>'
 const brokers = clientOptions[brokerFlags]

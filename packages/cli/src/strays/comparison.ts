@@ -4,7 +4,7 @@
  * are therefore compared by content, counting duplicates.
  */
 import type { DecodedRecord } from '@trimaran/protocol'
-import type { QuarantinedLog, TransactionOutcome } from './copy.ts'
+import type { QuarantinedLog, TransactionOutcome } from './quarantined-log.ts'
 import { contentDigest, Digests, keyDigest } from './digests.ts'
 
 export interface ComparisonOptions {

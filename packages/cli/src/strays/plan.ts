@@ -1,5 +1,5 @@
 import { compare, emptyTally, type Tally, type LogComparison } from './comparison.ts'
-import type { QuarantinedLog } from './copy.ts'
+import type { QuarantinedLog } from './quarantined-log.ts'
 import type { Range, Target, TargetReader } from './target.ts'
 
 export interface PlanOptions {

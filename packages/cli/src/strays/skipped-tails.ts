@@ -1,5 +1,5 @@
 import { count } from '@trimaran/common/tool'
-import { QuarantinedLog } from './copy.ts'
+import { QuarantinedLog } from './quarantined-log.ts'
 import type { Folder } from './folders.ts'
 
 /** Must match the retention that nodes apply to expiring stray folders. */

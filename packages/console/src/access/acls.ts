@@ -32,10 +32,10 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
-import { equivalentCommand, type CommandOptions } from '../equal-command.ts'
+import { equivalentCommand, type CommandOptions } from '../equivalent-command.ts'
 import { listOf, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
-import { HttpError } from '../refusal.ts'
-import type { Permission } from '../rights.ts'
+import { HttpError } from '../http-error.ts'
+import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
 
 const typeCodes = {

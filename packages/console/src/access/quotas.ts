@@ -8,7 +8,7 @@ import {
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
 import { someOf } from '@trimaran/diagnostics/words'
-import { equivalentCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equivalent-command.ts'
 import {
   decimal,
   listOf,
@@ -21,7 +21,7 @@ import {
   text,
   type Input,
 } from '../input.ts'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
 /** Null selects the default entity, which applies to all clients without their own quota. */

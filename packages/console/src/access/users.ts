@@ -9,9 +9,9 @@ import {
 import { userPrincipal } from '@trimaran/common'
 import { counted, someOf } from '@trimaran/diagnostics/words'
 import { scramMechanisms } from '@trimaran/protocol'
-import { equivalentCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
 const userFields = {

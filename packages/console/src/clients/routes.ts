@@ -1,6 +1,6 @@
 import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
 import { oneOf, optional, pageOf, paging, text } from '../input.ts'
-import { denied } from '../refusal.ts'
+import { denied } from '../http-error.ts'
 import { get } from '../route.ts'
 import { transactionRoutes } from './transactions.ts'
 

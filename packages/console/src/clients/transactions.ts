@@ -12,9 +12,9 @@ import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { counted, someOf } from '@trimaran/diagnostics/words'
-import { equivalentCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
-import { denied, HttpError } from '../refusal.ts'
+import { denied, HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
 const partitionsShownMax = 5

@@ -12,9 +12,9 @@ import {
 } from '@trimaran/admin/configs'
 import type { TopicMetadata } from '@trimaran/client'
 import { pageOf, type Page } from '../input.ts'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
+import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
 import { quorumOf } from './quorum.ts'
 
 /** Children and value are computed lazily, only for the requested path. */

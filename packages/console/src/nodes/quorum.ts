@@ -2,7 +2,7 @@
 import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { Quorum } from '@trimaran/admin/quorum'
 import type { NodeId } from '@trimaran/common'
-import type { AuthorizedView } from '../sight.ts'
+import type { AuthorizedView } from '../authorized-view.ts'
 
 export interface Voter {
   readonly nodeId: NodeId

@@ -16,13 +16,13 @@ import { lanesOf } from '@trimaran/diagnostics/lanes'
 import { reportOf } from '@trimaran/diagnostics/report'
 import type { Story } from '@trimaran/diagnostics/story'
 import { isInternal } from '@trimaran/diagnostics/words'
-import { equivalentCommand } from '../equal-command.ts'
+import { equivalentCommand } from '../equivalent-command.ts'
 import { curveStepMs } from '../curve.ts'
 import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import { download, get, type RequestContext } from '../route.ts'
-import { authorizedViewOf } from '../sight.ts'
+import { authorizedViewOf } from '../authorized-view.ts'
 
 const incidentsShown = 100
 const subjectsShown = 40

@@ -1,5 +1,5 @@
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
-import { isBelowCeiling } from '../rights.ts'
+import { isBelowCeiling } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
 /**

@@ -4,7 +4,7 @@
  */
 import { figure, someOf } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
 import type { Span } from './lane.ts'
 import { topicRecreated, type Bounds, type TopicLog, type Unread } from './topic-log.ts'

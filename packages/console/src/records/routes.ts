@@ -1,4 +1,4 @@
-import type { Permission } from '../rights.ts'
+import type { Permission } from '../permissions.ts'
 import { get, stream } from '../route.ts'
 import { deleteRecords } from './delete-records.ts'
 import { exportFields, exportRecords } from './export.ts'

@@ -1,6 +1,6 @@
 /** Converts records to list rows. */
 import { counted } from '@trimaran/diagnostics/words'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import type { Scope, RequestContext } from '../route.ts'
 import type { Transaction } from './batches.ts'
 import type { Content, Format } from './content.ts'

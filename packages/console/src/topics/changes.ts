@@ -7,7 +7,7 @@ import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { concerns } from '@trimaran/journal/partition-ranges'
 import { nodes } from '@trimaran/diagnostics/words'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf } from '../sight.ts'
+import { authorizedViewOf } from '../authorized-view.ts'
 
 export interface Change {
   readonly eventId: string

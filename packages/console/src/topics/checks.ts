@@ -1,7 +1,7 @@
 /** Validation shared by the previews of topic and config actions. */
 import { requireSuccess, type ItemStatus } from '@trimaran/admin/client'
 import { isDenial } from '@trimaran/client/outcome'
-import type { Permission } from '../rights.ts'
+import type { Permission } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
 /**

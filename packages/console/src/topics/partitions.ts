@@ -7,10 +7,10 @@ import { watchGroups } from '../groups/watch.ts'
 import type { Page } from '../input.ts'
 import { quorumOf, type QuorumSummary } from '../nodes/quorum.ts'
 import { nodeRowsOf, type NodeHealth } from '../nodes/rows.ts'
-import { HttpError } from '../refusal.ts'
+import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
-import { ReplicaWatch, type ReplicaState } from './copies.ts'
+import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
+import { ReplicaWatch, type ReplicaState } from './replica-watch.ts'
 import {
   healthOf,
   partitionStates,

@@ -3,7 +3,7 @@ import type { NodeId } from '@trimaran/common'
 import type { Points } from '../curve.ts'
 import type { Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../sight.ts'
+import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
 import { healthOf, healths, topicStateOf, type Health, type State } from './states.ts'
 
 /**

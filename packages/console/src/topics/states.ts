@@ -6,7 +6,7 @@ import {
   partitionHealths as healths,
   type PartitionHealth as Health,
 } from '@trimaran/diagnostics/partition-health'
-import type { TopicStats } from '../sight.ts'
+import type { TopicStats } from '../authorized-view.ts'
 
 export interface State {
   /** `bad` means that clients are affected, and `warn` that one more failure may affect them. */

@@ -8,7 +8,7 @@ import { clusterRemove, logIn } from './administrator.ts'
 import type { Listed, Namespace } from './kubernetes.ts'
 import { nothingManaged, readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
 import { managedBy } from './reconcile.ts'
-import { missingInRollout, upgradeErrorOf } from './refusals.ts'
+import { missingInRollout, upgradeErrorOf } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /** How long to wait for a recently replaced pod to become ready. */

@@ -9,7 +9,7 @@ import { fillIn, type Variables } from './environment.ts'
 import { writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
 import { requireWriteAccess, dropPrivileges } from './owner.ts'
-import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
+import { dataDirectory, mountedSettings, readMountPoints } from './mounts.ts'
 import type { TranslatedCommand } from './redpanda.ts'
 
 /** A JVM option of `kafka-server-start`, which is ignored. */

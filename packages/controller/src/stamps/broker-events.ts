@@ -12,7 +12,7 @@ import {
 } from '@trimaran/metadata'
 import { isSuccessor } from '../brokers.ts'
 import type { RecentEvents } from './recent-events.ts'
-import { aboutNode, type EventCollector } from './telling.ts'
+import { aboutNode, type EventCollector } from './event-collector.ts'
 
 /**
  * Minimum interval between events for a disk that stays slow, because each one is written to every

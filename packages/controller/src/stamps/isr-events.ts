@@ -2,7 +2,7 @@
 import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
 import type { ControllerRequests, Image, MetadataRecord, Motive } from '@trimaran/metadata'
 import { slowDiskQuietMs } from './broker-events.ts'
-import { aboutNode, type EventCollector } from './telling.ts'
+import { aboutNode, type EventCollector } from './event-collector.ts'
 
 type Request = ControllerRequests['alterPartition']['request']
 type Reason = NonNullable<Request['partitions'][number]['trouble']>['reason'] | 'unknown'

@@ -6,7 +6,7 @@ import type {
   QuorumLeaderReason,
   WonElection,
 } from '@trimaran/common'
-import { aboutNode, type Loss, type EventCollector, emitLoss } from './telling.ts'
+import { aboutNode, type Loss, type EventCollector, emitLoss } from './event-collector.ts'
 
 type LeaderChange = Extract<QuorumChange, { kind: 'leader' }>
 

@@ -21,7 +21,7 @@ import {
 import { emitIsrChanges } from './isr-events.ts'
 import { emitQuorumChanges } from './quorum-events.ts'
 import { RecentEvents } from './recent-events.ts'
-import { aboutNode, type Loss, EventCollector, emitLoss } from './telling.ts'
+import { aboutNode, type Loss, EventCollector, emitLoss } from './event-collector.ts'
 
 export type HowLost = 'peerGone' | 'peerSilent' | 'sessionTimeout'
 

@@ -1,5 +1,5 @@
 import type { electLeader } from '../../src/partition-state-machine.ts'
-import type { ReplicaLog } from '../../src/reported-copies.ts'
+import type { ReplicaLog } from '../../src/replica-reports.ts'
 import {
   type Bounds,
   commonLength,

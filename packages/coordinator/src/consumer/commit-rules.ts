@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { CommitRules } from '../group/face.ts'
+import type { CommitRules } from '../group/summary.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import type { CommitOffsetsRequest } from '../requests.ts'
 import type { ConsumerGroup } from './group.ts'

@@ -1,5 +1,5 @@
 import type { TopicId } from '@trimaran/common'
-import type { CommitRules, TopicNames } from '../group/face.ts'
+import type { CommitRules, TopicNames } from '../group/summary.ts'
 import type { Rebalance } from '../group/group-events.ts'
 import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'

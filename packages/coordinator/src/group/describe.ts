@@ -1,7 +1,7 @@
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { DescribeGroupResponse, ListGroupsRequest, ListGroupsResponse } from '../requests.ts'
-import type { GroupSummary } from './face.ts'
+import type { GroupSummary } from './summary.ts'
 import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 

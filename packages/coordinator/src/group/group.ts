@@ -1,7 +1,7 @@
 import { assert, must, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupProtocol } from '../requests.ts'
-import type { GroupSummary } from './face.ts'
+import type { GroupSummary } from './summary.ts'
 import type { Rebalance } from './group-events.ts'
 import type { Member } from './member.ts'
 import type { PendingOfGroup } from './pending-offsets.ts'

@@ -1,7 +1,7 @@
 import type { LeaderEpoch, LogEvent, Random, EmitEvent, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupConfig } from '../config.ts'
-import type { GroupSummary } from '../group/face.ts'
+import type { GroupSummary } from '../group/summary.ts'
 import type { ClassicGroup } from '../group/group.ts'
 import type { GroupShard } from '../group/group-shard.ts'
 import type { Reply } from '../group/member.ts'

@@ -12,7 +12,7 @@ import type {
   TopicId,
 } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
-import type { CommitRules, GroupSummary, GroupTypeName } from '../group/face.ts'
+import type { CommitRules, GroupSummary, GroupTypeName } from '../group/summary.ts'
 import type { ClassicGroup } from '../group/group.ts'
 import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupRecord } from '../group/records.ts'

@@ -12,7 +12,7 @@ import { Steps, type Work } from '../work.ts'
 import { emitRebalanced } from './events.ts'
 import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
-import { step } from './state-turns.ts'
+import { step } from './state-changes.ts'
 
 /**
  * Returns the time until the next target assignment is allowed. A group with no assigned partitions

@@ -7,7 +7,7 @@ import { factsOf, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
-import type { StateCommand } from './state-turns.ts'
+import type { StateCommand } from './state-changes.ts'
 
 interface Change {
   readonly reason: RebalanceReason

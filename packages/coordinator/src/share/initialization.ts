@@ -17,7 +17,7 @@ import {
   type StateCommand,
   step,
   topicsRecord,
-} from './state-turns.ts'
+} from './state-changes.ts'
 
 const { NONE } = errorCodes
 

@@ -25,7 +25,7 @@ import {
   type StateCommand,
   step,
   topicsRecord,
-} from './state-turns.ts'
+} from './state-changes.ts'
 
 const { NONE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 

@@ -1,4 +1,4 @@
-import type { TopicNames } from '../group/face.ts'
+import type { TopicNames } from '../group/summary.ts'
 import type { Rebalance } from '../group/group-events.ts'
 import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'

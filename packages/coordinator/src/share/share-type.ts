@@ -4,7 +4,7 @@ import { emitMoved } from './events.ts'
 import { sessionOf } from './membership.ts'
 import { decodeShareRecord, encodeShareRecord, shareKeyTypes, type ShareRecord } from './records.ts'
 import { ShareGroup } from './share-group.ts'
-import { step } from './state-turns.ts'
+import { step } from './state-changes.ts'
 
 /** How share groups plug into the group shard. */
 export const shareType: GroupType<ShareRecord, ShareGroup> = {

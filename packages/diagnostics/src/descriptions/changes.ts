@@ -18,7 +18,7 @@ import {
   type KindsOf,
   type Describers,
   type DescriptionDraft,
-} from './teller.ts'
+} from './description.ts'
 
 const topics = ({ about }: StoryEvent, one: string, many: string): string =>
   (about.topics?.length ?? 0) > 1

@@ -10,7 +10,7 @@ import {
   partitionsThat,
   topicNames,
 } from '../words.ts'
-import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './teller.ts'
+import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
 
 const group = ({ about }: StoryEvent): string => `Group ${named(about.group ?? '')}`
 

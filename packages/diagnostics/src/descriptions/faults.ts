@@ -1,7 +1,7 @@
 /** Describes the faults that a chaos run or the lab injected into a node. */
 import { subjectOf } from '../absences.ts'
 import { named } from '../words.ts'
-import type { EventOfKind, KindsOf, Describers } from './teller.ts'
+import type { EventOfKind, KindsOf, Describers } from './description.ts'
 
 const actionTexts = new Map(
   Object.entries({

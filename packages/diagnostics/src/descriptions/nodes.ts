@@ -17,7 +17,7 @@ import {
   type KindsOf,
   type Describers,
   type DescriptionDraft,
-} from './teller.ts'
+} from './description.ts'
 
 const node = (event: StoryEvent): string => `Node ${subjectOf(event)}`
 const disk = (event: StoryEvent): string => `The disk of node ${subjectOf(event)}`

@@ -17,7 +17,7 @@ import {
   type KindsOf,
   type Describers,
   type DescriptionDraft,
-} from './teller.ts'
+} from './description.ts'
 
 const elections = {
   isr: {

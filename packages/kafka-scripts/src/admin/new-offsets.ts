@@ -11,7 +11,7 @@ import {
 import { leadersOf } from '@trimaran/admin/partitions'
 import { readText } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
-import { durationMs, parseDateTimeMs } from './moments.ts'
+import { durationMs, parseDateTimeMs } from './times.ts'
 import { parseOffsetsFile, type OffsetFileEntry } from './offsets-file.ts'
 
 export const scenarioOptions = {

@@ -2,7 +2,7 @@ import { earliest, latest } from '@trimaran/client'
 import type { AssignorName } from '@trimaran/client/assignors'
 import type { GroupOptions, StartAt } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { durationMs } from '../admin/moments.ts'
+import { durationMs } from '../admin/times.ts'
 import { logLine } from './log.ts'
 import { wholeSetting } from './settings.ts'
 

@@ -14,7 +14,7 @@ import type { ScriptOptions } from '../options.ts'
 import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
 import { logLine } from './log.ts'
 import { booleanSetting, isReadCommitted, warnUnsupported, wholeSetting } from './settings.ts'
-import { withPlaceholderGroup } from './shown-group.ts'
+import { withPlaceholderGroup } from './placeholder-group.ts'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
 export interface RecordSource {

@@ -1,6 +1,6 @@
 import type { ScriptLoaders } from '../script.ts'
 
-const stubs = () => import('./not-here.ts')
+const stubs = () => import('./stubs.ts')
 const apache = () => import('./apache-programs.ts')
 
 export const serverScripts: ScriptLoaders = {

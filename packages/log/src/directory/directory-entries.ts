@@ -1,9 +1,9 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
-import type { StrayReason } from '../set-aside/stray-note.ts'
+import type { StrayReason } from '../quarantine/stray-note.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
 import type { LogContext, LogIdentity } from './context.ts'
 import * as names from './file-names.ts'
-import type { PreviousRun } from './former-life.ts'
+import type { PreviousRun } from './previous-run.ts'
 
 /** A partition directory found at startup. */
 export interface FoundLog {

@@ -4,11 +4,11 @@
  */
 import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
-import { parseStrayName } from '../set-aside/stray-note.ts'
+import { parseStrayName } from '../quarantine/stray-note.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'
-import type { PreviousRun } from './former-life.ts'
+import type { PreviousRun } from './previous-run.ts'
 import type { ListedLog } from './inventory-file.ts'
 import { repairMistakenFolders } from './mistaken-folder.ts'
 

@@ -20,8 +20,8 @@ import { previousEndOffsetOf, type LogCheckpoints, openLogState } from '../recov
 import { Salvage } from '../recovery/salvage.ts'
 import { CorruptLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
 import { StartMarker } from '../segment/start-marker.ts'
-import type { Stray } from '../set-aside/stray-folders.ts'
-import type { StrayReason } from '../set-aside/stray-note.ts'
+import type { Stray } from '../quarantine/stray-folders.ts'
+import type { StrayReason } from '../quarantine/stray-note.ts'
 import { bytesOf, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
 import {
   LogContext,
@@ -34,10 +34,10 @@ import { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { identify, makeDurable, retire, retireUnidentified } from './directory-entries.ts'
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
-import { PreviousRun } from './former-life.ts'
+import { PreviousRun } from './previous-run.ts'
 import { keyOf, type ListedLog } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
-import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './life-marker.ts'
+import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './incarnation-marker.ts'
 import {
   type CorruptLog,
   firstRecordEndOffset,

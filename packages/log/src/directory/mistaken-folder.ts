@@ -6,11 +6,11 @@ import {
   parseStrayNote,
   type StrayNote,
   strayNoteFileName,
-} from '../set-aside/stray-note.ts'
+} from '../quarantine/stray-note.ts'
 import { textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import { metadataFileName, parsePartitionMetadata, partitionDirectoryName } from './file-names.ts'
-import type { PreviousRun } from './former-life.ts'
+import type { PreviousRun } from './previous-run.ts'
 import type { ListedLog } from './inventory-file.ts'
 
 /**

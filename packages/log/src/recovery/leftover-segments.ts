@@ -8,7 +8,7 @@ import type { LogContext, LogIdentity } from '../directory/context.ts'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import { readNow } from '../segment/reading.ts'
 import { startMarkerOffsets } from '../segment/start-marker.ts'
-import { quarantineRanges } from './cut-bytes.ts'
+import { quarantineRanges } from './quarantine-ranges.ts'
 import { LogFiles } from './log-files.ts'
 import type { LogCheckpoints } from './recovery.ts'
 

@@ -22,7 +22,7 @@ import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
 import { readNow } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments, type QuarantineTarget } from '../segment/segments.ts'
-import { quarantineRanges } from './cut-bytes.ts'
+import { quarantineRanges } from './quarantine-ranges.ts'
 import { loadEpochs } from './epoch-recovery.ts'
 import {
   checkFirstSegment,

@@ -12,9 +12,9 @@ import { openTruncatedTo } from '../segment/file-pool.ts'
 import { fromDisk, type Reading } from '../segment/reading.ts'
 import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
-import { copyRange, quarantineRanges } from './cut-bytes.ts'
+import { copyRange, quarantineRanges } from './quarantine-ranges.ts'
 import type { SurvivingData, SegmentFile } from './survey.ts'
-import { type BadBytes, scanValidBatches } from './whole-batches.ts'
+import { type BadBytes, scanValidBatches } from './valid-batches.ts'
 
 /** Maximum number of lost offset ranges that a salvage logs. */
 const loggedGapsMax = 20

@@ -7,7 +7,7 @@ import {
   isShortenedByCompaction,
   hasMatchingSummary,
 } from './sealed-segments.ts'
-import { scanValidBatches } from './whole-batches.ts'
+import { scanValidBatches } from './valid-batches.ts'
 
 /** The offsets missing from a corrupt log, below its end offset. */
 export interface Gaps {

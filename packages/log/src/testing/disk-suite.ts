@@ -6,7 +6,7 @@ import {
   expectBytes,
   type DiskGuarantees,
   servingGuarantees,
-} from './disk-promises.ts'
+} from './disk-guarantees.ts'
 
 export interface DiskCheck {
   readonly name: string

@@ -13,9 +13,9 @@ import {
   openAccess,
   type AccessDecision,
 } from './gate.ts'
-import { serveJolokia } from './jolokia/answer.ts'
+import { serveJolokia } from './jolokia/serve.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
-import type { LazyConsole } from '../console/door.ts'
+import type { LazyConsole } from '../console/lazy-console.ts'
 import { healthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'

@@ -5,7 +5,7 @@ import type { RaftDriver } from '@trimaran/raft'
 import type { AddressBook } from './address-book.ts'
 import type { NodeConfig } from './node-options.ts'
 import { describeQuorum } from './node-status.ts'
-import { fencesUnresponsive } from './silence-watch.ts'
+import { fencesUnresponsive } from './peer-monitor.ts'
 
 export function controllerConfigOf(
   config: NodeConfig,

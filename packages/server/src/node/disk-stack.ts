@@ -5,11 +5,11 @@ import type { QuorumStore } from '@trimaran/raft'
 import { DiskWatch } from '@trimaran/storage/write-behind/disk-watch'
 import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-disk'
 import { DiskSpace } from './disk-space.ts'
-import { servingDiskOf } from './former-disk.ts'
+import { servingDiskOf } from './legacy-disk.ts'
 import { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { HungDiskDetector } from '@trimaran/storage/hung-disk-detector'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { RetryingDisk } from './patient-disk.ts'
+import { RetryingDisk } from './retrying-disk.ts'
 
 /** A short `replica.lag.time.max.ms` must not turn ordinary writeback into a failed probe. */
 const hungTimeoutMinMs = 5_000

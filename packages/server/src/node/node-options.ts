@@ -18,7 +18,7 @@ import type { Wait } from '../readiness/waits.ts'
 import type { PeerAddress, PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { ClientRequest, ClientResponse } from '@trimaran/transport/rpc/client-request'
 import type { Ballast } from '@trimaran/storage/ballast'
-import type { FormerDisk } from './former-disk.ts'
+import type { FormerDisk } from './legacy-disk.ts'
 
 /**
  * A node's identity and addresses. They are fixed before the node starts, and contain the ports

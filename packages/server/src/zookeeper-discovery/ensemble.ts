@@ -4,7 +4,7 @@ import type { EnsembleAddress } from '@trimaran/config/zookeeper'
 import { HostNames } from '@trimaran/runtime/host-names'
 import { isLoopback } from '@trimaran/runtime/addresses'
 import { systemClock } from '@trimaran/runtime/clock'
-import { decodeRoster, encodeRoster, type Roster } from './roll.ts'
+import { decodeRoster, encodeRoster, type Roster } from './roster.ts'
 import { type FailureKind, ZookeeperFailure, ZookeeperSession } from './zookeeper-session.ts'
 
 /** Why ZooKeeper could not be used. */

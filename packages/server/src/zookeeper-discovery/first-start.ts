@@ -13,7 +13,7 @@ import {
   type Member,
   type Newcomer,
   newcomerStep,
-} from './roll.ts'
+} from './roster.ts'
 
 const pollIntervalMs = 200
 /** Members poll ZooKeeper every second. This allows two polls, plus one second to connect. */

@@ -1,6 +1,6 @@
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { decodeRoster, emptyRoster, encodeRoster, type Member } from './roll.ts'
+import { decodeRoster, emptyRoster, encodeRoster, type Member } from './roster.ts'
 
 /**
  * The last known broker addresses. After a restart, a node knows only the addresses that the voters

@@ -7,7 +7,7 @@ import { crc32c } from '@trimaran/protocol'
 import type { DurableState, Entry, QuorumStore, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { Ballast } from '../ballast.ts'
 import { diskError, isOutOfSpace } from '../disk-errors.ts'
-import { hasFreeSpace } from '../room-probe.ts'
+import { hasFreeSpace } from '../free-space-probe.ts'
 import { loadLevel } from './load-level.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {

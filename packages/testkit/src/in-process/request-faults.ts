@@ -3,7 +3,7 @@ import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
-import { injectedResponse, decode, splitOf } from './answer-on-command.ts'
+import { injectedResponse, decode, splitOf } from './injected-response.ts'
 import type { FailingRule } from './failing-rule.ts'
 import type { PauseGate } from './pause-gate.ts'
 

@@ -16,7 +16,7 @@ import { hashingWith } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { sequentialPasswordSalter } from '@trimaran/listener/salt-password'
 import type { LinkScope } from './grant.ts'
-import type { UserCredential } from './logins.ts'
+import type { UserCredential } from './jaas-credentials.ts'
 import type { ScramChallenge, ScramProof } from './messages.ts'
 import { noBytes, type Transcript } from './transcript.ts'
 

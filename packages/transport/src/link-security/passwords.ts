@@ -6,7 +6,7 @@ import { mechanismOf, type NodeListener } from '@trimaran/config/link-plan'
 import type { LinkConfig } from './auth-methods.ts'
 import type { LinkScope } from './grant.ts'
 import { LinkScram } from './link-scram.ts'
-import { type UserCredential, type JaasCredentials, jaasCredentialsOf } from './logins.ts'
+import { type UserCredential, type JaasCredentials, jaasCredentialsOf } from './jaas-credentials.ts'
 import { principalRule } from './node-identity.ts'
 
 export interface SharedKey {

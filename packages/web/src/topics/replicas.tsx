@@ -16,7 +16,7 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { QuorumCard } from '../nodes/quorum.tsx'
-import { ReplicaDiagram, type Reader } from './log-picture.tsx'
+import { ReplicaDiagram, type Reader } from './replica-diagram.tsx'
 import { sentencesOf } from './log-words.ts'
 
 const limit = 50

@@ -32,9 +32,9 @@ const WhyOf = lazy(async () => (await import('../why/why.tsx')).WhyOf)
 /** A dialog's code is fetched when it is opened. */
 const Produce = lazy(async () => (await import('../records/dialogs.tsx')).Produce)
 const DeleteRecords = lazy(async () => (await import('../records/dialogs.tsx')).DeleteRecords)
-const SpreadTopics = lazy(async () => (await import('../moves/plan.tsx')).SpreadTopics)
-const AssignManually = lazy(async () => (await import('../moves/plan.tsx')).AssignManually)
-const ElectPreferred = lazy(async () => (await import('../moves/plan.tsx')).ElectPreferred)
+const SpreadTopics = lazy(async () => (await import('../reassignments/plan.tsx')).SpreadTopics)
+const AssignManually = lazy(async () => (await import('../reassignments/plan.tsx')).AssignManually)
+const ElectPreferred = lazy(async () => (await import('../reassignments/plan.tsx')).ElectPreferred)
 
 const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
   <>

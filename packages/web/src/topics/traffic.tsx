@@ -1,5 +1,5 @@
 import type { Rates } from '@trimaran/console/rates'
-import type { RateSeries } from '@trimaran/console/sight'
+import type { RateSeries } from '@trimaran/console/authorized-view'
 import type { MeterRow } from '@trimaran/console/traffic'
 import type { VNode } from 'preact'
 import { bytes, bytesPerSecond, count, rate } from '../format.ts'

@@ -18,7 +18,7 @@ import {
   newMemberId,
   misbehaves,
   topicNameOf,
-} from './scene.ts'
+} from './context.ts'
 
 export interface ConsumerSeat {
   readonly group: string

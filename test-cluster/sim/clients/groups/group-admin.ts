@@ -2,7 +2,7 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { violated } from '../../../checkers/violation.ts'
 import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
 import { Coordinator, firstError, type Request } from '../transactions/coordinators.ts'
-import type { GroupContext } from './scene.ts'
+import type { GroupContext } from './context.ts'
 import { shareGroup } from './share-member.ts'
 
 const groupResourceType = 32

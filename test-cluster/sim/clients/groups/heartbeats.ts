@@ -1,10 +1,10 @@
 import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type PartitionName, partitionNames } from '../../../checkers/groups/records.ts'
-import type { Participant } from '../../../checkers/groups/told-members.ts'
+import type { Participant } from '../../../checkers/groups/member-responses.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { Coordinator } from '../transactions/coordinators.ts'
-import { type GroupContext, misbehaves } from './scene.ts'
+import { type GroupContext, misbehaves } from './context.ts'
 
 export interface HeartbeatResponse {
   readonly errorCode: number

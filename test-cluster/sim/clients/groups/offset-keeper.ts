@@ -8,7 +8,7 @@ import type { KafkaClient } from '../kafka-client.ts'
 import type { Position } from '../reader.ts'
 import { Coordinator, firstError } from '../transactions/coordinators.ts'
 import type { Offsets } from '../transactions/requests.ts'
-import type { GroupContext } from './scene.ts'
+import type { GroupContext } from './context.ts'
 
 /**
  * Returns the member id and the epoch for OffsetFetch, or null for a classic member, which sends

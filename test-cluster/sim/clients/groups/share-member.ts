@@ -15,7 +15,7 @@ import {
   newMemberId,
   misbehaves,
   topicNameOf,
-} from './scene.ts'
+} from './context.ts'
 import { ShareSession } from './share-session.ts'
 
 export const shareGroup = 'queue'

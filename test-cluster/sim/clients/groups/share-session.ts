@@ -2,11 +2,11 @@ import type { NodeId, Offset } from '@trimaran/common'
 import { apis, decodeBatch, errorCodes, errorInfo, forEachBatch } from '@trimaran/protocol'
 import { acknowledgeTypes, type Holder } from '../../../checkers/groups/deliveries.ts'
 import { partitionName, type PartitionName, partitionOf } from '../../../checkers/groups/records.ts'
-import type { Participant } from '../../../checkers/groups/told-members.ts'
+import type { Participant } from '../../../checkers/groups/member-responses.ts'
 import { violated } from '../../../checkers/violation.ts'
 import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
 import { numberOf } from '../values.ts'
-import { type GroupContext, misbehaves } from './scene.ts'
+import { type GroupContext, misbehaves } from './context.ts'
 
 /** The type of acknowledgement of each offset. */
 type AcknowledgeTypes = Map<Offset, number>

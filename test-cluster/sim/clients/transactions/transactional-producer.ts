@@ -1,7 +1,7 @@
 import { must, type NodeId } from '@trimaran/common'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Identity } from '../../../checkers/transactions/records.ts'
-import { type Intent, isFence } from '../../../checkers/transactions/told-producers.ts'
+import { type Intent, isFence } from '../../../checkers/transactions/producer-responses.ts'
 import type { TransactionChecker } from '../../../checkers/transactions/transaction-checker.ts'
 import { violated } from '../../../checkers/violation.ts'
 import { churnTopic } from '../admin.ts'

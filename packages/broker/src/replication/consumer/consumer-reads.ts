@@ -38,7 +38,7 @@ import {
   type FittedRequest,
   releaseUnusedMemory,
   memoryWaitMinMs,
-} from './fetch-room.ts'
+} from './fetch-memory.ts'
 import { FileFetches, type InFile, type Loaded } from './file-fetches.ts'
 import { listOffset, listOffsetError, wantedTimestamp } from './list-offsets.ts'
 

@@ -4,7 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import { FileFetch } from '../file-fetch.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { ColdReadThrottle } from './cold-read-throttle.ts'
-import type { FittedRequest } from './fetch-room.ts'
+import type { FittedRequest } from './fetch-memory.ts'
 
 /**
  * Maximum concurrent fetches of old records, each of which holds one response in memory. The others

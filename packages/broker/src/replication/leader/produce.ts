@@ -5,7 +5,7 @@ import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
-import { RejectedWrites } from './refused-writes.ts'
+import { RejectedWrites } from './rejected-writes.ts'
 
 /**
  * Kafka never times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed.

@@ -1,0 +1,317 @@
+/**
+ * A view of the shared sample, filtered to what one user may see. The user's own Metadata and
+ * DescribeCluster responses determine the permissions.
+ */
+import { ResponseError } from '@trimaran/admin/client'
+import { describeConfigs, topicResource } from '@trimaran/admin/configs'
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
+import { isDenial } from '@trimaran/client/outcome'
+import { type NodeId, redactOverrideWarnings } from '@trimaran/common'
+import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
+import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
+import type { Points } from './curve.ts'
+import { sum, type TopicSample } from './node-sample.ts'
+import { quorumContactsOf } from './nodes/quorum.ts'
+import { totalOf, type Rates } from './rates.ts'
+import type { Operation } from './permissions.ts'
+import type { RequestContext } from './route.ts'
+import {
+  samplerOf,
+  steer,
+  type Curves,
+  type Sample,
+  type SampledNode,
+  type Sampler,
+} from './sampler.ts'
+
+/**
+ * A topic's statistics. A value is null if no node reports it, or the user is not authorized to see
+ * it.
+ */
+export interface TopicStats {
+  readonly minInSyncReplicas: number | null
+  /** The partitions under min ISR, whose leader rejects writes with `acks=all`. */
+  readonly refusing: ReadonlySet<number>
+  /** The total size of all replicas; `leaderBytes` counts only the leaders. */
+  readonly sizeBytes: number | null
+  readonly leaderBytes: number | null
+  /**
+   * The offsets between log start and high watermark. This overcounts because of compaction and
+   * transaction markers.
+   */
+  readonly records: number | null
+  readonly rates: Rates
+  readonly traffic: readonly NonNullable<TopicSample['traffic']>[]
+}
+
+export type RateSeries = Readonly<Record<keyof Rates, Points>>
+
+const notReported = -2_147_483_648
+const allows = (bits: number, operation: Operation): boolean =>
+  bits !== notReported && (bits & (1 << aclOperations[operation])) !== 0
+const queryTimeoutMs = 3000
+
+const cachedViews = new WeakMap<RequestContext, Promise<AuthorizedView>>()
+
+/**
+ * Returns the user's view of the named topics, or of all topics. The latter is cached per request.
+ */
+export function authorizedViewOf(
+  context: RequestContext,
+  names: readonly string[] | null = null,
+): Promise<AuthorizedView> {
+  if (names !== null) return loadView(context, names)
+  const view = cachedViews.get(context) ?? loadView(context, null)
+  cachedViews.set(context, view)
+  return view
+}
+
+async function loadView(
+  context: RequestContext,
+  names: readonly string[] | null,
+): Promise<AuthorizedView> {
+  const sampler = context.shared(samplerOf)
+  const sample = await sampler.latest()
+  steer(context.client, sample)
+  const own = await ownView(context.client, names)
+  const isReported = [...sample.nodes.values()].some(
+    node => !node.isSilent && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
+  )
+  const minimums = isReported
+    ? new Map()
+    : await minimumsOf(context.client, own.metadata.topics, names !== null)
+  return new AuthorizedView(sampler, sample, own, minimums)
+}
+
+/**
+ * Brokers without DescribeNode report min.insync.replicas only as a config. Lists need it only for
+ * under-replicated topics.
+ */
+async function minimumsOf(
+  client: ClusterClient,
+  topics: readonly TopicMetadata[],
+  isForAll: boolean,
+): Promise<Map<string, number>> {
+  const resources = topics
+    .filter(topic => allows(topic.topicAuthorizedOperations, 'describeConfigs'))
+    .filter(
+      ({ partitions }) =>
+        isForAll || partitions.some(each => each.isrNodes.length < each.replicaNodes.length),
+    )
+    .map(({ name }) => topicResource(name ?? ''))
+  if (resources.length === 0) return new Map()
+  const results = await describeConfigs(client, resources, { keys: ['min.insync.replicas'] })
+  return new Map(
+    results.flatMap(({ resourceName, configs }) =>
+      configs.map(({ value }) => [resourceName, Number(value)]),
+    ),
+  )
+}
+
+async function ownView(client: ClusterClient, names: readonly string[] | null) {
+  const broker = await client.quickestBroker()
+  const hasClusterBits = broker.versionOf(apis.describeCluster) !== null
+  const [metadata, cluster] = await Promise.all([
+    client.request(
+      apis.metadata,
+      {
+        topics: names?.map(name => ({ name })) ?? null,
+        allowAutoTopicCreation: false,
+        includeTopicAuthorizedOperations: true,
+        includeClusterAuthorizedOperations: !hasClusterBits,
+      },
+      queryTimeoutMs,
+    ),
+    hasClusterBits
+      ? client.request(
+          apis.describeCluster,
+          { includeClusterAuthorizedOperations: true, endpointType: 1 },
+          queryTimeoutMs,
+        )
+      : null,
+  ])
+  return {
+    metadata,
+    seesCluster: allows((cluster ?? metadata).clusterAuthorizedOperations, 'describe'),
+    seesConfigs: allows((cluster ?? metadata).clusterAuthorizedOperations, 'describeConfigs'),
+  }
+}
+
+export class AuthorizedView {
+  /** The topics that the user is authorized to describe. */
+  readonly topics: readonly TopicMetadata[]
+  /** True with DESCRIBE on the cluster. */
+  readonly seesCluster: boolean
+  readonly clusterId: string | null
+  readonly #seesConfigs: boolean
+  readonly #sampler: Sampler
+  readonly #sample: Sample
+  readonly #requested: readonly TopicMetadata[]
+  readonly #minimums: ReadonlyMap<string, number>
+
+  constructor(
+    sampler: Sampler,
+    sample: Sample,
+    { metadata, seesCluster, seesConfigs }: Awaited<ReturnType<typeof ownView>>,
+    minimums: ReadonlyMap<string, number>,
+  ) {
+    this.#minimums = minimums
+    this.#sampler = sampler
+    this.#sample = sample
+    this.#requested = metadata.topics
+    this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
+    this.seesCluster = seesCluster
+    this.#seesConfigs = seesConfigs
+    this.clusterId = metadata.clusterId
+  }
+
+  /** Not filtered: any client can list the brokers and find out which of them respond. */
+  get brokers(): Sample['brokers'] {
+    return this.#sample.brokers
+  }
+
+  get silent(): readonly NodeId[] {
+    return this.#sample.silent
+  }
+
+  /**
+   * The unresponsive nodes that are also out of contact with the quorum. The other unresponsive
+   * nodes still serve clients; only the console cannot query them, since older versions do not
+   * accept requests from a peer's console.
+   */
+  get missing(): readonly NodeId[] {
+    const { nodes, silent, quorum, timeMs } = this.#sample
+    if (silent.length === 0) return silent
+    const facts = [...nodes.values()].flatMap(node => (node.isSilent ? [] : (node.facts ?? [])))
+    const heard = quorumContactsOf(facts, quorum, timeMs)
+    return silent.filter(nodeId => !heard.has(nodeId))
+  }
+
+  get stale(): readonly NodeId[] {
+    return this.seesCluster ? this.#sample.stale : []
+  }
+
+  get sampledMs(): number {
+    return this.#sample.timeMs
+  }
+
+  get curvesSinceMs(): number {
+    return this.#sampler.sinceMs
+  }
+
+  get quorum(): Sample['quorum'] {
+    return this.seesCluster ? this.#sample.quorum : null
+  }
+
+  /**
+   * Returns the replicas of deleted topics that nodes have yet to remove. `client` is the user's.
+   */
+  async deletions(client: ClusterClient): Promise<SampledNode['deletions']> {
+    const live = [...this.#sample.nodes.values()].filter(node => !node.isSilent)
+    const [newest] = live.toSorted(
+      (a, b) => (b.facts?.metadataOffset ?? 0) - (a.facts?.metadataOffset ?? 0),
+    )
+    if (newest === undefined || newest.deletions.length === 0) return []
+    // A broker denies a name that the user cannot describe, whether or not the topic exists.
+    const { topics } = await client.metadata([
+      ...new Set(newest.deletions.map(each => each.topicName)),
+    ])
+    const seen = new Set(topics.filter(each => !isDenial(each.errorCode)).map(each => each.name))
+    return newest.deletions.filter(each => seen.has(each.topicName))
+  }
+
+  /**
+   * @throws ResponseError if the topic does not exist, or the user is not authorized to describe it
+   */
+  topic(name: string): TopicMetadata {
+    const topic = this.#requested.find(each => each.name === name)
+    const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    if (topic !== undefined && errorCode === errorCodes.NONE) return topic
+    const isMissing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    throw new ResponseError({
+      errorCode,
+      name,
+      errorMessage: isMissing ? `There is no topic "${name}".` : null,
+    })
+  }
+
+  node(nodeId: NodeId):
+    | (Pick<SampledNode, 'timeMs' | 'isSilent' | 'facts' | 'disk' | 'traffic'> & {
+        readonly rates: Rates
+      })
+    | null {
+    const node = this.seesCluster ? this.#sample.nodes.get(nodeId) : undefined
+    if (node === undefined) return null
+    const { timeMs, isSilent, disk, traffic, rates } = node
+    const facts =
+      node.facts === null || this.#seesConfigs
+        ? node.facts
+        : { ...node.facts, warnings: redactOverrideWarnings(node.facts.warnings) }
+    return { timeMs, isSilent, facts, disk, traffic, rates: rates.all }
+  }
+
+  statsOf(topic: TopicMetadata): TopicStats {
+    const name = topic.name ?? ''
+    const parts = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
+      const part = node.isSilent ? undefined : node.topics.get(name)
+      return part?.topicId === topic.topicId
+        ? [{ ...part, nodeId, rates: node.rates.topics.get(name) as Rates }]
+        : []
+    })
+    const total = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords'): number | null => {
+      const known = parts.map(each => each[key]).filter(value => value >= 0)
+      return known.length === 0 ? null : sum(known)
+    }
+    const set = Math.min(
+      this.#minimums.get(name) ?? -1,
+      topic.partitions[0]?.replicaNodes.length ?? 0,
+    )
+    const minimum = Math.max(set, ...parts.map(each => each.minInSyncReplicas))
+    const seesMinimum = minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
+    const refusing = new Set<number>()
+    for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
+      // Trust only the current leader's report, since an isolated node may still act as leader. The
+      // ISR is newer than the sample.
+      const isBelowMinimum =
+        !seesMinimum &&
+        parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))
+      const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
+      if (isUnderMinIsr(partition, seesMinimum ? minimum : null)) refusing.add(partitionIndex)
+    }
+    return {
+      minInSyncReplicas: seesMinimum ? minimum : null,
+      refusing,
+      sizeBytes: this.seesCluster ? total('sizeBytes') : null,
+      leaderBytes: this.seesCluster ? total('leaderBytes') : null,
+      records: total('leaderRecords'),
+      rates: totalOf(parts.map(each => each.rates)),
+      traffic: parts.flatMap(each => each.traffic ?? []),
+    }
+  }
+
+  /** The bytes of a topic on one node. */
+  bytesOn(nodeId: NodeId, topic: TopicMetadata): number | null {
+    const part = this.seesCluster
+      ? this.#sample.nodes.get(nodeId)?.topics.get(topic.name ?? '')
+      : undefined
+    return part?.topicId === topic.topicId && part.sizeBytes >= 0 ? part.sizeBytes : null
+  }
+
+  topicCurves(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {
+    return seriesOf(this.#sampler.curvesOfTopic(topic.topicId, topic.name ?? ''), spanMs, countMax)
+  }
+
+  nodeCurves(nodeId: NodeId, spanMs: number, countMax: number): RateSeries {
+    return seriesOf(
+      this.seesCluster ? this.#sampler.curvesOfNode(nodeId) : undefined,
+      spanMs,
+      countMax,
+    )
+  }
+}
+
+const seriesOf = (curves: Curves | undefined, spanMs: number, countMax: number): RateSeries => ({
+  records: curves?.records.points(spanMs, countMax) ?? [],
+  bytesIn: curves?.bytesIn.points(spanMs, countMax) ?? [],
+  bytesOut: curves?.bytesOut.points(spanMs, countMax) ?? [],
+})

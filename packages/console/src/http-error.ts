@@ -1,0 +1,83 @@
+import { ResponseError } from '@trimaran/admin/client'
+import { detailsOf } from '@trimaran/client/error-details'
+import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
+import { CliError } from '@trimaran/common/tool'
+import { errorCodes } from '@trimaran/protocol'
+import { type Permission, permissionText, type ResourceType } from './permissions.ts'
+
+/** The body of every error response, and the last line of a failed stream. */
+export interface Failure {
+  /** A message for the user. */
+  readonly error: string
+  readonly status: number
+  /** The ACL that would allow it, as in `READ on topic orders`. */
+  readonly missing?: string
+}
+
+/**
+ * An error with an HTTP status and a message for the user. Routes may also let errors from `client`
+ * and `admin` propagate.
+ */
+export class HttpError extends Error {
+  override readonly name = 'HttpError'
+  readonly status: number
+  readonly missing: string | undefined
+
+  constructor(status: number, sentence: string, missing?: string) {
+    super(sentence)
+    this.status = status
+    this.missing = missing
+  }
+}
+
+export const denied = (need: Permission): HttpError =>
+  new HttpError(403, `Not authorized: this requires ${permissionText(need)}.`, permissionText(need))
+
+const deniedTypes: ReadonlyMap<number, ResourceType> = new Map([
+  [errorCodes.TOPIC_AUTHORIZATION_FAILED, 'topic'],
+  [errorCodes.GROUP_AUTHORIZATION_FAILED, 'group'],
+  [errorCodes.CLUSTER_AUTHORIZATION_FAILED, 'cluster'],
+  [errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'transactionalId'],
+])
+
+const notFoundCodes: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCodes.GROUP_ID_NOT_FOUND,
+  errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
+])
+
+function statusOf(error: Error): number {
+  if (error instanceof ResponseError) return notFoundCodes.has(error.status.errorCode) ? 404 : 400
+  if (error instanceof ConnectionError) return 503
+  if (error instanceof RetriableError) return error.retriable ? 503 : 400
+  if (!(error instanceof ClientError)) return 400
+  return error.problem.kind === 'noTopic' ? 404 : error.problem.kind === 'unreachable' ? 503 : 400
+}
+
+/**
+ * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `needs` are
+ * the route's required permissions.
+ */
+export function httpErrorOf(error: unknown, needs: readonly Permission[] = []): HttpError | null {
+  if (error instanceof HttpError) return error
+  const isExpected =
+    error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
+  if (!isExpected) return null
+  const { errorCode = errorCodes.NONE, topic } = detailsOf(error) ?? {}
+  const type = deniedTypes.get(errorCode)
+  if (type === undefined) return new HttpError(statusOf(error), error.message)
+  const candidates = needs.filter(need => need[1] === type)
+  const named = candidates.filter(([, , name]) => type === 'topic' && name && name === topic)
+  const missing = (named.length > 0 ? named : candidates)
+    .slice(0, 3)
+    .map(permissionText)
+    .join(' and ')
+  if (missing === '') return new HttpError(403, error.message)
+  return new HttpError(403, `Not authorized: this requires ${missing}.`, missing)
+}
+
+export const failureOf = ({ message, status, missing }: HttpError): Failure => ({
+  error: message,
+  status,
+  ...(missing !== undefined && { missing }),
+})

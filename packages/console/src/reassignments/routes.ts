@@ -1,0 +1,288 @@
+import { requireSuccess } from '@trimaran/admin/client'
+import { electLeaders } from '@trimaran/admin/partitions'
+import { currentMoves, planJson, propose, type Move } from '@trimaran/admin/reassign-plan'
+import { cancelReassignments } from '@trimaran/admin/reassignment-control'
+import { listReassignments } from '@trimaran/admin/reassignments'
+import {
+  endThrottle,
+  removeThrottle,
+  setThrottles,
+  topicsOf,
+} from '@trimaran/admin/replication-throttles'
+import type { ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { shellWord } from '@trimaran/common'
+import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/diagnostics/words'
+import { errorCodes } from '@trimaran/protocol'
+import { equivalentCommand } from '../equivalent-command.ts'
+import {
+  integer,
+  listOf,
+  long,
+  nullable,
+  optional,
+  pageOf,
+  paging,
+  shape,
+  text,
+  type Input,
+} from '../input.ts'
+import { HttpError } from '../http-error.ts'
+import type { Permission } from '../permissions.ts'
+import { action, get, type RequestContext } from '../route.ts'
+import { lastElection } from './last-election.ts'
+import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
+import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
+
+const nodeIds = listOf(integer(), { min: 1, max: 1000 })
+/** The rate in bytes per second at which each node may send and fetch reassignment traffic. */
+const throttleField = optional(long({ min: 1 }))
+const scopeFields = { topic: optional(text()), partition: optional(integer()) }
+
+const altersCluster: Permission = ['alter', 'cluster']
+const throttleNeeds: readonly Permission[] = [
+  ['alterConfigs', 'cluster'],
+  ['alterConfigs', 'topic'],
+]
+const needsOfMoves = ({
+  throttle,
+}: {
+  readonly throttle: number | undefined
+}): readonly Permission[] => [altersCluster, ...(throttle === undefined ? [] : throttleNeeds)]
+
+const fromPipe = (context: RequestContext, throttle: number | undefined): string =>
+  equivalentCommand(context, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
+
+const started = (count: number) => ({
+  sentence: `Started reassigning ${counted(count, 'partition')}.`,
+})
+
+const spreadFields = {
+  topics: listOf(text(), { min: 1, max: 5000 }),
+  /** Defaults to all running nodes. */
+  nodes: optional(nodeIds),
+  replicationFactor: optional(integer({ min: 1, max: 1000 })),
+  throttle: throttleField,
+}
+
+async function generated(client: ClusterClient, input: Input<typeof spreadFields>) {
+  const topics = [...new Set(input.topics)]
+  const metadata = await metadataOf(client, topics)
+  const nodes = [...new Set(input.nodes ?? nodeIdsOf(metadata))]
+  const current = currentMoves(metadata.topics)
+  const factor =
+    input.replicationFactor ??
+    current.reduce((most, each) => Math.max(most, each.replicas.length), 0)
+  if (factor > nodes.length) {
+    const advice = 'Select more nodes or a lower replication factor.'
+    throw new HttpError(400, `Cannot place ${factor} replicas on ${nodesText(nodes)}. ${advice}`)
+  }
+  return {
+    topics,
+    nodes,
+    metadata,
+    moves: propose(current, nodes, metadata, input.replicationFactor),
+  }
+}
+
+const spreadTopics = action({
+  input: spreadFields,
+  needs: needsOfMoves,
+  async preview(context, input) {
+    const { topics, nodes, metadata, moves } = await generated(context.client, input)
+    const generate = equivalentCommand(context, 'reassign', topics, {
+      generate: true,
+      brokers: nodes.join(),
+      'replication-factor': input.replicationFactor,
+    })
+    return {
+      ...(await previewOfMoves(context.client, moves, metadata, input.throttle)),
+      command: `${generate} | ${fromPipe(context, input.throttle)}`,
+    }
+  },
+  async run({ client }, input, { changeCount }) {
+    await startMoves(client, (await generated(client, input)).moves, input.throttle)
+    return started(changeCount)
+  },
+})
+
+function commandOfMoves(
+  context: RequestContext,
+  moves: readonly Move[],
+  throttle: number | undefined,
+): string {
+  const [only] = moves
+  if (only === undefined || moves.length > 1)
+    return `echo ${shellWord(planJson(moves))} | ${fromPipe(context, throttle)}`
+  const { topic, partition, replicas } = only
+  const options = { partition, replicas: replicas.join(), throttle, 'no-wait': true }
+  return equivalentCommand(context, 'reassign', [topic], options)
+}
+
+const movePartitions = action({
+  input: {
+    moves: listOf(shape({ topic: text(), partition: integer(), replicas: nodeIds }), { min: 1 }),
+    throttle: throttleField,
+  },
+  needs: needsOfMoves,
+  async preview(context, { moves, throttle }) {
+    const metadata = await metadataOf(context.client, topicsOf(moves))
+    return {
+      ...(await previewOfMoves(context.client, moves, metadata, throttle)),
+      command: commandOfMoves(context, moves, throttle),
+    }
+  },
+  async run({ client }, { moves, throttle }, { changeCount }) {
+    await startMoves(client, moves, throttle)
+    return started(changeCount)
+  },
+})
+
+function within<P extends { readonly topic: string; readonly partition: number }>(
+  { topic, partition }: Input<typeof scopeFields>,
+  all: Iterable<P>,
+): P[] {
+  if (partition !== undefined && topic === undefined)
+    throw new HttpError(400, 'A partition requires a topic.')
+  return [...all].filter(
+    each =>
+      each.topic === (topic ?? each.topic) && each.partition === (partition ?? each.partition),
+  )
+}
+
+const movingIn = async (client: ClusterClient, scope: Input<typeof scopeFields>) =>
+  within(scope, (await listReassignments(client, null)).values())
+
+const cancelMoves = action({
+  input: scopeFields,
+  needs: () => [altersCluster],
+  async preview(context, { topic, partition }) {
+    const moving = await movingIn(context.client, { topic, partition })
+    if (moving.length === 0) throw new HttpError(409, 'No matching reassignment is in progress.')
+    const operands = topic === undefined ? [] : [topic]
+    return {
+      sentences: [
+        `Cancels the reassignment of ${someOf(moving.map(nameOf))} and deletes the data copied so far.`,
+        'The original replicas are kept. The throttle is removed once no reassignment is in progress.',
+      ],
+      command: equivalentCommand(context, 'reassign', operands, { cancel: true, partition }),
+    }
+  },
+  async run({ client }, scope) {
+    const moving = await movingIn(client, scope)
+    const cancelled = await cancelReassignments(client, moving)
+    for (const each of cancelled) requireSuccess(each)
+    await endThrottle(client, topicsOf(moving))
+    return { sentence: `Cancelled the reassignment of ${counted(cancelled.length, 'partition')}.` }
+  },
+})
+
+const throttleMoves = action({
+  /** Null removes the throttle. */
+  input: { throttle: nullable(long({ min: 1 })) },
+  needs: () => throttleNeeds,
+  async preview(context, { throttle }) {
+    const { size } = await listReassignments(context.client, null)
+    if (throttle === null) {
+      return {
+        sentences: [
+          'Removes the throttle rates of all running nodes and the throttled replica lists.',
+        ],
+        warnings: size === 0 ? [] : [`${counted(size, 'reassignment')} will continue unthrottled.`],
+        command: equivalentCommand(context, 'reassign', [], { unthrottle: true }),
+      }
+    }
+    if (size === 0)
+      throw new HttpError(409, 'No reassignment is in progress, so there is nothing to throttle.')
+    return {
+      sentences: [
+        `Limits each node to sending and fetching ${sizeText(throttle)}/s for ${counted(size, 'reassignment')}.`,
+      ],
+      warnings: ['A reassignment never completes if producers write faster than the throttle.'],
+      command: equivalentCommand(context, 'reassign', [], { throttle }),
+    }
+  },
+  async run({ client }, { throttle }) {
+    await (throttle === null ? removeThrottle(client) : setThrottles(client, [], throttle))
+    const now = throttle === null ? 'removed' : `${sizeText(throttle)}/s`
+    return { sentence: `The throttle is ${now}.` }
+  },
+})
+
+async function partitionsIn(client: ClusterClient, scope: Input<typeof scopeFields>) {
+  const { topic, partition } = scope
+  const { topics } = await (topic === undefined
+    ? client.metadata(null)
+    : metadataOf(client, [topic]))
+  const partitions = within(scope, placedPartitionsOf(topics))
+  if (partition !== undefined && partitions.length === 0)
+    throw new HttpError(404, `${topic} has no partition ${partition}.`)
+  return partitions
+}
+
+const electPreferred = action({
+  input: scopeFields,
+  needs: () => [altersCluster],
+  async preview(context, scope) {
+    const unpreferred = unpreferredOf(await partitionsIn(context.client, scope))
+    const electable = unpreferred.filter(each => each.isElectable).map(nameOf)
+    const behind = unpreferred.filter(each => !each.isElectable).map(nameOf)
+    return {
+      sentences:
+        electable.length === 0
+          ? [
+              `No leader changes${behind.length === 0 ? ': all partitions are already led by their preferred leader' : ''}.`,
+            ]
+          : [
+              `Transfers leadership of ${someOf(electable)} to the preferred leader.`,
+              'No committed records are lost. Clients discover the new leaders automatically.',
+            ],
+      warnings:
+        behind.length === 0 ? [] : [`The preferred leader of ${someOf(behind)} is not in sync.`],
+      command: equivalentCommand(context, 'elect', [], scope),
+    }
+  },
+  async run({ client }, scope) {
+    const partitions = scope.topic === undefined ? null : await partitionsIn(client, scope)
+    const response = await electLeaders(client, false, partitions)
+    requireSuccess(response)
+    const needed = response.outcomes.filter(
+      each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED,
+    )
+    const failed = needed.filter(each => each.errorCode !== errorCodes.NONE)
+    for (const each of failed)
+      if (each.errorCode !== errorCodes.PREFERRED_LEADER_NOT_AVAILABLE) requireSuccess(each)
+    const rest =
+      failed.length === 0
+        ? ''
+        : ` The preferred leader of ${someOf(failed.map(nameOf))} is not available yet.`
+    return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
+  },
+})
+
+export const moveRoutes = {
+  moves: get({ input: paging, needs: () => [['describe', 'cluster']], answer: movesStatus }),
+  'moves/last-election': get({ input: {}, answer: lastElection }),
+  /** The options for the reassignment forms: topic names, or the current replicas of one topic. */
+  'moves/choices': get({
+    input: { topic: optional(text()), search: optional(text({ mayBeEmpty: true }), ''), ...paging },
+    async answer({ client }, { topic, search, ...page }) {
+      const metadata = await (topic === undefined
+        ? client.metadata(null)
+        : metadataOf(client, [topic]))
+      const names = metadata.topics
+        .map(({ name }) => name ?? '')
+        .filter(name => name.includes(search))
+      return {
+        nodes: nodeIdsOf(metadata),
+        topics: pageOf(names.toSorted(), page),
+        partitions: pageOf(topic === undefined ? [] : placedPartitionsOf(metadata.topics), page),
+      }
+    },
+  }),
+  'actions/spread-topics': spreadTopics,
+  'actions/move-partitions': movePartitions,
+  'actions/cancel-moves': cancelMoves,
+  'actions/throttle-moves': throttleMoves,
+  'actions/elect-preferred': electPreferred,
+}

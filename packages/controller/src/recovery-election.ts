@@ -1,0 +1,211 @@
+import type { BrokerId } from '@trimaran/common'
+import type { ElectionBlocker } from '@trimaran/metadata'
+import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
+import type { Electable, ElectionRules } from './partition-state-machine.ts'
+import type { ReplicaLog } from './replica-reports.ts'
+
+/**
+ * Elections that compare replica reports. docs/internals/recovery-election.md specifies the rule.
+ */
+
+interface Candidate extends ReplicaLog {
+  readonly id: BrokerId
+  /** The replica is in the last known ELR: it had every committed record before it failed. */
+  readonly isInDoubt: boolean
+  readonly isLastInSync: boolean
+}
+
+function candidatesOf(
+  { replicas, isr, lastKnownElr = [] }: Electable,
+  { isActive, copyOf }: ElectionRules,
+): Candidate[] {
+  return replicas.flatMap(id => {
+    const log = isActive(id) ? copyOf(id) : null
+    if (log === null) return []
+    return { id, isInDoubt: lastKnownElr.includes(id), isLastInSync: isr.includes(id), ...log }
+  })
+}
+
+const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map(({ id }) => id)
+
+const hasRecords = (log: ReplicaLog): boolean => !log.isDamaged && log.logEndOffset > 0
+
+const appearsComplete = (log: Candidate): boolean =>
+  log.isInDoubt && hasRecords(log) && log.previousEndOffset <= log.logEndOffset
+
+/**
+ * Elects a leader when no replica is known to have every committed record, or returns what blocks
+ * the election.
+ */
+export function recoveryElection(
+  partition: Electable,
+  rules: ElectionRules,
+): BrokerId | ElectionBlocker {
+  const all = candidatesOf(partition, rules)
+  const absent = partition.replicas.filter(id => !all.some(log => log.id === id))
+  const unreported = absent.filter(rules.isActive)
+  if (unreported.length > 0) return { reason: 'unreported', nodes: unreported }
+
+  const ranked = rankIntactLogs(all)
+  const [best] = ranked
+  if (best && isNothingCommitted(all)) return best.id
+
+  const awaited = awaitedReplicas(partition, all, absent, best)
+  if (awaited !== null) return awaited
+
+  const inDoubt = all.filter(log => log.isInDoubt)
+  const isDiskLost = partition.recovering === true && !inDoubt.some(hasRecords)
+  if (isDiskLost && all.some(log => !log.isInDoubt && (log.isDamaged || hasRecords(log))))
+    return { reason: 'diskLost', nodes: idsOf(inDoubt) }
+
+  const rival = best && ranked.find(log => divergenceOffset(best, log) !== null)
+  if (best && rival) return { reason: 'diverged', nodes: idsOf([best, rival]) }
+
+  const corrupt = all.filter(log => log.isDamaged)
+  return despiteCorruption(all, corrupt, best)?.id ?? { reason: 'corrupt', nodes: idsOf(corrupt) }
+}
+
+const isNothingCommitted = (all: readonly Candidate[]): boolean =>
+  all.some(log => log.isLastInSync && log.isKnownEmpty) &&
+  all.every(log => log.highWatermark === 0 && !log.isDamaged)
+
+/** Returns the replicas that are down and may have committed records that `best` lacks. */
+function awaitedReplicas(
+  { lastKnownElr = [] }: Electable,
+  all: readonly Candidate[],
+  down: readonly BrokerId[],
+  best: Candidate | undefined,
+): ElectionBlocker | null {
+  if (down.length === 0) return null
+  const inDoubt = down.filter(id => lastKnownElr.includes(id))
+  if (inDoubt.length > 0) return { reason: 'inDoubtDown', nodes: inDoubt }
+
+  const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
+  const showsLoss = (log: Candidate): boolean =>
+    log.isDamaged || (log.isInDoubt && log.previousEndOffset > restoredEnd)
+  if (all.some(appearsComplete) && !all.some(showsLoss)) return null
+  return { reason: 'recordsMayBeMissing', nodes: down }
+}
+
+/** Returns the intact logs that may lead, best first. */
+function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
+  const intact = all.filter(log => !log.isDamaged)
+  let viable = intact
+  // Higher authority goes first, because a log that is overruled must not overrule others.
+  for (const witness of intact.toSorted((a, b) => authorityOf(b) - authorityOf(a))) {
+    if (!viable.includes(witness)) continue
+    viable = viable.filter(
+      log => !hasDeletedAllOf(witness, log) && !overrules(witness, log, intact),
+    )
+  }
+  return viable.sort(
+    (a, b) =>
+      b.latestEpoch - a.latestEpoch ||
+      b.logEndOffset - a.logEndOffset ||
+      a.logStartOffset - b.logStartOffset,
+  )
+}
+
+/** A log that retention has emptied has no epoch, so only its start shows that it is ahead. */
+const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
+  a.isInDoubt && b.logStartOffset < a.logStartOffset && b.logEndOffset <= a.logStartOffset
+
+/**
+ * A crash only shortens a log, so records that conflict with a replica in doubt were never
+ * committed. A log that lost synced records may be an old backup, and proves nothing. The last ISR
+ * member ranks highest, because the others may be left over from an earlier recovery.
+ */
+function authorityOf(log: Candidate): number {
+  const mayBeBackup = log.hasLostSyncedRecords ?? log.previousEndOffset > log.logEndOffset
+  if (!log.isInDoubt || mayBeBackup) return 0
+  return log.isLastInSync ? 2 : 1
+}
+
+/**
+ * A log is verified by comparing its epochs with those of the last ISR member. An emptied log has
+ * none, so the other log must be known to be valid up to its end.
+ */
+function isVerified(log: ReplicaLog, all: readonly Candidate[], validEnd = 0): boolean {
+  const emptied = all.find(each => each.isLastInSync && each.latestEpoch < 0)
+  return Math.max(log.highWatermark, validEnd) >= (emptied?.logEndOffset ?? 0)
+}
+
+/**
+ * Returns true if the logs diverge and the branch of `b` cannot be the committed one. A later epoch
+ * alone proves nothing: a leader can commit older records without writing any (Raft's figure 8).
+ */
+function overrules(a: Candidate, b: Candidate, all: readonly Candidate[]): boolean {
+  const offset = divergenceOffset(a, b)
+  if (offset === null) return false
+  const [newer, older] = a.latestEpoch > b.latestEpoch ? [a, b] : [b, a]
+  if (newer.highWatermark > offset) return a === newer
+  const sharedEnd = shareAnEpoch(a, b) ? offset : 0
+  const authority = (log: Candidate): number =>
+    isVerified(log, all, sharedEnd) ? authorityOf(log) : 0
+  if (authority(older) > authority(newer)) return a === older
+  if (authority(newer) > 0) return a === newer
+  // This comes last because an unclean election can invalidate an older high watermark.
+  return a === older && older.highWatermark > offset
+}
+
+/** Returns the leader, or undefined if every choice loses records that another replica has. */
+function despiteCorruption(
+  all: readonly Candidate[],
+  corrupt: readonly Candidate[],
+  best: Candidate | undefined,
+): Candidate | undefined {
+  if (best && corrupt.every(log => contains(best, log))) return best
+  const torn = corrupt.filter(log => log.gaps?.needsUncleanElection === false)
+  const longest = torn.find(log => all.every(other => other === log || contains(log, other)))
+  if (longest) return longest
+  // A hole in unsynced data counts as the end of that log, like any other lost tail.
+  const isPowerLoss =
+    torn.length === corrupt.length && all.some(log => log.isInDoubt && hasRecords(log))
+  return isPowerLoss || all.some(appearsComplete) ? best : undefined
+}
+
+/** Returns true if `b` ends within the intact part of `a`. */
+const contains = (a: ReplicaLog, b: ReplicaLog): boolean =>
+  (!b.isDamaged || b.gaps !== null) &&
+  b.latestEpoch <= a.latestEpoch &&
+  b.logEndOffset <= (a.gaps?.firstOffset ?? a.logEndOffset)
+
+/** The number of offsets that a log covers, including deleted ones, or −1 if that is unknown. */
+const keptCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
+  !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
+
+/**
+ * Picks the best active replica. A corrupt log wins only if more is left of it. Without reports,
+ * the last known ELR comes first, and replicas that a reassignment is adding come last.
+ */
+export function uncleanElection(partition: Electable, rules: ElectionRules): BrokerId | undefined {
+  const { replicas, addingReplicas = [], lastKnownElr = [] } = partition
+  const all = candidatesOf(partition, rules)
+  let [best] = rankIntactLogs(all)
+  for (const log of all) {
+    if (log.isDamaged && (best === undefined || keptCount(log) > keptCount(best))) best = log
+  }
+  const established = replicas.filter(id => !addingReplicas.includes(id))
+  return best?.id ?? [...lastKnownElr, ...established, ...replicas].find(rules.isActive)
+}
+
+/**
+ * Checks an ISR or ELR member against the other replicas' high watermarks, because it may have lost
+ * records undetected. A log with an older last epoch may predate an unclean election, so it is
+ * ignored.
+ */
+export function standingOf(
+  id: BrokerId,
+  replicas: readonly BrokerId[],
+  copyOf: ElectionRules['copyOf'],
+): 'confirmed' | 'unreported' | 'behind' {
+  const own = copyOf(id)
+  for (const other of replicas) {
+    const witness = other === id ? null : copyOf(other)
+    if (witness === null || witness.highWatermark === 0) continue
+    if (own === null) return 'unreported'
+    if (own.logEndOffset < witness.highWatermark && own.latestEpoch <= witness.latestEpoch)
+      return 'behind'
+  }
+  return 'confirmed'
+}

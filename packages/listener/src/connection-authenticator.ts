@@ -1,0 +1,153 @@
+import type { Socket } from 'node:net'
+import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
+import { apis, FrameReader, FramingError } from '@trimaran/protocol'
+import type { RequestInFlight } from './admission.ts'
+import type { ConnectionHost } from './kafka-connection.ts'
+import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
+
+/** Approximate per-chunk memory overhead. It matters if an attacker sends one byte at a time. */
+const chunkOverheadBytes = 256
+
+export interface AuthenticationRules {
+  readonly pool: PreAuthMemoryPool
+  /** The value of `sasl.server.max.receive.size`. */
+  readonly frameBytesMax: number
+  readonly loginMaxMs: number
+  /** Logs why a connection was closed. */
+  closed(reason: string): void
+}
+
+export interface AuthenticationCallbacks {
+  /** `rest` is the input that followed the client's last SASL message. */
+  succeeded(rest: readonly Buffer[]): void
+  /** The connection must be closed once pending writes are flushed. */
+  failed(): void
+}
+
+/**
+ * Drives a connection until its client has authenticated. It handles one frame at a time, and does
+ * not use the budgets of authenticated connections.
+ */
+export class ConnectionAuthenticator {
+  readonly #socket: Socket
+  readonly #context: ConnectionContext
+  readonly #host: ConnectionHost
+  readonly #rules: AuthenticationRules
+  readonly #outcomes: AuthenticationCallbacks
+  readonly #frames: FrameReader
+  readonly #sinceMs: number
+  #state: 'reading' | 'handling' | 'over' = 'reading'
+  #hasInputEnded = false
+
+  constructor(
+    socket: Socket,
+    context: ConnectionContext,
+    host: ConnectionHost,
+    rules: AuthenticationRules,
+    outcomes: AuthenticationCallbacks,
+  ) {
+    this.#socket = socket
+    this.#context = context
+    this.#host = host
+    this.#rules = rules
+    this.#outcomes = outcomes
+    this.#frames = new FrameReader(rules.frameBytesMax, 'sasl.server.max.receive.size')
+    this.#sinceMs = host.nowMs()
+    context.onClose(() => this.#end())
+  }
+
+  isOverdue(): boolean {
+    const { loginMaxMs, closed } = this.#rules
+    if (this.#host.nowMs() - this.#sinceMs <= loginMaxMs) return false
+    // Don't log health probes and connection pools, which connect without sending anything.
+    if (this.#state !== 'over' && this.#socket.bytesRead > 0)
+      closed(`authentication did not complete within ${loginMaxMs} ms`)
+    return true
+  }
+
+  received(chunk: Buffer): void {
+    if (this.#state === 'over') return
+    this.#frames.add(chunk)
+    this.#rules.pool.hold(this, chunk.length + chunkOverheadBytes)
+    this.#processFrames()
+  }
+
+  inputEnded(): void {
+    this.#hasInputEnded = true
+    this.#processFrames()
+  }
+
+  evicted(): void {
+    this.#rules.closed('unauthenticated connections exceeded their memory limit')
+    this.#end()
+    this.#socket.destroy()
+  }
+
+  #processFrames(): void {
+    if (this.#state !== 'reading') return
+    let frame
+    try {
+      frame = this.#frames.next()
+    } catch (error) {
+      if (!(error instanceof FramingError)) throw error
+      this.#fail(error.message)
+      return
+    }
+    if (frame !== null) this.#handle(frame)
+    else if (this.#hasInputEnded) this.#fail(null)
+    else if (this.#frames.bufferedBytes === 0) this.#rules.pool.release(this)
+  }
+
+  #handle(frame: Uint8Array): void {
+    this.#state = 'handling'
+    this.#host.handle(this.#context, frame).then(
+      response => this.#respond(response ?? []),
+      (error: unknown) => {
+        if (error instanceof CloseConnection) return this.#fail(error.message)
+        this.#host.failed(error)
+        return this.#fail('internal error')
+      },
+    )
+  }
+
+  #respond(response: readonly Uint8Array[]): void {
+    if (this.#state === 'over') return
+    this.#socket.write(Buffer.concat(response))
+    if (this.#context.sasl?.hasFailed === true) this.#fail(null)
+    else if (this.#context.principal !== null) this.#outcomes.succeeded(this.#end())
+    else {
+      this.#state = 'reading'
+      this.#processFrames()
+    }
+  }
+
+  #fail(reason: string | null): void {
+    if (this.#state === 'over') return
+    if (reason !== null && this.#context.sasl?.hasFailed !== true) this.#rules.closed(reason)
+    this.#end()
+    this.#outcomes.failed()
+  }
+
+  #end(): readonly Buffer[] {
+    this.#state = 'over'
+    this.#rules.pool.release(this)
+    return this.#frames.takeRest()
+  }
+}
+
+const isSaslKey = (apiKey: number | undefined): boolean =>
+  apiKey === apis.saslHandshake.key || apiKey === apis.saslAuthenticate.key
+
+/**
+ * Re-authentication frames are never in flight together with other requests. Otherwise a Produce
+ * after a failed re-authentication would still run, and an earlier one would be mistaken for part
+ * of the exchange.
+ */
+export const waitsForSasl = (
+  { sasl }: ConnectionContext,
+  apiKey: number,
+  inFlight: readonly RequestInFlight[],
+): boolean =>
+  sasl !== undefined &&
+  inFlight.length > 0 &&
+  (sasl.isExchanging || isSaslKey(apiKey) || isSaslKey(inFlight[0]?.apiKey))

@@ -1,0 +1,192 @@
+import {
+  type BrokerEpoch,
+  noEpoch,
+  type Offset,
+  type ServingDisk,
+  type TopicId,
+} from '@trimaran/common'
+import type { LogCheckpoints } from '../recovery/recovery.ts'
+import { type ProcessMarker, parseCleanShutdown } from './checkpoints.ts'
+import type { LogIdentity } from './context.ts'
+import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
+import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
+import {
+  keyOf,
+  type KnownLoss,
+  type ListedLog,
+  type ListedName,
+  parseInventory,
+} from './inventory-file.ts'
+import { isMarkerOfEarlierRelease, readIncarnationMarker } from './incarnation-marker.ts'
+
+const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
+  `${topicName} ${partition}`
+
+/**
+ * The state of the logs as recorded by the previous process. Startup calls `take` for each log that
+ * it finds, and any logs left over are missing.
+ *
+ * The inventory is complete if its broker epoch matches that of the clean shutdown marker or the
+ * incarnation marker. Otherwise the machine crashed, an older release ran, or files were restored
+ * from a backup, and the checkpoints are consulted too.
+ */
+export class PreviousRun {
+  readonly wasCleanShutdown: boolean
+  /** The logs listed with end offset 0. Null if unlisted logs may also have been written to. */
+  readonly possiblyWritten: readonly ListedLog[] | null
+  /**
+   * The broker epoch of the previous process if none of its writes can have been lost, otherwise
+   * −1.
+   */
+  readonly brokerEpoch: BrokerEpoch
+  readonly isInventoryComplete: boolean
+  /** True if the previous process was a release without an inventory or start markers. */
+  readonly wasEarlierRelease: boolean
+  /** Logs whose folder was replaced during this startup, and which must therefore leave the ISR. */
+  readonly distrusted: ListedName[] = []
+  readonly #checkpoints: DirectoryCheckpoints
+  readonly #listed: Map<string, ListedLog>
+  readonly #idsByName = new Map<string, TopicId | null>()
+  readonly #losses = new Map<string, KnownLoss>()
+  readonly #takenNames = new Set<string>()
+
+  /**
+   * Durably removes the clean shutdown marker, so that any later crash counts as an unclean
+   * shutdown.
+   */
+  constructor(disk: ServingDisk, directory: string, checkpoints: DirectoryCheckpoints) {
+    const marker = takeMarker(disk, directory)
+    const processMarker = marker ?? readIncarnationMarker(disk, directory)
+    const path = `${directory}/${inventoryFileName}`
+    // An older release does not update the inventory written by a newer one.
+    const isKept = processMarker?.hasInventory !== false
+    const { stamp, logs, tracksFirstWrites } = parseInventory(
+      isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
+    )
+    this.wasEarlierRelease =
+      processMarker === null ? isMarkerOfEarlierRelease(disk, directory) : !isKept
+    this.wasCleanShutdown = marker !== null
+    this.isInventoryComplete =
+      stamp !== null &&
+      stamp.brokerEpoch === processMarker?.brokerEpoch &&
+      (stamp.isClosed || marker === null)
+    const isTrusted = processMarker !== null && (this.isInventoryComplete || !isKept)
+    this.brokerEpoch = isTrusted ? processMarker.brokerEpoch : noEpoch
+    // Every release removes the clean shutdown marker, but the oldest leave the inventory closed.
+    const mayBeStale =
+      processMarker === null
+        ? stamp?.isClosed === true || this.wasEarlierRelease
+        : !this.isInventoryComplete
+    this.possiblyWritten =
+      tracksFirstWrites && !mayBeStale
+        ? [...logs.values()].filter(log => log.endOffset === 0)
+        : null
+    this.#checkpoints = checkpoints
+    this.#listed = logs
+    for (const [key, log] of logs) {
+      this.#idsByName.set(nameOf(log), log.topicId)
+      if (log.loss !== undefined) this.#losses.set(key, log.loss)
+    }
+  }
+
+  /** Returns the logs that have not been passed to `take` yet. */
+  listed(): Iterable<ListedLog> {
+    return this.#listed.values()
+  }
+
+  /** Returns the names that have checkpoints, but are not in the inventory. */
+  orphanedNames(): Omit<ListedName, 'topicId'>[] {
+    return [...this.#checkpoints.partitions()].filter(log => this.topicIdOf(log) === null)
+  }
+
+  isCheckpointed(log: Omit<ListedName, 'topicId'>): boolean {
+    const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
+    return highWatermark > 0 || recoveryPoint > 0
+  }
+
+  forget(log: ListedName): void {
+    this.#remove(log)
+    this.#losses.delete(keyOf(log))
+    this.#checkpoints.forgetDurably(log.topicName, log.partition)
+  }
+
+  /** Replaces everything recorded under the name of `log`. */
+  replace(log: ListedLog): void {
+    this.forget(log)
+    this.#listed.set(keyOf(log), log)
+  }
+
+  /** The folder may hold records that were never committed, so its high watermark is dropped. */
+  distrust(log: ListedName): void {
+    this.#checkpoints.writeHighWatermarks([{ ...log, offset: 0 }])
+    this.distrusted.push(log)
+  }
+
+  /**
+   * Returns the data loss that was detected when the previous process started, unless it was
+   * accepted since.
+   */
+  lossOf(log: ListedName): KnownLoss | undefined {
+    return this.#losses.get(keyOf(log))
+  }
+
+  /** Returns the recorded topic id for this partition name, or null if it is unknown. */
+  topicIdOf(log: Omit<ListedName, 'topicId'>): TopicId | null {
+    return this.#idsByName.get(nameOf(log)) ?? null
+  }
+
+  /** Returns the recorded offsets of a log whose directory exists, and marks the log as found. */
+  take(log: LogIdentity): LogCheckpoints {
+    const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
+    this.#takenNames.add(nameOf(log))
+    const offsets = this.#checkpoints.offsetsOf(log)
+    const isExact = this.wasCleanShutdown && this.isInventoryComplete
+    return {
+      ...offsets,
+      logStartOffset: isExact && listed ? listed.startOffset : offsets.logStartOffset,
+      previousEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
+      isListed: this.isInventoryComplete && listed !== undefined && listed.loss === undefined,
+      isClean: this.wasCleanShutdown,
+      isAllWritten: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,
+    }
+  }
+
+  /** Returns the logs that had records but were not found. */
+  *missing(): Generator<ListedLog> {
+    for (const log of this.#listed.values()) {
+      const isNameFree = !this.#takenNames.has(nameOf(log))
+      const endOffset = Math.max(log.endOffset, isNameFree ? this.#checkpointedEnd(log) : 0)
+      if (endOffset > 0) yield { ...log, endOffset }
+    }
+    for (const log of this.isInventoryComplete ? [] : this.#checkpoints.partitions()) {
+      if (this.#takenNames.has(nameOf(log)) || this.#idsByName.has(nameOf(log))) continue
+      // A deleted topic's recovery point stays checkpointed for up to a minute, during which a new
+      // topic may reuse the name.
+      const { highWatermark } = this.#checkpoints.offsetsOf(log)
+      const endOffset = this.wasCleanShutdown ? this.#checkpointedEnd(log) : highWatermark
+      if (endOffset > 0) yield { ...log, topicId: null, startOffset: 0, endOffset }
+    }
+  }
+
+  #checkpointedEnd(log: Omit<ListedName, 'topicId'>): Offset {
+    if (this.isInventoryComplete) return 0
+    const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
+    return Math.max(highWatermark, recoveryPoint)
+  }
+
+  #remove({ topicId, topicName, partition }: ListedName): ListedLog | undefined {
+    const key = keyOf({ topicId, topicName, partition })
+    const listed = this.#listed.get(key)
+    this.#listed.delete(key)
+    return listed
+  }
+}
+
+function takeMarker(disk: ServingDisk, directory: string): ProcessMarker | null {
+  const path = `${directory}/${cleanShutdownFileName}`
+  if (!disk.exists(path)) return null
+  const processMarker = parseCleanShutdown(disk.readFile(path))
+  disk.removeFile(path)
+  disk.queueDirectorySync(directory)
+  return processMarker
+}

@@ -1,0 +1,74 @@
+import type { Offset, ServingFile } from '@trimaran/common'
+import type { LogIdentity } from '../directory/context.ts'
+import { segmentFilePath } from '../directory/file-names.ts'
+import { fromDisk, type ReadableFile, readBytes, type Reading } from '../segment/reading.ts'
+import type { Segments } from '../segment/segments.ts'
+import { formatStrayNote, type StrayNote, strayNoteFileName } from '../quarantine/stray-note.ts'
+
+const chunkBytes = 1024 * 1024
+
+/** A byte range of a segment file, and the log offset at which it starts. */
+export interface FileRange {
+  readonly file: ReadableFile
+  readonly from: number
+  readonly to: number
+  readonly offset: Offset
+}
+
+/**
+ * Appends a byte range to `target`. If the file was truncated externally, only the remaining bytes
+ * are copied.
+ */
+export function* copyRange(
+  { file, from, to }: Omit<FileRange, 'offset'>,
+  target: Pick<ServingFile, 'append' | 'written'>,
+): Reading<void> {
+  for (let at = from; at < to; at += chunkBytes) {
+    target.append([yield* readBytes(file, at, Math.min(chunkBytes, to - at))])
+    // Apply backpressure: on a slow disk the chunks would accumulate in memory.
+    yield* fromDisk({
+      now: () => undefined,
+      later: async () => (await target.written) ?? undefined,
+    })
+  }
+}
+
+/**
+ * Copies bytes that are about to be removed from a log into a new stray folder, and returns its
+ * path. The folder is durable before any later change to the log.
+ */
+export function* quarantineRanges(
+  { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },
+  pieces: readonly FileRange[],
+  terms: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
+): Reading<string> {
+  const { disk, strays, clock } = context
+  const path = strays.newPath(log)
+  const note = {
+    ...terms,
+    topic: log.topicName,
+    topicId: log.topicId,
+    partition: log.partition,
+    setAsideAtMs: clock.wallMs(),
+    firstOffset: pieces[0]?.offset ?? null,
+    highWatermark: null,
+    cutToOffset: null,
+    restoredAtMs: null,
+  }
+  disk.makeDirectory(path)
+  disk.replaceFile(`${path}/${strayNoteFileName}`, formatStrayNote(note))
+  for (const piece of pieces) {
+    const copy = disk.open(segmentFilePath(path, piece.offset, 'log'), { create: true })
+    try {
+      yield* copyRange(piece, copy)
+      copy.queueSync()
+    } finally {
+      copy.close()
+    }
+  }
+  disk.queueDirectorySync(path)
+  disk.queueDirectorySync(context.directory)
+  disk.inOrder(directory)
+  strays.add(path, note)
+  return path
+}

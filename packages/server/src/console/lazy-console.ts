@@ -1,0 +1,59 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { LogEvent } from '@trimaran/common'
+import type { ConsoleSettings } from '@trimaran/console/route'
+import type { ConsoleConfig } from '@trimaran/config/console-config'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { NodeHost } from '../node-host.ts'
+import type { ConsoleThread } from './worker/console-thread.ts'
+
+export interface ConsoleNode {
+  readonly config: ServerConfig
+  readonly own: ConsoleConfig
+  readonly host: NodeHost
+  readonly key: string | null
+  readonly startedBy: ConsoleSettings['startedBy']
+  readonly logEvent: LogEvent
+  /** The default is 15 minutes. */
+  readonly idleMs?: number | undefined
+}
+
+/**
+ * Loads the console on its first request, so that a node whose console is unused pays nothing for
+ * it.
+ */
+export class LazyConsole {
+  readonly #node: ConsoleNode
+  readonly #openedMs = Date.now()
+  #thread: Promise<ConsoleThread> | null = null
+
+  constructor(node: ConsoleNode) {
+    this.#node = node
+    if (node.own.isAlwaysOn) void this.#with(thread => thread.wake())
+  }
+
+  serve(request: IncomingMessage, response: ServerResponse, trustsLoopback: boolean): void {
+    void this.#with(thread => thread.front.serve(request, response, trustsLoopback)).then(
+      isDone => {
+        if (!isDone) response.destroy()
+      },
+    )
+  }
+
+  async close(): Promise<void> {
+    if (this.#thread !== null) await this.#with(thread => thread.close())
+  }
+
+  /** Never rejects, because an unhandled rejection would terminate the node. */
+  async #with(use: (thread: ConsoleThread) => unknown): Promise<boolean> {
+    try {
+      this.#thread ??= import('./worker/console-thread.ts').then(
+        loaded => new loaded.ConsoleThread(this.#node, this.#openedMs),
+      )
+      await use(await this.#thread)
+      return true
+    } catch (err) {
+      this.#node.logEvent('error', 'console failed', { err })
+      return false
+    }
+  }
+}

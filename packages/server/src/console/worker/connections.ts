@@ -1,0 +1,125 @@
+/**
+ * The main thread's side of the console's Kafka connections: direct to this node, and over the
+ * inter-node links to the others.
+ */
+import type { MessagePort } from 'node:worker_threads'
+import type { HostPort, NodeId } from '@trimaran/common'
+import type { Endpoint } from '@trimaran/metadata'
+import type { ClusterNode } from '../../node.ts'
+import { closedFor } from '@trimaran/transport/rpc/client-request'
+import type { ConsoleNode } from '../lazy-console.ts'
+import type { KafkaResponse, Caller } from './messages.ts'
+
+/** A controller-only node has no client address. This placeholder resolves to any live broker. */
+export const anyBroker: HostPort = { host: 'any-broker', port: 0 }
+
+interface Target {
+  readonly nodeId: NodeId
+  readonly listenerName: string
+}
+
+/**
+ * A controller's console does not authenticate users, so it connects only to brokers that do not
+ * either.
+ */
+const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): Endpoint | undefined =>
+  name !== null
+    ? endpoints.find(({ listener }) => listener === name)
+    : endpoints.every(({ securityProtocol }) => securityProtocol === 'PLAINTEXT')
+      ? endpoints[0]
+      : undefined
+
+/**
+ * Finds the target node in the metadata instead of dialing the address, because advertised
+ * addresses are often unreachable from inside a container.
+ */
+function targetOf(
+  { config, own, host }: ConsoleNode,
+  node: ClusterNode,
+  to: HostPort,
+): Target | null {
+  const isThere = (place: HostPort): boolean => place.host === to.host && place.port === to.port
+  const isAny = isThere(anyBroker)
+  const registered = [...node.image.brokers].map(([nodeId, { endpoints, fenced }]) => ({
+    nodeId,
+    endpoints,
+    fenced,
+  }))
+  const self = { nodeId: config.nodeId, endpoints: host.endpoints, fenced: false }
+  for (const { nodeId, endpoints, fenced } of [self, ...registered]) {
+    const endpoint = listenerAmong(endpoints, own.listenerName)
+    if (endpoint !== undefined && (isAny ? !fenced : isThere(endpoint)))
+      return { nodeId, listenerName: endpoint.listener }
+  }
+  const { voters } = node.raft.status
+  const voter =
+    voters.find(isThere) ??
+    voters.find(({ nodeId }) => isThere(node.addressOf(nodeId) ?? anyBroker) && !isAny)
+  return voter === undefined ? null : { nodeId: voter.nodeId, listenerName: '' }
+}
+
+type Exchange = (frame: Uint8Array) => Promise<KafkaResponse>
+
+function loginExchange({ own, host }: ConsoleNode, by: Caller, ended: AbortSignal): Exchange {
+  const context = host.inner.beginLogin(own.listenerName ?? '', by.address)
+  ended.addEventListener('abort', () => context.close())
+  return async frame => {
+    if (context.principal !== null)
+      return closedFor('this connection can only be used to authenticate')
+    const answer = await host.inner.handle(context, frame)
+    const { principal, sasl } = context
+    if (principal === null || sasl === undefined) return answer
+    return {
+      ...answer,
+      login: { principal, endsMs: Date.now() + sasl.endsMs - host.listener.nowMs() },
+    }
+  }
+}
+
+function exchangeOf(console: ConsoleNode, to: HostPort, by: Caller, ended: AbortSignal): Exchange {
+  const { config, host } = console
+  const { principal, address: remoteAddress, ceiling, isObserver } = by
+  const { node } = host
+  if (config.roles.broker && node?.hasBeenAdmitted !== true) {
+    const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
+    return async () => closedFor(reason)
+  }
+  if (principal === null) return loginExchange(console, by, ended)
+  const target = node && targetOf(console, node, to)
+  if (node === null || target === null) {
+    const reason =
+      to.host === anyBroker.host
+        ? 'this node is a controller only, and knows no live broker that accepts unauthenticated clients; open the console of a broker'
+        : 'no node of the cluster has this address'
+    return async () => closedFor(reason)
+  }
+  const { nodeId, listenerName } = target
+  return frame => {
+    const request = { frame, listenerName, principal, remoteAddress, ceiling, isObserver }
+    return nodeId === config.nodeId
+      ? host.inner.answer(request, ended)
+      : host.inner.relay(node, nodeId, request)
+  }
+}
+
+export function serveConnection(
+  console: ConsoleNode,
+  to: HostPort,
+  by: Caller,
+  port: MessagePort,
+): void {
+  const ended = new AbortController()
+  const exchange = exchangeOf(console, to, by, ended.signal)
+  port.once('close', () => ended.abort())
+  port.on('message', (frame: Uint8Array) => {
+    // The handlers expect a Buffer, as they get from a socket.
+    exchange(Buffer.from(frame.buffer, frame.byteOffset, frame.length))
+      .then(answer => {
+        // A frame from a link is a view of a shared buffer, which must not be transferred.
+        const isWhole = answer.frame.length === answer.frame.buffer.byteLength
+        const own = isWhole ? answer.frame : new Uint8Array(answer.frame)
+        port.postMessage({ ...answer, frame: own }, [own.buffer as ArrayBuffer])
+      })
+      .catch(() => port.close())
+  })
+}

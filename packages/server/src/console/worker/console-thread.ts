@@ -1,0 +1,180 @@
+/** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
+import { on } from 'node:events'
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
+import { anonymous, siblingModuleUrl, type HostPort } from '@trimaran/common'
+import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
+import { HttpAdapter } from '@trimaran/console/http-adapter'
+import { type SessionStore, newSessionStore } from '@trimaran/console/host'
+import type { ConsoleNode } from '../lazy-console.ts'
+import { anyBroker, serveConnection } from './connections.ts'
+import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
+import { withNodeEvents } from './received-port.ts'
+
+const defaultIdleMs = 15 * 60_000
+const watchMs = 5000
+/**
+ * A worker that misses this many pings is stuck. Counting pings instead of time keeps a pause of
+ * the process from looking like a hang.
+ */
+const missedPingsMax = 6
+/**
+ * Backoff after a failure. A worker takes 100 ms to start, and a request that crashes it must not
+ * cost the node that much every time.
+ */
+const restartMs = 2000
+const heapMbMax = 256
+
+const textOf = ({ host, port }: HostPort): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`
+
+function workerDataOf(
+  { config, own, host, key, startedBy }: ConsoleNode,
+  memory: SessionStore,
+): WorkerData {
+  const { admits, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } = own
+  const endpoint = host.endpoints.find(({ listener }) => listener === own.listenerName)
+  const [broker] = host.node?.image.brokers.values() ?? []
+  const forCommands = endpoint ?? broker?.endpoints[0] ?? { host: 'localhost', port: 9092 }
+  return {
+    settings: {
+      nodeId: config.nodeId,
+      bootstrapServers: textOf(forCommands),
+      startedBy,
+      isReadOnly,
+      isAlwaysOn,
+      schemaRegistryUrl,
+      schemaDir,
+    },
+    policy: {
+      admits,
+      hasAnonymousWrite: own.hasAnonymousWrite,
+      principal: anonymous,
+      key,
+      account,
+      hasSasl: mechanisms.length > 0,
+    },
+    memory,
+    mechanisms,
+    bootstrapServers: textOf(endpoint ?? anyBroker),
+  }
+}
+
+async function* chunksOf(
+  port: MessagePort,
+  messages: AsyncIterator<unknown[]>,
+): AsyncGenerator<string> {
+  for (;;) {
+    port.postMessage(null)
+    const { done, value } = await messages.next()
+    if (done === true) throw new Error('the console worker closed the response early')
+    const chunk = value[0] as Chunk
+    if (chunk === null) return
+    yield chunk
+  }
+}
+
+export class ConsoleThread {
+  readonly front: HttpAdapter
+  readonly #node: ConsoleNode
+  #memory: SessionStore
+  #worker: Worker | null = null
+  #requests = 0
+  #missedPings = 0
+  #usedMs = performance.now()
+  #startsAgainMs = 0
+
+  constructor(node: ConsoleNode, openedMs: number) {
+    this.front = new HttpAdapter((question, signal) => this.#forward(question, signal), node.own)
+    this.#node = node
+    this.#memory = newSessionStore(openedMs)
+  }
+
+  /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
+  wake(): Worker | null {
+    if (this.#worker !== null || performance.now() < this.#startsAgainMs) return this.#worker
+    const { logEvent, idleMs = defaultIdleMs, own } = this.#node
+    const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
+      name: 'console',
+      execArgv: [],
+      workerData: workerDataOf(this.#node, this.#memory),
+      resourceLimits: { maxOldGenerationSizeMb: heapMbMax, maxYoungGenerationSizeMb: 16 },
+    })
+    const watch = setInterval(() => this.#watch(worker, idleMs), Math.min(watchMs, idleMs)).unref()
+    worker.on('message', (message: FromWorker) => this.#onMessage(message))
+    worker.on('error', err => this.#fail(worker, { err }))
+    worker.once('exit', () => {
+      clearInterval(watch)
+      this.#fail(worker, { reason: 'worker thread exited' })
+      if (own.isAlwaysOn) setTimeout(() => this.wake(), 30 * restartMs).unref()
+    })
+    worker.unref()
+    logEvent('info', 'console started')
+    this.#missedPings = 0
+    return (this.#worker = worker)
+  }
+
+  async close(): Promise<void> {
+    this.#startsAgainMs = Infinity
+    await this.#end()
+  }
+
+  async #end(): Promise<void> {
+    const worker = this.#worker
+    this.#worker = null
+    await worker?.terminate()
+  }
+
+  #fail(worker: Worker, fields: Record<string, unknown>): void {
+    if (worker !== this.#worker) return
+    this.#node.logEvent('error', 'console failed, restarting on the next request', fields)
+    this.#startsAgainMs = performance.now() + restartMs
+    void this.#end()
+  }
+
+  #watch(worker: Worker, idleMs: number): void {
+    if (worker !== this.#worker) return
+    const isIdle = this.#requests === 0 && performance.now() - this.#usedMs >= idleMs
+    if (isIdle && !this.#node.own.isAlwaysOn) {
+      this.#node.logEvent('info', 'console stopped because it is idle')
+      void this.#end()
+    } else if (++this.#missedPings * Math.min(watchMs, idleMs) > missedPingsMax * watchMs)
+      this.#fail(worker, { reason: 'worker thread is unresponsive' })
+    else worker.postMessage({ kind: 'ping' } satisfies ToWorker)
+  }
+
+  #onMessage(message: FromWorker): void {
+    const { logEvent } = this.#node
+    this.#missedPings = 0
+    try {
+      if (message.kind === 'dial')
+        serveConnection(this.#node, message.to, message.by, withNodeEvents(message.port))
+      else if (message.kind === 'memory') this.#memory = message.memory
+      else if (message.kind === 'mistake')
+        logEvent('error', 'console request failed', { path: message.path, stack: message.stack })
+    } catch (err) {
+      logEvent('error', 'console request failed', { err })
+    }
+  }
+
+  async #forward(question: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+    const failed = errorResponse(
+      503,
+      'The console of this node failed and is restarting. The node itself is not affected.',
+    )
+    const worker = signal.aborted ? null : this.wake()
+    if (worker === null) return failed
+    const { port1: port, port2 } = new MessageChannel()
+    this.#requests += 1
+    signal.addEventListener('abort', () => {
+      this.#requests -= 1
+      this.#usedMs = performance.now()
+      port.close()
+    })
+    const messages = on(port, 'message', { close: ['close'] })
+    worker.postMessage({ kind: 'question', question, port: port2 } satisfies ToWorker, [port2])
+    const { done, value } = await messages.next()
+    if (done === true) return failed
+    const head = value[0] as Head
+    return { ...head, body: head.body ?? chunksOf(port, messages) }
+  }
+}

@@ -1,0 +1,90 @@
+import { readdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { LogEvent } from '@trimaran/common'
+import type { Ballast } from '@trimaran/storage/ballast'
+import { BallastFile } from '@trimaran/storage/ballast-file'
+import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
+import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
+
+const retryEveryMs = 1000
+const reportEveryMs = 60_000
+
+interface Directories {
+  readonly dataDirectory: string
+  readonly metadataDirectory: string
+}
+
+/**
+ * Frees the disk space that startup needs. The partition logs and the metadata log each have their
+ * own ballast: they may be on different volumes, and on a shared volume records must not use the
+ * last bytes that votes need.
+ */
+export class StartupSpace {
+  readonly ofLogs: Ballast
+  readonly ofQuorum: Ballast
+  readonly #directories: Directories
+  readonly #logEvent: LogEvent
+
+  constructor(directories: Directories, logEvent: LogEvent) {
+    this.#directories = directories
+    this.#logEvent = logEvent
+    const ofLogs = new BallastFile(directories.dataDirectory)
+    const ofQuorum = new BallastFile(directories.metadataDirectory)
+    this.ofQuorum = ofQuorum
+    this.ofLogs = {
+      release: () => ofLogs.release(),
+      restore: () => {
+        ofQuorum.restore()
+        ofLogs.restore()
+      },
+    }
+  }
+
+  /**
+   * Retries `open` while it fails on a full disk. When nothing more can be freed it waits, because
+   * exiting would not help.
+   */
+  async with<T>(open: () => T | Promise<T>): Promise<T> {
+    for (let reportAtMs = 0; ;) {
+      try {
+        await this.#requireSpace(this.#directories.dataDirectory, this.ofLogs)
+        await this.#requireSpace(this.#directories.metadataDirectory, this.ofQuorum)
+        return await open()
+      } catch (err) {
+        if (!isOutOfSpace(err)) throw err
+        if (this.ofQuorum.release() || this.ofLogs.release()) continue
+        if (await this.#removeDeleted()) continue
+        if (performance.now() >= reportAtMs) {
+          reportAtMs = performance.now() + reportEveryMs
+          const hint = 'free at least 1 MB or grow the volume; do not delete partition folders'
+          this.#logEvent('error', 'disk is full, startup is waiting for free space', { err, hint })
+        }
+        await sleep(retryEveryMs)
+      }
+    }
+  }
+
+  async #requireSpace(directory: string, ballast: Ballast): Promise<void> {
+    while (!(await hasFreeSpace(directory))) {
+      if (!ballast.release())
+        throw diskError('write to', directory, {
+          code: 'ENOSPC',
+          message: 'no space left on device',
+        })
+    }
+  }
+
+  /**
+   * Removes the folders of deleted partitions, which startup would remove anyway. Returns true if
+   * there were any.
+   */
+  async #removeDeleted(): Promise<boolean> {
+    const { isRetiredForDeletion } = await import('@trimaran/log/formats')
+    const { dataDirectory } = this.#directories
+    const deleted = (await readdir(dataDirectory).catch(() => [])).filter(isRetiredForDeletion)
+    for (const name of deleted)
+      await rm(join(dataDirectory, name), { recursive: true, force: true })
+    return deleted.length > 0
+  }
+}

@@ -1,0 +1,156 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
+import { type DiscoveryRole, rejectKafkaDataDirectory } from '@trimaran/config/data-directory'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { DiscoveryConfig, StoredDiscoveryState } from '@trimaran/config/zookeeper'
+import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import type { NodeHost } from '../node-host.ts'
+import { Ensemble } from './ensemble.ts'
+import { findCluster } from './first-start.ts'
+import { KnownPeers } from './known-peers.ts'
+import { memberStep, type Presence } from './roster.ts'
+
+const pollIntervalMs = 1_000
+/** A joining broker normally receives the metadata log well within this time. */
+const historyWithinMs = 20_000
+/** Kafka's default replication factor for internal topics. */
+const internalReplicas = 3
+
+export interface DiscoveryPorts {
+  readonly random: Random
+  readonly logEvent: LogEvent
+  /** Returns null until the node's sockets and storage are open. */
+  readonly host: () => NodeHost | null
+}
+
+export interface Discovery {
+  readonly config: ServerConfig
+  /** Stored with the node's identity. */
+  readonly role: DiscoveryRole | null
+  /** Starts polling ZooKeeper, so that this broker can admit new ones. */
+  attend(): void
+}
+
+/**
+ * Completes the configuration of a broker that finds its cluster through `zookeeper.connect`. Only
+ * a broker with an empty data directory waits for ZooKeeper.
+ */
+export async function discoverCluster(
+  config: ServerConfig,
+  discovery: DiscoveryConfig,
+  stored: StoredDiscoveryState,
+  ports: DiscoveryPorts,
+): Promise<Discovery> {
+  rejectKafkaDataDirectory(config.dataDirectory)
+  const { random, logEvent } = ports
+  const ensemble = discovery.ensemble === null ? null : new Ensemble(discovery.ensemble)
+  const { sharedListener, nodeAdvertised } = discovery
+  const ticket = randomUuid(random)
+  const knownId = discovery.isIdGiven ? config.nodeId : stored.nodeId
+  const knownClusterId = config.isClusterIdGiven ? config.clusterId : stored.clusterId
+  const clusterId = knownClusterId ?? randomUuid(random)
+  const found =
+    stored.isNew && ensemble !== null
+      ? await findCluster({
+          discovery,
+          ensemble,
+          self: { ticket, nodeId: knownId, ...nodeAdvertised },
+          listen: sharedListener ?? config.nodeListener,
+          guard: await openLinkGuard(config, logEvent),
+          loneId: knownId ?? config.nodeId,
+          clusterId,
+          isClusterIdGiven: knownClusterId !== null,
+          logEvent,
+        })
+      : { role: stored.role, nodeId: knownId ?? config.nodeId, clusterId, brokerCount: 1 }
+  const { nodeId, brokerCount } = found
+  const role = stored.isNew && brokerCount === 1 && found.role === 'founder' ? 'alone' : found.role
+  const self = { nodeId, ...nodeAdvertised }
+  // The default inter-node port may be another broker's client port. A directory without a stored
+  // role has always used it, and keeps it.
+  const needsNodePort = sharedListener === null || role === null
+  const properties = new Map(discovery.properties)
+    .set('node.id', String(nodeId))
+    .set('internal.topics.replicas.min', String(Math.min(brokerCount, internalReplicas)))
+  return {
+    role,
+    attend: () => {
+      const known = new KnownPeers(config.dataDirectory, found.clusterId)
+      void maintainRoster(
+        { ensemble, known, self: { ...self, ticket }, clusterId: found.clusterId },
+        ports,
+      )
+    },
+    config: {
+      ...config,
+      nodeId,
+      clusterId: found.clusterId,
+      isClusterIdGiven: true,
+      voters: role === 'joiner' ? [] : [self],
+      nodeListener: needsNodePort ? config.nodeListener : { host: '127.0.0.1', port: 0 },
+      nodeAdvertised,
+      advertised: role === null || role === 'alone' ? config.advertised : discovery.advertised,
+      sharedListenerName: sharedListener?.name ?? null,
+      properties,
+    },
+  }
+}
+
+interface Membership extends Pick<Presence, 'self' | 'clusterId'> {
+  /** Null if `zookeeper.connect` is no longer configured. */
+  readonly ensemble: Ensemble | null
+  readonly known: KnownPeers
+}
+
+/**
+ * Keeps this broker on the roster, admits newcomers, and finds the peers again after all their
+ * addresses have changed.
+ */
+async function maintainRoster(
+  { ensemble, known, self, clusterId }: Membership,
+  { host, logEvent }: DiscoveryPorts,
+): Promise<never> {
+  const knownPeers = await known.read()
+  let warnAtMs = performance.now() + historyWithinMs
+  let reported = 'listed'
+  for (;;) {
+    const node = host()?.node ?? null
+    const hasHistory = node !== null && node.raft.history !== null && !node.raft.isWithdrawn
+    const brokers = [...(node?.image.brokers.values() ?? [])].map(broker => ({
+      nodeId: broker.id,
+      host: broker.nodeHost,
+      port: broker.nodePort,
+      isLive: !broker.fenced,
+    }))
+    const presence = { self, clusterId, hasHistory, brokers }
+    const result = (await ensemble?.visit(roster => memberStep(roster, presence))) ?? null
+    const step = result !== null && 'step' in result ? result.step : null
+    const state = step?.kind ?? 'absent'
+    if (state !== reported && result !== null && 'absence' in result) {
+      const { reason } = result.absence
+      logEvent('info', 'zookeeper is unavailable, but only new brokers need it', { reason })
+    } else if (state !== reported && step?.kind === 'otherCluster') {
+      const reason = otherClusterText(step.clusterId, clusterId, ensemble?.path ?? '')
+      logEvent('error', 'zookeeper lists a different cluster', { reason })
+    }
+    reported = state
+    const isCurrent = node?.raft.status.hasCaughtUp === true
+    if (step?.kind === 'listed') host()?.suggestPeers(step.members)
+    else if (!isCurrent) host()?.suggestPeers(knownPeers)
+    if (isCurrent) await known.keep(brokers)
+    if (node?.raft.history === null && performance.now() > warnAtMs) {
+      warnAtMs = Infinity
+      logEvent('warn', 'no quorum', { reason: isolatedText })
+    }
+    await sleep(pollIntervalMs)
+  }
+}
+
+const otherClusterText = (theirs: string, own: string, path: string): string =>
+  `New brokers join cluster ${theirs}, but this node has the data of cluster ${own} and continues to serve it. ` +
+  `To join the other cluster, restart this node with an empty data directory. If the other cluster is gone, run "delete ${path}" in zkCli.sh. ` +
+  'To keep both, give each its own path in zookeeper.connect.'
+
+const isolatedText =
+  'This broker has joined a cluster but cannot reach any node that has its metadata. Brokers connect to each other at the ' +
+  'advertised address of inter.broker.listener.name. If the nodes that had the metadata have lost their disks, restart all brokers with empty data directories.'

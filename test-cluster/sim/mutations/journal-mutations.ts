@@ -1,0 +1,67 @@
+import { at, type Mutation } from './mutation.ts'
+
+const causes = at('raft/src/causes.ts')
+const partitions = at('journal/src/derive-partitions.ts')
+const derive = at('journal/src/derive.ts')
+const verdict = at('diagnostics/src/verdict.ts')
+const telling = at('controller/src/stamps/event-collector.ts')
+
+/**
+ * These mutations cause missing events, duplicate events, invalid causes and wrong health status.
+ */
+export const journalMutations = {
+  healthyDuringOutage: {
+    row: null,
+    rule: 'the verdict is healthy whenever the quorum has a leader',
+    edits: [
+      verdict(
+        'const status = statusOf(findings, unchecked.length === 0)',
+        "const status = situation.lacksQuorum ? 'unhealthy' : 'healthy'",
+      ),
+    ],
+  },
+  healthyAfterDataLoss: {
+    row: null,
+    rule: 'the verdict ignores lost and quarantined records',
+    edits: [
+      verdict(
+        'statusOf(findings, unchecked.length === 0)',
+        "statusOf(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !situation.view?.nodes.some(each => !each.answers))",
+      ),
+    ],
+    focus: 'operators',
+  },
+  shrinkUntold: {
+    row: null,
+    rule: 'an ISR that shrinks together with a change of the leader has no event',
+    edits: [
+      partitions(
+        "  deriveIsr(changed, 'isr.shrunk'",
+        "  if (elected === null) deriveIsr(changed, 'isr.shrunk'",
+      ),
+    ],
+  },
+  electionToldTwice: {
+    row: null,
+    rule: 'a new controller reports its election in each of its first entries',
+    edits: [
+      causes(
+        "if (kind === 'data') break",
+        "if (kind === 'data' && offset < log.endOffset - 1) break\n    if (kind === 'data') continue",
+      ),
+    ],
+  },
+  causeNeverTold: {
+    row: null,
+    rule: 'the controller expects its events at the offset after that of their entry',
+    edits: [telling('replicatedEventId(this.#offset,', 'replicatedEventId(this.#offset + 1,')],
+  },
+  eventsByOwnCount: {
+    row: null,
+    rule: 'an event’s timestamp depends on how many entries its node has read since startup',
+    edits: [
+      derive('  #begin(stamp: Stamp): void {', '  count = 0\n  #begin(stamp: Stamp): void {'),
+      derive('this.#begin(record.stamp)', 'this.#begin({ ...record.stamp, time: this.count++ })'),
+    ],
+  },
+} as const satisfies Record<string, Mutation>

@@ -1,0 +1,312 @@
+import { at, mayReadOnLoop, type Mutation, testIn } from './mutation.ts'
+
+const epochEnds = at('broker/src/replication/epoch-ends.ts')
+const follower = at('broker/src/replication/follower/follower-state.ts')
+const followerSide = at('broker/src/replication/follower/follower-side.ts')
+const fetcher = at('broker/src/replication/follower/fetcher.ts')
+const leader = at('broker/src/replication/leader/leader-state.ts')
+const leaderSide = at('broker/src/replication/leader/leader-side.ts')
+const produce = at('broker/src/replication/leader/produce.ts')
+const replicaFetch = at('broker/src/replication/leader/replica-fetch.ts')
+const deleteRecords = at('broker/src/replication/leader/delete-records.ts')
+const isrChanges = at('broker/src/replication/leader/isr-changes.ts')
+const table = at('broker/src/replication/partition-table.ts')
+const reads = at('broker/src/replication/consumer/consumer-reads.ts')
+const lookups = at('broker/src/replication/consumer/list-offsets.ts')
+const manager = at('broker/src/replication/replica-manager.ts')
+const flusher = at('broker/src/replication/flusher.ts')
+const partition = at('broker/src/replication/partition.ts')
+
+const leaderTest = testIn('broker/test/replication/leader.test.ts')
+const managerTest = testIn('broker/test/replication/manager.test.ts')
+const fsyncTest = testIn('broker/test/replication/fsync.test.ts')
+const truncationTest = testIn('broker/test/replication/truncation.test.ts')
+const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
+const readsTest = testIn('broker/test/replication/reads.test.ts')
+const flusherTest = testIn('broker/test/replication/flusher.test.ts')
+
+/** These mutations break the rules of leaders, followers, high watermarks and reads. */
+export const replicationMutations = {
+  B01: {
+    row: 'B01',
+    rule: 'followers truncate to their high watermark (KIP-101)',
+    edits: [
+      followerSide(
+        'partition.following = follower',
+        `if (partition.logEndOffset > partition.highWatermark) partition.log.truncateTo(partition.highWatermark)
+        partition.following = follower`,
+      ),
+      mayReadOnLoop,
+    ],
+  },
+  repeatsAfterTornWrite: {
+    row: null,
+    rule: 'an append that hit a full disk is retried without truncating its partial write',
+    edits: [
+      at('server/src/node/retrying-disk.ts')(
+        'await this.truncateAsync(sizeBytes)\n      await repeat(',
+        'await repeat(',
+      ),
+      at('server/src/node/retrying-disk.ts')(
+        'if (isDiskFull(again)) await this.truncateAsync(sizeBytes)',
+        '',
+      ),
+    ],
+    focus: 'volumes',
+  },
+  B04: {
+    row: 'B04',
+    rule: 'a replica joins the ISR below the epoch’s start (KAFKA-7128)',
+    edits: [leader('if (replica.logEndOffset < this.epochStartOffset) return', '')],
+    focus: 'blackouts',
+    test: leaderTest(
+      'a replica below the start of the epoch does not join a leader with an old high watermark (B04)',
+    ),
+  },
+  B05: {
+    row: 'B05',
+    rule: 'a follower adopts the high watermark from a diverging fetch response (KAFKA-14704)',
+    edits: [
+      followerSide(
+        'return this.#perform(',
+        `if (action.kind === 'truncate') this.#raiseHighWatermark(partition, follower, result.highWatermark)
+        return this.#perform(`,
+      ),
+    ],
+    focus: 'failovers',
+    test: managerTest(
+      'a follower truncates only what its new leader lacks, and takes no high watermark before that (B01, B05)',
+    ),
+  },
+  B06: {
+    row: 'B06',
+    rule: 'the high watermark advances while the ISR is below min.insync.replicas (KAFKA-15583)',
+    edits: [leader('if (!this.hasEnoughReplicas) return', '')],
+  },
+  committedIsr: {
+    row: null,
+    rule: 'the committed ISR bounds the high watermark, not the maximal one',
+    edits: [
+      leader('const brokerId of this.#maximal', 'const brokerId of this.#state.isr'),
+      leader('!this.#isAboutToJoin(replica, nowMs)', 'true'),
+    ],
+    focus: 'failovers',
+    test: leaderTest(
+      'a replica that catches up joins the ISR only after the controller agrees, and counts from the proposal on',
+    ),
+  },
+  ackBeforeWritten: {
+    row: null,
+    rule: 'a leader acknowledges records, and counts itself as having them, before they are written',
+    edits: [
+      partition(
+        'writtenEndOffset) : writtenEndOffset',
+        'writtenEndOffset) : this.leading ? this.log.logEndOffset : writtenEndOffset',
+      ),
+    ],
+  },
+  claimBeforeWritten: {
+    row: null,
+    rule: 'a follower advances its fetch offset past records that are not yet written',
+    edits: [
+      partition(
+        'return this.fsyncsBeforeAck || this.log.unwritten !== null',
+        'return this.fsyncsBeforeAck || (this.leading !== null && this.log.unwritten !== null)',
+      ),
+      partition(
+        'return this.claimableEndOffset >= this.log.logEndOffset',
+        'return !this.leading || this.claimableEndOffset >= this.log.logEndOffset',
+      ),
+    ],
+    test: fsyncTest(
+      'a follower with flush.messages=1 syncs what an earlier process left in the page cache before it claims it',
+    ),
+  },
+  B02: {
+    row: 'B02',
+    rule: 'a follower checks for divergence only once (KIP-279)',
+    edits: [
+      follower('  lag = 0\n', '  lag = 0\n  hasTruncated = false\n'),
+      follower(
+        'lastFetchedEpoch: log.latestEpoch,\n',
+        'lastFetchedEpoch: this.hasTruncated ? -1 : log.latestEpoch,\n',
+      ),
+      follower(
+        'if (result.diverging) {',
+        'if (result.diverging) {\n      this.hasTruncated = true',
+      ),
+      epochEnds(
+        'Math.min(leader.endOffset, own.endOffset, log.logEndOffset)',
+        'Math.min(leader.endOffset, log.logEndOffset)',
+      ),
+    ],
+    focus: 'failovers',
+    test: truncationTest(
+      'two fast failovers without a common latest epoch need more than one round (B02)',
+    ),
+  },
+  B03: {
+    row: 'B03',
+    rule: 'a leader serves and counts fetches of another leader epoch (KIP-320)',
+    edits: [
+      table(
+        'if (currentLeaderEpoch < 0 || currentLeaderEpoch === partition.leaderEpoch) return errorCodes.NONE',
+        'if (currentLeaderEpoch < 1e9) return errorCodes.NONE',
+      ),
+      replicaFetch(
+        'position.currentLeaderEpoch !== leader.leaderEpoch',
+        'position.fetchOffset < 0',
+      ),
+      replicaFetch('if (findDivergence(partition, position)) return', ''),
+    ],
+  },
+  B09: {
+    row: 'B09',
+    rule: 'fetches by a follower’s previous incarnation count for the current one (KIP-903)',
+    edits: [
+      leader('fetch.brokerEpoch < replica.brokerEpoch', 'fetch.brokerEpoch < -1'),
+      leader('broker?.epoch === brokerEpoch &&', 'broker !== undefined && brokerEpoch >= 0 &&'),
+      {
+        file: 'controller/src/alter-partition.ts',
+        find: 'return member.brokerEpoch === broker?.epoch',
+        replace: 'return broker !== undefined',
+      },
+    ],
+    isBeyondSeeds: true,
+    test: alterPartitionTest(
+      'a replica that restarted since the leader saw it cannot join the ISR (KIP-903, B09)',
+    ),
+  },
+  B10: {
+    row: 'B10',
+    rule: 'an ISR change whose response is lost is never retried (KAFKA-14144)',
+    edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
+    focus: 'failovers',
+    test: managerTest('an ISR change is retried until a controller responds (B10)'),
+  },
+  B11: {
+    row: 'B11',
+    rule: 'stale metadata overwrites an ISR that the controller has confirmed (KAFKA-12686)',
+    edits: [
+      leader('    if (image.partitionEpoch < this.#partitionEpoch) return\n', ''),
+      leader(
+        'if (image.partitionEpoch > this.#partitionEpoch)',
+        'if (image.partitionEpoch !== this.#partitionEpoch)',
+      ),
+    ],
+    isBeyondSeeds: true,
+    test: leaderTest(
+      'the response before the metadata settles the change, and the same metadata changes nothing (B11)',
+    ),
+  },
+  B12: {
+    row: 'B12',
+    rule: 'consumers read to the end of the log (KAFKA-9196)',
+    edits: [
+      reads(
+        'partition.lastStableOffset : partition.highWatermark',
+        'partition.lastStableOffset : partition.logEndOffset',
+      ),
+    ],
+  },
+  B17: {
+    row: 'B17',
+    rule: 'a stale fetch response stops replication of its partition (KAFKA-7786)',
+    edits: [
+      followerSide(
+        "case 'discard':\n        return 'again'",
+        "case 'discard':\n        return 'idle'",
+      ),
+      // The fetcher filters such responses by session epoch before the follower sees them.
+      fetcher('this.#options.applyLate(partition, follower, result)', 'this.#detach(partition)'),
+    ],
+    focus: 'failovers',
+    test: managerTest(
+      'a rejection that arrives after the next election does not end the fetching of its partition (B17)',
+    ),
+  },
+  B18: {
+    row: 'B18',
+    rule: 'an error in one partition stops the whole fetcher (KAFKA-4384)',
+    edits: [fetcher('this.#backOffFrom(followed, result.errorCode)', 'this.stop()')],
+  },
+  B23: {
+    row: 'B23',
+    rule: 'a resigning leader acknowledges produce requests that are not yet replicated',
+    edits: [leaderSide('failProduces(errorCode)', 'failProduces(0)')],
+  },
+  B29: {
+    row: 'B29',
+    rule: 'a new leader returns a lower end offset than the previous leader (KIP-207)',
+    edits: [
+      lookups('partition.highWatermark >= leading.epochStartOffset', 'leading.leaderEpoch >= 0'),
+    ],
+    isBeyondSeeds: true,
+    test: readsTest(
+      'a new leader returns no end offset before its high watermark has reached its epoch (KIP-207)',
+    ),
+  },
+  B43: {
+    row: 'B43',
+    rule: 'a batch larger than the reader’s buffer is never returned, so that loading a group hangs (KAFKA-15910)',
+    edits: [reads('minOneBatch: isFirst,', 'minOneBatch: false,')],
+  },
+  B60: {
+    row: 'B60',
+    rule: 'logs are treated as orphans before the metadata is fully loaded',
+    edits: [
+      manager('if (registered === undefined) return', 'if (image.endOffset === 0) return'),
+      manager('if (registered !== brokerEpoch()) {', 'if (registered === -2) {'),
+    ],
+  },
+  B71: {
+    row: 'B71',
+    rule: 'a log that is deleted while it is flushed is flushed again and again (KAFKA-15391)',
+    edits: [flusher('if (log.isClosed) return', '')],
+    isBeyondSeeds: true,
+    test: flusherTest('a log that is deleted while it is flushed is not flushed again, ever (B71)'),
+  },
+  B75: {
+    row: 'B75',
+    rule: 'a non-leader responds with an error that producers treat as fatal (KAFKA-14034)',
+    edits: [
+      produce(
+        'if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)',
+        'if (!leading) return refused(errorCodes.INVALID_PRODUCER_EPOCH, partition.currentLeader)',
+      ),
+    ],
+  },
+  acksBelowMinIsr: {
+    row: null,
+    rule: 'a parked produce is acknowledged when the ISR becomes too small',
+    edits: [
+      isrChanges(
+        'failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)',
+        'failUncommitted(0)',
+      ),
+    ],
+  },
+  deletionNotAwaited: {
+    row: null,
+    rule: 'DeleteRecords is acknowledged without waiting for followers',
+    edits: [deleteRecords('if (isAlive) lowWatermark', 'if (brokerId < 0) lowWatermark')],
+  },
+  elrReturns: {
+    row: null,
+    rule: 'a replica that left the ELR rejoins the ISR based on an earlier fetch',
+    edits: [leader('if (!isInIsrOrElr(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
+    isBeyondSeeds: true,
+    test: leaderTest('a replica that has left the ELR joins only with a later fetch'),
+  },
+  transferTimedOut: {
+    row: null,
+    rule: 'a fetch times out during transfer, so a large batch on a slow link is never replicated',
+    edits: [
+      at('transport/src/rpc/peer-rpc.ts')(
+        'isOvertaken ? nowMs : this.transferDeadlineMs(to, call)',
+        'nowMs',
+      ),
+    ],
+    focus: 'bandwidth',
+  },
+} as const satisfies Record<string, Mutation>

@@ -1,0 +1,134 @@
+/** Implements `--mutations`: runs each mutation in its own process and prints the score. */
+import type { RunOptions } from '../options.ts'
+import type { SeedSettings } from '../report.ts'
+import type { Failure } from '../simulation.ts'
+import { SimulatorProcess } from '../simulator-process.ts'
+import { budgetOf, judge, type Trials } from './detection.ts'
+import { mutatedSources } from './mutation.ts'
+import {
+  type BugName,
+  bugNames,
+  groupsOf,
+  isRaftBug,
+  mutations,
+  operatorsOf,
+  transactionsOf,
+} from './mutations.ts'
+import { runRaftSeeds } from './raft-seeds.ts'
+import { clipped, detailsText, type Finding, findingText, scoreOf, scoreText } from './score.ts'
+import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
+
+/** Print a progress line after this long without output. */
+const progressIntervalMs = 10_000
+
+/** Returns the exit code: 1 if any mutation had an unexpected result. */
+export async function runMutations(options: RunOptions): Promise<number> {
+  const bugs = options.bug === null ? bugNames : [options.bug]
+  const startedMs = performance.now()
+  using searches = new Searches(options, bugs)
+  const say = (line: string): void => {
+    if (!options.json) console.log(line)
+    progress.refresh()
+  }
+  const progress = setInterval(
+    () => say(clipped(`… ${searches.doing}`)),
+    progressIntervalMs,
+  ).unref()
+  const findings: Finding[] = []
+  const left = [...bugs]
+  const work = async (): Promise<void> => {
+    for (let bug = left.shift(); bug !== undefined; bug = left.shift()) {
+      const finding = await searches.search(bug)
+      findings.push(finding)
+      say(findingText(finding, findings.length, bugs.length))
+      if (options.bug !== null) say(detailsText(finding))
+    }
+  }
+  await Promise.all(Array.from({ length: options.workers }, work))
+  clearInterval(progress)
+  findings.sort((a, b) => bugs.indexOf(a.bug) - bugs.indexOf(b.bug))
+  if (options.json) console.log(JSON.stringify({ score: scoreOf(findings), findings }))
+  else console.log(`\n${scoreText(findings, performance.now() - startedMs)}`)
+  return findings.some(({ complaints }) => complaints.length > 0) ? 1 : 0
+}
+
+/** Runs the processes for `judge`. Unmutated runs are cached because many mutations share them. */
+class Searches {
+  readonly #options: RunOptions
+  readonly #bugs: readonly BugName[]
+  readonly #doing = new Map<BugName, string>()
+  readonly #sound = new SimulatorProcess(null)
+  readonly #soundSeeds = new Map<string, Promise<Failure | null>>()
+  #lastSoundSeed: Promise<Failure | null> = Promise.resolve(null)
+  #soundTests: Promise<TestReport> | null = null
+
+  constructor(options: RunOptions, bugs: readonly BugName[]) {
+    this.#options = options
+    this.#bugs = bugs
+  }
+
+  get doing(): string {
+    return [...this.#doing].map(([bug, what]) => `${bug}: ${what}`).join(' · ')
+  }
+
+  async search(bug: BugName): Promise<Finding> {
+    const mutation = mutations[bug]
+    const { from, bankSeeds, nodes, seconds, transactions, operators, groups, focus } =
+      this.#options
+    const settings = {
+      nodes,
+      seconds,
+      transactions: transactions ?? transactionsOf(bug),
+      operators: operators ?? operatorsOf(bug),
+      groups: groups ?? groupsOf(bug),
+      focus: focus ?? mutation.focus,
+    }
+    try {
+      mutatedSources(mutation)
+    } catch (error) {
+      return { bug, settings, notice: null, complaints: [(error as Error).message] }
+    }
+    const seeds = { first: from, last: from + (bankSeeds ?? budgetOf(mutation)) - 1 }
+    using simulator = new SimulatorProcess(bug)
+    const trials: Trials = {
+      seed: async (seed, hasBug) => {
+        this.#doing.set(bug, `seed ${seed} ${hasBug ? `of ${seeds.last}` : 'unmutated'}`)
+        if (!hasBug) return this.#soundSeed(seed, settings)
+        return (await simulator.run({ seed, ...settings })).failure
+      },
+      test: async (test, hasBug) => {
+        this.#doing.set(bug, hasBug ? 'its test' : 'unmutated tests')
+        return failureIn(await (hasBug ? runTests([test], bug) : this.#allSoundTests()), test)
+      },
+      raftSeeds: isRaftBug(bug)
+        ? (range, hasBug) => {
+            this.#doing.set(bug, 'raft simulator')
+            return runRaftSeeds(range, hasBug ? bug : null)
+          }
+        : null,
+    }
+    const verdict = await judge(mutation, seeds, trials)
+    this.#doing.delete(bug)
+    return { bug, settings, ...verdict }
+  }
+
+  /** Runs unmutated seeds sequentially in one warm process. */
+  #soundSeed(seed: number, settings: SeedSettings): Promise<Failure | null> {
+    const key = JSON.stringify([seed, settings])
+    const known = this.#soundSeeds.get(key)
+    if (known !== undefined) return known
+    const run = async () => (await this.#sound.run({ seed, ...settings })).failure
+    this.#lastSoundSeed = this.#lastSoundSeed.then(run)
+    this.#soundSeeds.set(key, this.#lastSoundSeed)
+    return this.#lastSoundSeed
+  }
+
+  #allSoundTests(): Promise<TestReport> {
+    const tests = this.#bugs.flatMap(bug => mutations[bug].test ?? [])
+    return (this.#soundTests ??= runTests(tests, null))
+  }
+
+  [Symbol.dispose](): void {
+    this.#sound[Symbol.dispose]()
+  }
+}
