@@ -24,6 +24,7 @@ catalog:
   jks-js: 1.1.7
   jose: 6.3.1
   kafkajs: 2.2.4
+  knip: 6.56.0
   level: 10.0.0
   lz4-napi: 2.10.0
   node: 24.21.0
@@ -44,7 +45,8 @@ catalog:
   vitest: 5.1.1
 
 # These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
-publicHoistPattern: ['@trimaran/cli', '@vitest/coverage-v8', node, oxfmt, oxlint, oxlint-tsgolint]
+publicHoistPattern:
+  ['@trimaran/cli', '@vitest/coverage-v8', knip, node, oxfmt, oxlint, oxlint-tsgolint]
 
 # The script of `node` links the pinned Node binary, itself an npm package.
 allowBuilds:

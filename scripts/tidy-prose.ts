@@ -1,4 +1,4 @@
-/** Checks comments and documents: how comments begin, and whether the files that a text names exist. */
+/** Checks the width and opening words of comments, and that referenced files exist. */
 import { dirname, join } from 'node:path'
 
 export interface TidyFile {
@@ -18,8 +18,31 @@ export const checkComments = (file: TidyFile): string[] =>
       `${placeOf(file, index)}: a comment begins with "${words}"; name its subject`,
   )
 
+const columnsMax = 100
+const commentLine = /^\s*(?:\/\/|\/\*|\* )/
+/** Markdown tables, headings and lines that consist of one link or code span cannot be wrapped. */
+const unwrappable = /^\s*(?:[|#<]|(?:[-*] |\d+\. )?\(?(?:!?\[.*\]\(\S+\)|`[^`]*`)[.,:;)]*$)/
+
+/** Reports comment lines and Markdown prose that exceed the line width. */
+export function checkWidth({ path, text }: TidyFile): string[] {
+  const isMarkdown = path.endsWith('.md')
+  // Files are read as Latin-1, but width is measured in characters.
+  const lines = Buffer.from(text, 'latin1').toString().split('\n')
+  let isInCodeBlock = false
+  return lines.flatMap((line, index) => {
+    if (/^\s*```/.test(line)) isInCodeBlock = !isInCodeBlock
+    const isProse = isMarkdown ? !isInCodeBlock && !unwrappable.test(line) : commentLine.test(line)
+    return isProse && line.length > columnsMax
+      ? [`${path}:${index + 1}: ${line.length} columns; wrap at ${columnsMax}`]
+      : []
+  })
+}
+
 const documentName = /(?<![\w/.:*}-])[\w./-]*\w\.md\b/g
-/** Documents name source files in backticks, and folders too if the path goes through `src` or `test`. */
+/**
+ * Documents name source files in backticks, and folders too if the path goes through `src` or
+ * `test`.
+ */
 const sourceName =
   /(?<=`)(?:\w[\w./*-]*\.(?:tsx?|mjs|css|proto)|[\w./-]*\b(?:src|test|test-cluster)\/(?:[\w-]+\/)*)(?=`)/g
 const placeholder = /NAME|NN/
@@ -30,7 +53,10 @@ const pagesWithOtherFiles = [
   'docs/reference/exports.md',
 ]
 
-/** A name may leave out the beginning of its path, as `broker/src/dispatch.ts` does, and may have `*` in it. */
+/**
+ * A name may leave out the beginning of its path, as `broker/src/dispatch.ts` does, and may have
+ * `*` in it.
+ */
 export function checkReferences(files: readonly TidyFile[]): string[] {
   const tree = files.map(({ path }) => `/${path}`).join('\n')
   const exists = (name: string): boolean => {

@@ -1,9 +1,9 @@
-/** The repository holds only sources: nothing that a build writes, no library, no program in binary form. */
+/** Rejects build output, vendored libraries and binaries. */
 import type { TidyFile } from './tidy-prose.ts'
 
 const builtFolder = /^generated\/|(^|\/)(dist|\.types|node_modules|vendor|prebuilds)\//
 const builtName = /\.(node|wasm|so|dylib|dll|exe|jar|class|pyc|tgz|gz|zip|map|tsbuildinfo|min\.js)$/
-/** Bundlers leave these comments; minifiers leave lines that nobody could have typed. */
+/** Source map comments indicate a bundler, and very long lines a minifier. */
 const bundled = /^\/\/(# sourceMappingURL=|#region )|^.{1000}/m
 /** Tests read these samples of the formats on disk. */
 const logSample =

@@ -1,10 +1,10 @@
-/** Checks the rules of this repository that general linters cannot know. */
+/** Checks repository rules that the linter does not cover. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { mayImport } from './layers.ts'
 import { checkLinks } from './tidy-links.ts'
-import { checkComments, checkReferences, type TidyFile } from './tidy-prose.ts'
+import { checkComments, checkReferences, checkWidth, type TidyFile } from './tidy-prose.ts'
 import { checkIsSource } from './tidy-sources.ts'
 
 const fileLinesMax = 600
@@ -16,7 +16,7 @@ const topLevel = new Set(
   ),
 )
 
-/** Returns the files of the repository: all that are neither installed nor made by a run. */
+/** Returns the repository's files, excluding ignored ones. */
 export function ownFiles(root: string, hasGit = true): TidyFile[] {
   const listed = hasGit ? gitLists(root) : null
   return (listed ?? filesBelow(root))
@@ -38,7 +38,10 @@ function gitLists(root: string): string[] | null {
   }
 }
 
-/** As .gitignore has it: a folder `data` belongs to a node, unless it is among the sources of a package. */
+/**
+ * Mirrors .gitignore: a `data` folder is a node's data directory unless it is in a package's
+ * sources.
+ */
 const isIgnored = (path: string): boolean =>
   /^(generated|package-lock\.json)$|(^|\/)(node_modules|\.types|data|\.trimaran|coverage|\.git)$|\.(log|map|tgz|jsonl)$/.test(
     path,
@@ -53,7 +56,7 @@ function filesBelow(root: string, directory = ''): string[] {
   })
 }
 
-/** These files have to write down what is forbidden elsewhere. */
+/** These files contain the forbidden patterns in order to detect or test them. */
 const spellsOutRules = (path: string): boolean => /^scripts\/(test\/)?tidy/.test(path)
 
 export function checkFile({ path, text }: TidyFile): string[] {
@@ -62,19 +65,20 @@ export function checkFile({ path, text }: TidyFile): string[] {
   if (!top.startsWith('.') && !topLevel.has(top))
     problems.push(`${path}: does not belong at the top level`)
   if (text.length > fileBytesMax && path !== 'pnpm-lock.yaml')
-    problems.push(`${path}: ${text.length} bytes; no blobs`)
+    problems.push(`${path}: ${text.length} bytes exceeds the limit of ${fileBytesMax}`)
+  if (/\.(tsx?|mjs|css|md)$/.test(path)) problems.push(...checkWidth({ path, text }))
   if (!/\.(tsx?|mjs|css)$/.test(path)) return problems
   const lines = text.split('\n').length
   if (lines > fileLinesMax) problems.push(`${path}: ${lines} lines, ${fileLinesMax} at most`)
   if (spellsOutRules(path)) return problems
   problems.push(...checkComments({ path, text }))
   if (/\b(FIXME|TODO|XXX|HACK)\b/.test(text))
-    problems.push(`${path}: an unfinished thought (TODO, FIXME, …)`)
-  if (/@ts-(ignore|nocheck)\b/.test(text)) problems.push(`${path}: silences the compiler`)
+    problems.push(`${path}: unfinished work (TODO, FIXME, …)`)
+  if (/@ts-(ignore|nocheck)\b/.test(text)) problems.push(`${path}: suppresses compiler errors`)
   if (/\b(it|test|describe)\.(only|skip|todo)[.(]/.test(text))
     problems.push(`${path}: a test that does not run`)
   if (/^packages\/[a-z-]+\/src\//.test(path) && /vi\.(mock|fn|spyOn)\(/.test(text))
-    problems.push(`${path}: a mock`)
+    problems.push(`${path}: a mock in production code`)
   if (
     path.startsWith('packages/web/src/') &&
     /[iI]nnerHTML|outerHTML|insertAdjacentHTML/.test(text)
@@ -94,7 +98,7 @@ function checkPackages(root: string): string[] {
   return problems
 }
 
-/** Every handler file is numbered like its schema and begins with a comment that says what it serves. */
+/** Each handler file is named after its schema and starts with a header comment. */
 function checkHandlers(root: string): string[] {
   const directory = join(root, 'packages/broker/src/api')
   const schemas = readdirSync(join(root, 'packages/protocol/src/apis'))
@@ -104,7 +108,7 @@ function checkHandlers(root: string): string[] {
     if (!schemas.includes(file))
       problems.push(`packages/broker/src/api/${file}: no schema of that name in protocol/src/apis`)
     if (!readFileSync(join(directory, file), 'utf8').trimStart().startsWith('/*')) {
-      problems.push(`packages/broker/src/api/${file}: no head comment (versions, behaviour, KIPs)`)
+      problems.push(`packages/broker/src/api/${file}: no header comment (versions, behavior, KIPs)`)
     }
   }
   return problems

@@ -1,6 +1,7 @@
 /**
- * Builds the package `trimaran` into `generated/`, which git ignores. Scripts that `trimaran scripts` has written hold
- * that name, so it stays. The build also runs on a user's machine, after a plain `npm install` of the root manifest.
+ * Builds the `trimaran` package into `generated/`, which git ignores. Launchers written by
+ * `trimaran scripts` contain that folder name, so it must not change. The build also runs on users'
+ * machines, after a plain `npm install` of the root manifest.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -38,7 +39,7 @@ export async function buildPackage(): Promise<void> {
   cpSync(join(import.meta.dirname, 'static'), generated, { recursive: true })
 }
 
-/** Lets the packages find each other, since npm does not know the workspace. */
+/** Links the packages for module resolution, because npm does not support pnpm's workspace. */
 function linkWorkspace(): void {
   const modules = join(root, 'packages/node_modules')
   const links = join(modules, '@trimaran')
@@ -51,7 +52,10 @@ function linkWorkspace(): void {
   symlinkSync('../trimaran', join(modules, 'trimaran'), 'junction')
 }
 
-/** Types are not checked here: npm ignores the lock file, and a newer library's types must not fail an installation. */
+/**
+ * Types are not checked here: npm ignores the lock file, and a newer library's types must not fail
+ * an installation.
+ */
 function emitDeclarations(): void {
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
   const { status, stdout, stderr } = spawnSync(
@@ -59,5 +63,5 @@ function emitDeclarations(): void {
     [tsc, '--build', 'packages', '--noCheck'],
     { cwd: root, encoding: 'utf8' },
   )
-  if (status !== 0) throw new Error(`the compiler has failed:\n${stdout}${stderr}`)
+  if (status !== 0) throw new Error(`tsc failed:\n${stdout}${stderr}`)
 }

@@ -1,11 +1,12 @@
-/** Bundles the code into one module per workspace package, and one per part of the command line. */
+/** Bundles the code into one chunk per workspace package, and one per CLI command. */
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { isExternal, libraryOf } from './libraries.ts'
 import { fileOf, processEntries, publicEntries, root } from './entries.ts'
 
 /**
- * Packages that are not loaded whole: tests whose clusters are in another process load no broker, and a command loads no
- * other command. Only these folders of theirs are one module each; the rest is split by what is loaded on demand.
+ * Packages that are split further, so that a test with a remote cluster loads no broker and a
+ * command loads no other command. Each listed folder is one chunk, and the rest is split at dynamic
+ * imports.
  */
 const wholeFolders: Readonly<Record<string, readonly string[]>> = {
   chaos: [],
@@ -16,14 +17,14 @@ const wholeFolders: Readonly<Record<string, readonly string[]>> = {
   trimaran: [],
 }
 
-/** Every command loads these modules. Within the chunks of their packages they would bring the whole server along. */
+/** Every command loads these modules, so they must not pull in the rest of their packages. */
 const smallChunks: readonly (readonly [RegExp, string])[] = [
   [/packages\/common\/src\/(tool|text-file)\.ts$/, 'tool'],
   [/packages\/server\/src\/console\/key-file\.ts$/, 'console-key'],
   [/packages\/local-cluster\/src\/processes\/state\.ts$/, 'cluster-state'],
 ]
 
-/** Libraries that are loaded together, and the name of their module. All others belong to LevelDB. */
+/** Chunk names for libraries. All unlisted libraries are dependencies of LevelDB. */
 const libraryChunks: readonly (readonly [RegExp, string])[] = [
   [/commander$/, 'commander'],
   [/@grpc|@js-sdsl/, 'grpc'],
@@ -37,7 +38,7 @@ const libraryChunks: readonly (readonly [RegExp, string])[] = [
 ]
 
 /**
- * Names the modules, so that a change of one package changes one file. Each entry stays alone: to load its neighbours
+ * Returns a module's chunk name. Entry points get their own chunks, because loading a shared chunk
  * must not start a process or load a test runner.
  */
 function chunkOf(id: string): string | null {
@@ -46,7 +47,7 @@ function chunkOf(id: string): string | null {
   if (own !== undefined) return own[1]
   // Only OAUTHBEARER needs these, and they import its library.
   if (/packages\/listener\/src\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
-  // A node loads these at the first visit of its console. The rest of that package is for the worker alone.
+  // A node loads these on the first console request. Only the worker loads the rest of the package.
   if (/packages\/console\/src\/(exchange|http-adapter|host)\.ts$/.test(id)) return 'console-front'
   if (id.includes('packages/server/src/console/worker/')) return 'console-thread'
   const library = libraryOf(id)
@@ -75,7 +76,7 @@ const entryFiles = new Set([...publicEntries().values(), ...processEntries.value
 
 export const isOwn = (id: string): boolean => /^[./]|^@trimaran\/|^[A-Z]:\\/.test(id)
 
-/** Writes the modules and their source maps; the result tells what each exports. */
+/** Writes the chunks and their source maps, and returns the chunks. */
 export async function bundleCode(directory: string): Promise<readonly OutputChunk[]> {
   const entries = [...publicEntries()].map(([subpath, file]) => [fileOf(subpath), file] as const)
   const bundle = await rolldown({
@@ -85,9 +86,9 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     external: isExternal,
     plugins: [withoutNeedlessMaps],
     transform: {
-      // `using` is not known to every Node that the package runs on.
+      // Not every supported Node version has `using`.
       target: 'node22.15',
-      // LevelDB's loader looks for its binaries beside its module.
+      // LevelDB's loader resolves its binaries relative to its module.
       define: { __dirname: 'import.meta.dirname' },
     },
     preserveEntrySignatures: 'allow-extension',
@@ -102,7 +103,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     comments: false,
     // Minified names would change in every file with each new export.
     minifyInternalExports: false,
-    // This comes first, so that an older Node is told what it lacks.
+    // The version check must run first, so that an older Node gets a clear error.
     banner: ({ isEntry, name }) =>
       isEntry && entries.some(([file]) => file === name) ? `import './supported.js'` : '',
     codeSplitting: {
@@ -116,7 +117,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
   return chunks
 }
 
-/** While nobody looks at its console, a node must load nothing of it. */
+/** Fails the build if a node would load console code before the first console request. */
 function requireLeanNode(chunks: readonly OutputChunk[]): void {
   const loaded = new Set(
     chunks.filter(({ moduleIds }) => moduleIds.some(id => id.endsWith('server/src/node.ts'))),

@@ -1,4 +1,7 @@
-/** Lists the entries of the package: its public subpaths, and modules that run in their own process or thread. */
+/**
+ * Lists the entries of the package: its public subpaths, and modules that run in their own process
+ * or thread.
+ */
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
@@ -21,7 +24,7 @@ export const publicEntries = (): ReadonlyMap<string, string> => {
   )
 }
 
-/** Returns the file name of a subpath without its ending: `./vitest/setup` gives `vitest-setup`. */
+/** Returns the base file name of a subpath: `./vitest/setup` gives `vitest-setup`. */
 export const fileOf = (subpath: string): string =>
   subpath === '.' ? 'index' : subpath.slice('./'.length).replaceAll('/', '-')
 
@@ -42,7 +45,7 @@ function findProcesses(): ReadonlyMap<string, string> {
 
 export const processEntries = findProcesses()
 
-/** Returns a subpath's entry in the root manifest, by which every kind of importer finds code and types. */
+/** Returns a subpath's conditional export for the root manifest. */
 export const exportOf = (subpath: string): object => {
   const file = `./generated/${fileOf(subpath)}`
   return {

@@ -1,6 +1,6 @@
 /**
- * The root manifest is that of the package `trimaran`, since npm installs a git URL from there. npm knows neither
- * catalogs nor pnpm's workspaces, so that manifest repeats what the workspace says. This module finds what differs.
+ * Checks the root manifest against the workspace. npm installs a git URL from that manifest and
+ * supports neither catalogs nor pnpm's workspaces, so the manifest has to repeat them.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
@@ -18,7 +18,7 @@ export interface Manifest {
 export const manifestIn = (directory: string): Manifest =>
   JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as Manifest
 
-/** The build needs these. vitest gives the types of `trimaran/vitest`. */
+/** Build dependencies. vitest provides the types of `trimaran/vitest`. */
 const buildTools = ['@types/node', 'rolldown', 'rolldown-plugin-dts', 'typescript', 'vitest']
 
 /** Returns the libraries that the product's packages import. */

@@ -1,4 +1,6 @@
-/** Writes one file of types per subpath, from the declarations in .types that its exports can reach. */
+/**
+ * Writes one file of types per subpath, from the declarations in .types that its exports can reach.
+ */
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
@@ -8,7 +10,10 @@ import { fileOf, publicEntries, publicPackage, root } from './entries.ts'
 
 const types = join(root, '.types')
 
-/** Resolves the imports of declarations, which name sources such as `./topics.ts` and `@trimaran/common`. */
+/**
+ * Resolves the imports of declarations, which name sources such as `./topics.ts` and
+ * `@trimaran/common`.
+ */
 const declared: Plugin = {
   name: 'declared',
   resolveId(id, importer) {
@@ -40,7 +45,10 @@ export async function bundleTypes(directory: string): Promise<void> {
   await bundle.close()
 }
 
-/** Writes the types for `require`. They are those of the ES module, since `require` loads the very same classes. */
+/**
+ * Writes the types for `require`. They are those of the ES module, since `require` loads the very
+ * same classes.
+ */
 export function writeCommonJsTypes(directory: string, { name, exports }: OutputChunk): void {
   const text = globSync('*.d.ts', { cwd: directory })
     .map(file => readFileSync(join(directory, file), 'utf8'))

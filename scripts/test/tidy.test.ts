@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { productVersion } from '@trimaran/common/tool'
 import { importedPackages, importViolations, layerViolations } from '../check-layers.ts'
+import { layers, mayImport } from '../layers.ts'
 import { manifestIn, manifestProblems } from '../package/manifest.ts'
 import { checkFile, ownFiles, tidyProblems } from '../tidy.ts'
 import { checkReferences } from '../tidy-prose.ts'
@@ -14,12 +15,22 @@ const root = join(import.meta.dirname, '../..')
 
 test('no package imports from its own layer or a higher one', () => {
   expect(layerViolations(root)).toEqual([])
+  const layerOf = name => layers.findIndex(layer => layer.includes(name))
+  for (const [name, imports] of Object.entries(mayImport))
+    expect(imports.filter(each => layerOf(each) >= layerOf(name))).toEqual([])
+})
+
+test('every package lists its entry points explicitly', () => {
+  for (const name of layers.flat()) {
+    const { exports } = manifestIn(join(root, 'packages', name))
+    expect(Object.keys(exports).filter(subpath => subpath.includes('*'))).toEqual([])
+  }
 })
 
 test('an import in any spelling is seen', () => {
   const source =
     "import { a } from '@trimaran/raft'\nawait import('@trimaran/log/testing')\nexport * from 'trimaran'\n"
-  expect(importedPackages(source)).toEqual(['raft', 'log', 'cli'])
+  expect(importedPackages(source)).toEqual(['raft', 'log', 'trimaran'])
 })
 
 test('the page takes only types from the console', () => {
@@ -110,6 +121,18 @@ test.each([
   ['// Offsets rise.\n/** Whole batches are sent. */', 0],
 ])('the comment %j has %i problems', (text, count) => {
   expect(checkFile({ path: 'packages/log/src/a.ts', text })).toHaveLength(count)
+})
+
+const words = 'word '.repeat(20)
+test.each([
+  ['packages/log/src/a.ts', `// ${words}`, 1],
+  ['packages/log/src/a.ts', `/**\n * ${words}\n */`, 1],
+  ['packages/log/src/a.ts', `// ${Buffer.from('é'.repeat(97)).toString('latin1')}`, 0],
+  ['packages/log/src/a.ts', `const text = '${words}'`, 0],
+  ['docs/a.md', `${words}more`, 1],
+  ['docs/a.md', `| ${words}|\n\`\`\`\n${words}more\n\`\`\`\n[${words}](a.md).`, 0],
+])('comments and prose are limited to 100 columns: %s, case %#', (path, text, count) => {
+  expect(checkFile({ path, text })).toHaveLength(count)
 })
 
 test.each([

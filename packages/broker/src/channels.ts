@@ -61,7 +61,8 @@ export interface ReplicaFetchRequest {
   readonly partitions: readonly ReplicaFetchPartition[]
   readonly forgotten: readonly { readonly topicId: TopicId; readonly partition: number }[]
   /**
-   * The state of the follower's disk. Earlier releases do not send it, which reads as `hasCapacity`.
+   * The state of the follower's disk. Earlier releases do not send it, which reads as
+   * `hasCapacity`.
    */
   readonly diskState: DiskState
 }

@@ -108,8 +108,8 @@ const replicaReport = {
   /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
   isKnownEmpty: bool(12),
   /**
-   * A power loss cannot explain `previousEndOffset`: files were removed or replaced. Null from 0.3.0
-   * and earlier, which do not report the cause.
+   * A power loss cannot explain `previousEndOffset`: files were removed or replaced. Null from
+   * 0.3.0 and earlier, which do not report the cause.
    */
   hasLostSyncedRecords: nullable(bool(13)),
 }

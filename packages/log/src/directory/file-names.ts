@@ -10,7 +10,8 @@ export const logStartOffsetsFileName = 'log-start-offset-checkpoint'
 export const firstDirtyOffsetsFileName = 'cleaner-offset-checkpoint'
 export const cleanShutdownFileName = '.kafka_cleanshutdown'
 /**
- * The incarnation marker, which records the broker epoch and the page cache id. See incarnation-marker.ts.
+ * The incarnation marker, which records the broker epoch and the page cache id. See
+ * incarnation-marker.ts.
  */
 export const incarnationFileName = '.trimaran_life'
 /** An empty file that exists in a log's directory during truncation. See truncation-marker.ts. */
