@@ -757,9 +757,6 @@ importers:
       '@trimaran/transport':
         specifier: workspace:*
         version: link:../transport
-      level:
-        specifier: 'catalog:'
-        version: 10.0.0
 
   packages/storage:
     dependencies:

@@ -19,7 +19,7 @@ export const checkComments = (file: TidyFile): string[] =>
   )
 
 const columnsMax = 100
-const commentLine = /^\s*(?:\/\/|\/\*|\* )/
+const commentLine = /^(?:\s*(?:\/\/|\/\*)| +\* )/
 /** Markdown tables, headings and lines that consist of one link or code span cannot be wrapped. */
 const unwrappable = /^\s*(?:[|#<]|(?:[-*] |\d+\. )?\(?(?:!?\[.*\]\(\S+\)|`[^`]*`)[.,:;)]*$)/
 

@@ -18,8 +18,8 @@ each name. \`npm run package\` generates this page, and \`npm run check\` fails 
 
 const supportingIntroduction = `## Supporting types
 
-The signatures above refer to these types, which cannot be imported by name. Internal classes and the
-schemas of Kafka's requests are omitted.
+The signatures above refer to these types, which cannot be imported by name. Internal classes and
+the schemas of Kafka's requests are omitted.
 `
 
 interface Edit {

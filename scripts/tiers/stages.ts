@@ -166,6 +166,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'ci',
+    name: 'dead-code',
+    about: 'unused files, exports and dependencies',
+    command: ['knip', '--config', 'scripts/knip.jsonc', '--no-progress'],
+  },
+  {
+    tier: 'ci',
     name: 'docs',
     about: 'the generated reference pages are current',
     command: ['node', 'scripts/docs/main.ts', '--check'],

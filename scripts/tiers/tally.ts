@@ -17,7 +17,7 @@ export const emptyTally = (): Tally => ({
   stages: [],
 })
 
-export function durationText(ms: number): string {
+function durationText(ms: number): string {
   const seconds = Math.round(ms / 1000)
   if (seconds < 60) return `${(ms / 1000).toFixed(1)} s`
   return `${Math.floor(seconds / 60)} min ${String(seconds % 60).padStart(2)} s`

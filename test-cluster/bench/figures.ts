@@ -87,7 +87,7 @@ export function summarize(samples: readonly number[]): Summary {
   }
 }
 
-export function holds(must: Must, summary: Summary): boolean {
+function holds(must: Must, summary: Summary): boolean {
   const value = summary[must.of]
   return 'below' in must ? value < must.below : value >= must.atLeast
 }

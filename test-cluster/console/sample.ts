@@ -43,7 +43,7 @@ export async function fillWithSample(cluster: LocalCluster): Promise<void> {
 /**
  * Creates a group without members, with offsets committed at the given position or at the log end.
  */
-export async function commit(
+async function commit(
   cluster: LocalCluster,
   groupId: string,
   topic: string,

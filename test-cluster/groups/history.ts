@@ -25,7 +25,7 @@ const offsetsOf = ({ offsets, minOffset = 0, maxOffset = -1 }: Part): readonly n
   offsets ?? Array.from({ length: maxOffset - minOffset + 1 }, (_, at) => minOffset + at)
 
 /** Returns the records of an event as `partition@offset`. */
-export const recordsOf = ({ partitions = [] }: MemberEvent): string[] =>
+const recordsOf = ({ partitions = [] }: MemberEvent): string[] =>
   partitions.flatMap(part => offsetsOf(part).map(offset => `${part.partition}@${offset}`))
 
 /** The events are those of one member. */

@@ -52,7 +52,7 @@ export interface NodeWatch {
   halted(node: SimNode, error: unknown): void
 }
 
-export const clusterId = 'simulatedClusterAAAAAA'
+const clusterId = 'simulatedClusterAAAAAA'
 export const controllerListenerName = 'CONTROLLER'
 
 const host = (id: NodeId): string => `node-${id}`

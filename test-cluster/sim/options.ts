@@ -35,7 +35,7 @@ export interface RunOptions {
   readonly replay: string | null
 }
 
-export const usage = `Simulates a whole cluster deterministically, one seed at a time.
+const usage = `Simulates a whole cluster deterministically, one seed at a time.
 
 Usage: node test-cluster/sim/main.ts OPTIONS
 

@@ -33,7 +33,7 @@ interface Event extends HeapItem {
 const ties = 256
 
 /** Adds a value to an FNV-1a hash. */
-export const mix = (hash: number, value: number): number =>
+const mix = (hash: number, value: number): number =>
   Math.imul(hash ^ (value & 0xffff) ^ (value >>> 16), 16777619) >>> 0
 
 /**

@@ -25,7 +25,10 @@ export interface MemberTerms {
   readonly sessionTimeoutMs?: number | undefined
 }
 
-/** The standard name of `MemberTerms`. */
+/**
+ * The standard name of `MemberTerms`.
+ * @public
+ */
 export type GroupMemberOptions = MemberTerms
 
 interface Joined {

@@ -45,5 +45,8 @@ export function outcomeText(
     : `${message} (${info.name})`
 }
 
-/** Formats a Kafka error code and its optional message. The standard name of `outcomeText`. */
+/**
+ * Formats a Kafka error code and its optional message. The standard name of `outcomeText`.
+ * @public
+ */
 export const formatKafkaError: typeof outcomeText = outcomeText

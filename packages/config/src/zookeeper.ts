@@ -114,7 +114,7 @@ export function ensembleOf(given: ReadonlyMap<string, string>): EnsembleAddress 
 }
 
 /** Parses `host:port,…/chroot`. Returns null if there is no server or any server is invalid. */
-export function parseEnsemble(connect: string): EnsembleAddress | null {
+function parseEnsemble(connect: string): EnsembleAddress | null {
   const [hosts = '', ...path] = connect.split('/')
   const servers = itemsOf(hosts).map(item => {
     const [, v6, name, port] = /^(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(item) ?? []

@@ -25,7 +25,7 @@ const stalledMs = 60_000
 /** The keep-alive interval. Proxies typically close connections that are idle for 30 or 60 s. */
 const keepAliveMs = 20_000
 
-export const contentSecurityPolicy =
+const contentSecurityPolicy =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 
 const commonHeaders = {

@@ -12,9 +12,9 @@ type Change = ControllerRequests['renewDelegationToken']
 type TokenDecision = Decision<Creation['response']>
 
 /** Any authenticated user may create tokens. With maximum-length names, 10,000 tokens use 60 MB. */
-export const tokensMax = 10_000
+const tokensMax = 10_000
 /** Prevents one requester from exhausting the cluster-wide limit. */
-export const tokensPerRequesterMax = 1_000
+const tokensPerRequesterMax = 1_000
 const renewersLengthMax = 4_096
 
 const notFound = failure('DELEGATION_TOKEN_NOT_FOUND', 'There is no such token.')

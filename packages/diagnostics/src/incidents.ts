@@ -215,7 +215,7 @@ export function summed(events: readonly StoryEvent[]): StoryEvent {
   }
 }
 
-export const unionOf = (topics: readonly TopicPartitions[]): TopicPartitions[] =>
+const unionOf = (topics: readonly TopicPartitions[]): TopicPartitions[] =>
   Array.from(
     Map.groupBy(topics, ({ name }) => name),
     ([name, parts]) => ({

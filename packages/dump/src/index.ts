@@ -1,3 +1,3 @@
 export { dumpLog } from './dump-log.ts'
 export type { DumpLogOptions } from './dump-run.ts'
-export { dumpLogScript, type DumpLogScriptOptions, type ScriptStreams } from './script.ts'
+export { dumpLogScript, type DumpLogScriptOptions } from './script.ts'

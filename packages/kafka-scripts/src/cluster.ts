@@ -43,7 +43,7 @@ export const controllerOption: OptionTable = {
 }
 
 /** Normalizes `host:port,…` by removing whitespace and empty items. */
-export const tidyHosts = (text: string): string =>
+const tidyHosts = (text: string): string =>
   text
     .split(',')
     .map(each => each.trim())

@@ -3,13 +3,13 @@ export type { LogConfig } from './config.ts'
 export { type CorruptionListener, LogDirectory } from './directory/log-directory.ts'
 export type { CorruptLog, Loss } from './directory/losses.ts'
 export type { MissingPrefix, MissingPrefixes } from './directory/missing-prefixes.ts'
-export type { LogDirectoryOptions, NewLog } from './directory/context.ts'
+
 export type { RecordPosition } from './segment/lookups.ts'
-export type { AppendResult } from './appending.ts'
+
 export type { PartitionLog } from './partition-log.ts'
 export { findDuplicate, type ProducerEntry } from './producers/producer-state.ts'
-export { decodeProducerSnapshot, type ProducerSnapshot } from './producers/producer-snapshot.ts'
-export type { RecoveryReport } from './log-state.ts'
+export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
+
 export {
   batchesWithin,
   endOfEmptied,

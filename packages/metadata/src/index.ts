@@ -16,7 +16,7 @@ export {
 } from './image.ts'
 export * from './loader.ts'
 export * from './partition-states.ts'
-export { MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'
+export { type MapKey, PersistentMap } from './persistent-map.ts'
 export { decodeRecords, encodeRecords } from './record-codec.ts'
 export * from './quota-precedence.ts'
 export { inResponseOrder } from './quota-entity-order.ts'
@@ -31,8 +31,8 @@ export {
   snapshotRecords,
 } from './snapshot.ts'
 export { type Motive, replicatedEventId, type Stamp, type StampedEvent } from './stamp.ts'
-export type { Transition, TransitionListener } from './state-change-log.ts'
-export type { TransitionTable } from './transitions.ts'
+export type { Transition } from './state-change-log.ts'
+
 export * from './configs/advertised-listeners.ts'
 export * from './configs/config-def.ts'
 export * from './configs/config-sources.ts'
@@ -42,7 +42,7 @@ export * from './configs/cordon.ts'
 export * from './configs/describe-configs.ts'
 export { groupConfigs } from './configs/group-keys.ts'
 export * from './configs/group-settings.ts'
-export type { OffsetReset } from './configs/offset-reset.ts'
+
 export * from './configs/settings.ts'
 export * from './configs/topic-config.ts'
 export { topicConfigs } from './configs/topic-config-table.ts'

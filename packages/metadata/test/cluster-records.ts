@@ -10,7 +10,7 @@ import {
 } from '@trimaran/metadata'
 
 export const topicId = (number: number): string => `${number}`.padStart(21, 'T') + 'A'
-export const incarnation = (number: number): string => `${number}`.padStart(21, 'I') + 'A'
+const incarnation = (number: number): string => `${number}`.padStart(21, 'I') + 'A'
 
 export const registration = (
   brokerId: number,

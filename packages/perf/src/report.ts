@@ -15,7 +15,10 @@ export interface Moved {
   readonly megabytesPerSecond: number
 }
 
-/** The standard name of `Moved`. */
+/**
+ * The standard name of `Moved`.
+ * @public
+ */
 export type Throughput = Moved
 
 /** The results common to all load tests. */

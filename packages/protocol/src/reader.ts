@@ -6,7 +6,7 @@ import { ProtocolError } from './errors.ts'
  * element blocks the event loop for 1 to 4 µs, so the worst case is half a second. Real requests
  * list the partitions that one broker leads or one group reads, typically tens of thousands.
  */
-export const REQUEST_ELEMENTS_MAX = 128 * 1024
+const REQUEST_ELEMENTS_MAX = 128 * 1024
 /**
  * Maximum array elements per response. It is higher because clients choose their servers, and 1
  * million partitions with 3 replicas need 7 million.

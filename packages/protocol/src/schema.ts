@@ -85,7 +85,6 @@ export const int8 = scalar<number>('int8', 0)
 export const int16 = scalar<number>('int16', 0)
 export const uint16 = scalar<number>('uint16', 0)
 export const int32 = scalar<number>('int32', 0)
-export const uint32 = scalar<number>('uint32', 0)
 /** The field holds a number within ±2^53; anything else on the wire is a ProtocolError. */
 export const int64 = scalar<number>('int64', 0)
 /** An int64 whose values beyond ±2^53 are clamped to that range. */

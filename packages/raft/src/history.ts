@@ -125,7 +125,7 @@ function forgetLeader(q: Quorum): void {
 }
 
 /** Withdraws the node from the quorum until it is restarted, leaving its log untouched. */
-export function withdraw(q: Quorum, why: Withdrawal): void {
+function withdraw(q: Quorum, why: Withdrawal): void {
   q.leaving = true
   if (q.role.kind === 'leader') becomeResigned(q)
   q.withdrawal = why

@@ -6,7 +6,7 @@ import type { QuorumCheckpoint, QuorumWrite } from '../src/ports.ts'
 import { Raft } from '../src/raft.ts'
 import { DurableLog } from '../src/testing/simulated-store.ts'
 
-export const electionTimeoutMs = 1000
+const electionTimeoutMs = 1000
 export const fetchTimeoutMs = 2000
 
 interface LabNode {

@@ -1,5 +1,5 @@
 export { ClusterError } from '@trimaran/common'
-export type { ClusterErrorCode, NodeId } from '@trimaran/common'
+
 export type { LeaderlessReport, LeaderlessState } from '@trimaran/diagnostics/leaderless'
 export { ClusterNode } from './node.ts'
 export type { ClusterNodeOptions, NodeConfig } from './node/node-options.ts'

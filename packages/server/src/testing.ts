@@ -1,6 +1,6 @@
 /** Internals for the cluster simulator and the benchmarks. */
 export { decodeEnvelope } from '@trimaran/transport/rpc/envelope'
-export type { Envelope } from '@trimaran/transport/rpc/envelope'
+
 export { systemClock } from '@trimaran/runtime/clock'
 export { MemoryDisk } from '@trimaran/storage/memory-disk'
 export { NodeDisk } from '@trimaran/storage/node-disk'

@@ -42,7 +42,7 @@ export interface ClusterTests {
 }
 
 /** The test timeout to assume if the test sets none and the runner's default is unknown. */
-export const defaultTestMs = 5000
+const defaultTestMs = 5000
 
 /** Allows for loading the broker modules on a busy machine. */
 export const loadMsMax = 60_000

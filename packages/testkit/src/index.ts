@@ -17,7 +17,7 @@ export type {
 export type { Failure } from './in-process/request-faults.ts'
 export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'
 export type { Refusal, SecurityFailure } from './in-process/refusals.ts'
-export type { Credentials, Login, Mechanism } from '@trimaran/local-cluster/secure/credentials'
+export type { Credentials } from '@trimaran/local-cluster/secure/credentials'
 export type {
   AclOperation,
   AclOptions,

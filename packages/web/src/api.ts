@@ -15,7 +15,7 @@ import { ApiError, asApiError, isFailure, linesOf, read, send } from './http.ts'
 export { ApiError, asApiError }
 export type { ActionPath, ResponseOf, InputOf, PreviewOf }
 
-export const request = async <P extends GetPath>(path: P, input: InputOf<P>, stop?: AbortSignal) =>
+const request = async <P extends GetPath>(path: P, input: InputOf<P>, stop?: AbortSignal) =>
   (await (await read(path, input, stop)).json()) as ResponseOf<P>
 
 export const preview = async <P extends ActionPath>(
@@ -27,7 +27,7 @@ export const preview = async <P extends ActionPath>(
 const changes = signal(0)
 
 /** Makes every `useApi` hook refetch immediately. */
-export const refresh = (): void => void changes.value++
+const refresh = (): void => void changes.value++
 
 export async function run<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
   try {

@@ -13,7 +13,7 @@ export interface ParsedLocation {
 }
 
 /** `a=1&b=x`, without the values that are empty or absent. */
-export function queryText(query: Query): string {
+function queryText(query: Query): string {
   const given = Object.entries(query).filter(([, value]) => (value ?? '') !== '')
   return new URLSearchParams(given.map(([key, value]) => [key, String(value)])).toString()
 }

@@ -48,7 +48,7 @@ async function fill(addresses: readonly Address[], topic: string): Promise<void>
  * Memory for the work that any load brings: a young generation and buffers in each of the three
  * nodes.
  */
-export const workMb = 100
+const workMb = 100
 const unread = 'kafka_network_socketserver_unreadresponsebytes'
 
 export const abuses: readonly Abuse[] = [

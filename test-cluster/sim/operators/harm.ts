@@ -108,7 +108,7 @@ export function writeFolder(disk: SimDisk, path: string, folder: Folder): void {
 }
 
 /** Returns where the last segment ends, and whether it ends within a batch. */
-export function endOf(folder: Folder): { readonly offset: Offset; readonly isTorn: boolean } {
+function endOf(folder: Folder): { readonly offset: Offset; readonly isTorn: boolean } {
   const name = [...folder.keys()].filter(isSegment).toSorted().at(-1) ?? ''
   const content = folder.get(name) ?? nothing
   let offset = parseSegmentFileName(name)?.baseOffset ?? 0

@@ -14,7 +14,7 @@ import { Ledger } from './ledger.ts'
 
 export const topic = 'orders'
 export const partitions = 6
-export const group = 'billing'
+const group = 'billing'
 
 const auditEveryMs = 250
 const fetchBytes = 4 * 1024 * 1024

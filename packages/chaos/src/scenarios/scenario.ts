@@ -16,7 +16,10 @@ export interface Scene {
   wait(minMs: number, maxMs: number): Promise<void>
 }
 
-/** An alias of `Scene`. */
+/**
+ * An alias of `Scene`.
+ * @public
+ */
 export type ScenarioContext = Scene
 
 type Settings = Readonly<Record<string, string>>

@@ -52,7 +52,7 @@ export interface PartitionLag extends Lag {
 }
 
 /** Kafka Connect commits once a minute by default, and Streams every 30 s. */
-export const stuckAfterMs = 90_000
+const stuckAfterMs = 90_000
 const heldAfterMs = 10_000
 /** Consumers commit every 5 s by default, so one that is caught up appears that far behind. */
 const keepsUpMs = 6000

@@ -72,7 +72,7 @@ export const groupRows = (context: RequestContext, query: GroupQuery = {}): Prom
  * Lists groups outside of a request, using the caller's `GroupWatch`. Trends and `stillMs` are
  * available from the second call.
  */
-export async function groupRowsOf(
+async function groupRowsOf(
   client: ClusterClient,
   watch: GroupWatch,
   { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},

@@ -14,7 +14,7 @@ export interface Unread extends GroupPartition {
  * Each lookup fetches a whole batch, so one request reads at most this much per leader and defers
  * the rest.
  */
-export const bytesPerLeaderMax = 2 * 1024 * 1024
+const bytesPerLeaderMax = 2 * 1024 * 1024
 const lookUpMsMax = 200
 /** An advancing group would need a lookup for every request, so its age is cached for this long. */
 const movingValidMs = 3000

@@ -24,7 +24,7 @@ import { Scan } from './scan.ts'
 import { endingOf, progressMs, searchBudget, type Ending } from './search.ts'
 import { openForReading } from './topic-log.ts'
 
-export const exportRowsMax = 100_000
+const exportRowsMax = 100_000
 
 export const exportFields = {
   ...rangeFields,

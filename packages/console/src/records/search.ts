@@ -104,7 +104,7 @@ export async function* search(
   yield endingOf(scan, opened, log, isBackward)
 }
 
-export function coverageOf<Row>(
+function coverageOf<Row>(
   scan: Scan<Row>,
   opened: Opened,
   log: TopicLog,

@@ -53,7 +53,7 @@ const electionReasons: Partial<Record<EventFacts['quorum.leader']['reason'], str
 const becauseOf = (reason: string | null | undefined, left: readonly NodeId[]): string | null =>
   reason ? `because ${reason.replace('@', left.length === 0 ? 'a node' : nodes(left, 'or'))}` : null
 
-export function changeOf(event: ClusterEvent): Change | null {
+function changeOf(event: ClusterEvent): Change | null {
   const change = (
     what: string,
     reason: keyof typeof partitionReasons,

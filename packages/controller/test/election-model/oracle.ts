@@ -103,7 +103,7 @@ function addHistory(group: Group, committedEnds: readonly number[], detectable: 
 
 const checkpointCount = (report: Report): number => (report?.copy.highWatermark ? 1 : 0)
 
-export function enumerate(bounds: Bounds): { groups: Group[]; historyCount: number } {
+function enumerate(bounds: Bounds): { groups: Group[]; historyCount: number } {
   const groups = new Map<number, Group>()
   let historyCount = 0
   for (const outage of outages(bounds)) {

@@ -2,7 +2,7 @@ import type { Assignor } from './assignor.ts'
 import { range } from './range.ts'
 import { uniform } from './uniform.ts'
 
-export type { Assignment, Assignor, AssignorMember, Targets } from './assignor.ts'
+export type { Assignor, AssignorMember, Targets } from './assignor.ts'
 export { simple } from './simple.ts'
 
 /** The server-side assignors for consumer groups, by name. */

@@ -131,7 +131,7 @@ function changesOf(options: ScriptOptions): ConfigChange[] {
 }
 
 /** Reads `a=1,b=[x,y]`. Brackets enclose a value that has commas in it. */
-export function settingsOf(text: string | undefined): [string, string][] {
+function settingsOf(text: string | undefined): [string, string][] {
   if (text === undefined) return []
   return text.split(/,(?=[^\]]*(?:\[|$))/).map(part => {
     const at = part.indexOf('=')

@@ -14,7 +14,7 @@ export function parsed(line: string): { command: string[]; options: Map<string, 
 }
 
 /** Variants of an option, by the suffix of its name: repeated, empty, invalid or omitted. */
-export const ways: Readonly<Record<string, (values: Values) => Values | null>> = {
+const ways: Readonly<Record<string, (values: Values) => Values | null>> = {
   '+': values => [...values, ...values],
   '=': () => [''],
   '?': () => ['no-such%'],

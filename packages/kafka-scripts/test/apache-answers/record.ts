@@ -1,7 +1,7 @@
 /**
  * Runs Apache's tools and records their results in answers.txt:
  *
- *     node packages/kafka-scripts/test/apache-answers/record.ts KAFKA_LIBS_DIR [SCRIPT…] 2>output.txt
+ *   node packages/kafka-scripts/test/apache-answers/record.ts KAFKA_LIBS_DIR [SCRIPT…] 2>output.txt
  */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

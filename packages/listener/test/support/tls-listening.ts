@@ -9,8 +9,8 @@ import { TlsListeners, type TlsListenersOptions } from '../../src/tls-listeners.
 import { Client, framed, type Handle, limitedBy, listening, text } from './listening.ts'
 
 export const authority = createAuthority()
-export const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
-export const pemSettings = {
+const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
+const pemSettings = {
   'ssl.keystore.key': ofNode.key,
   'ssl.keystore.certificate.chain': ofNode.certificate,
   'ssl.truststore.certificates': authority.certificate,

@@ -10,7 +10,7 @@ import type { NodeProcessState } from '../processes/managed-cluster.ts'
 import { docker, DockerError } from './docker.ts'
 
 /** The compose file gives each node this label, with the node's id as its value. */
-export const nodeLabel = 'trimaran.node.id'
+const nodeLabel = 'trimaran.node.id'
 /** In a secured cluster, the path of the admin client properties, relative to the compose file. */
 const propertiesLabel = 'trimaran.client.properties'
 const composeLabels = {

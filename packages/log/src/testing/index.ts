@@ -1,5 +1,5 @@
 export { defaultLogConfig } from './default-config.ts'
-export { type DiskCheck, diskSuite, type DiskUnderTest, servingDiskSuite } from './disk-suite.ts'
-export { type DiskOperation, SimDisk, type SimDiskOptions } from './sim-disk.ts'
+export { diskSuite, type DiskUnderTest, servingDiskSuite } from './disk-suite.ts'
+export { type DiskOperation, SimDisk } from './sim-disk.ts'
 export { type CrashMode, crashModes } from './sim-inode.ts'
 export { unwritten } from './unwritten.ts'

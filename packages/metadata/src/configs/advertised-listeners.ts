@@ -16,7 +16,7 @@ export const isPlaceholder = (host: string): boolean =>
   /[{}$<>\s]|^%.*%$|^your\.host\.name$/.test(host)
 
 /** Returns the addresses by listener name, or an error message. */
-export function parseAdvertised(text: string): ReadonlyMap<string, HostPort> | string {
+function parseAdvertised(text: string): ReadonlyMap<string, HostPort> | string {
   const addresses = new Map<string, HostPort>()
   for (const item of text.split(',').map(each => each.trim())) {
     const [, name, v6, plain, digits] = listener.exec(item) ?? []

@@ -1,5 +1,5 @@
-export const perIpKey = 'max.connections.per.ip'
-export const perIpOverridesKey = 'max.connections.per.ip.overrides'
+const perIpKey = 'max.connections.per.ip'
+const perIpOverridesKey = 'max.connections.per.ip.overrides'
 
 /**
  * Parses `host:count,…`, or returns null if it is malformed. A host is a name or an address; IPv6

@@ -32,14 +32,14 @@ const groupMetadataKeyVersion = 2
 const offsetCommitValueVersion = 3
 const groupMetadataValueVersion = 3
 
-export const offsetCommitKey = message({
+const offsetCommitKey = message({
   name: 'OffsetCommitKey',
   versions: '0-1',
   flexible: 'none',
   fields: { group: string, topic: string, partition: int32 },
 })
 
-export const groupMetadataKey = message({
+const groupMetadataKey = message({
   name: 'GroupMetadataKey',
   versions: '2',
   flexible: 'none',

@@ -21,7 +21,6 @@ export interface RecordSchema<K extends Struct = Struct, V extends Struct = Stru
   decodeValue(value: Uint8Array): Decoded<V>
 }
 
-export type RecordKeyOf<R> = R extends RecordSchema<infer K, infer _V> ? Decoded<K> : never
 export type RecordValueOf<R> = R extends RecordSchema<infer _K, infer V> ? Decoded<V> : never
 
 export function recordSchema<const K extends Struct, const V extends Struct>(definition: {

@@ -1,4 +1,4 @@
-export { mix, QuorumChecker, Violation } from './quorum-checker.ts'
+export { QuorumChecker, Violation } from './quorum-checker.ts'
 export { quorumStoreSuite } from './quorum-store-suite.ts'
-export type { QuorumStoreFixture } from './quorum-store-suite.ts'
+
 export { DurableLog, SimulatedStore } from './simulated-store.ts'

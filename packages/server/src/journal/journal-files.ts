@@ -41,9 +41,9 @@ const fullSizeVolumeBytes = 8192 * mebibyte
  */
 const spareBytesMin = mebibyte
 /** The reserve file holds about 100 events. */
-export const reserveBytes = 32 * 1024
+const reserveBytes = 32 * 1024
 /** Write queue limit per stream. Beyond it, the oldest lines are dropped. */
-export const unwrittenBytesMax = 2 * mebibyte
+const unwrittenBytesMax = 2 * mebibyte
 /**
  * Events come in bursts, which are batched into one write. A killed process loses at most this
  * much.

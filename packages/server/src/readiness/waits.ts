@@ -26,7 +26,7 @@ export function waitText({ what, names = [] }: Wait, maySeeNames = true): string
   return `${what}: ${names.slice(0, namesMax).join(', ')}${names.length > namesMax ? ', …' : ''}`
 }
 
-export const nameOf = ({ topic, partition }: Replica): string => `${topic}-${partition}`
+const nameOf = ({ topic, partition }: Replica): string => `${topic}-${partition}`
 
 export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boolean): Wait | null {
   const { leaderId, role, hasCaughtUp, isVoter, voters, lostVoters } = status

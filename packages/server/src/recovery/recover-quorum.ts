@@ -26,7 +26,7 @@ import type { StoredPartition } from '@trimaran/storage/quorum-store/survivor-fi
  * act in them. All epochs therefore jump by this margin, which equals hours of continuous
  * elections.
  */
-export const epochMargin = 10_000
+const epochMargin = 10_000
 /** The equivalent margin for producer IDs, which brokers get in blocks of 1,000. */
 const producerIdMargin = 10_000_000
 

@@ -6,7 +6,7 @@ import type { Tone } from './state.tsx'
 /** Evenly spaced samples, oldest first. Null is a gap. */
 export type Samples = readonly (number | null)[]
 
-export const highest = (values: Samples): number =>
+const highest = (values: Samples): number =>
   values.reduce<number>((most, value) => Math.max(most, value ?? 0), 0)
 
 /** The `d` of a path through the samples, with zero at the bottom. A lone sample is a dot. */

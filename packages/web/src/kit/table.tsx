@@ -69,7 +69,7 @@ function sorted<Row>(rows: readonly Row[], columns: readonly Column<Row>[], sort
 }
 
 /** Sorts rows in the order of `keys`. Rows with unknown keys come last. */
-export function inOrderOf<Row, Key>(
+function inOrderOf<Row, Key>(
   keys: readonly Key[],
   rows: readonly Row[],
   keyOf: (row: Row) => Key,

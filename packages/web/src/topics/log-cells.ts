@@ -18,7 +18,7 @@ export interface Cell extends Span {
 /** The number of records shown before the first offset at which the replicas differ. */
 const leadIn = 4
 
-export const epochAt = (replica: Replica | null | undefined, offset: number): number | null =>
+const epochAt = (replica: Replica | null | undefined, offset: number): number | null =>
   replica?.epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
 
 export const leaderOf = ({ copies, leaderId }: PartitionSnapshot): Replica | null =>
