@@ -20,7 +20,7 @@ class ServerContext implements ConnectionContext {
   principal = anonymous
   readonly remoteAddress: string
   closed = false
-  recordMemory: Reservation | undefined
+  recordRoom: Reservation | undefined
   readonly #listeners = new Set<() => void>()
 
   constructor(id: number, remoteAddress: string) {
@@ -109,7 +109,7 @@ export class ClientPort {
     if (this.#server.isForeign) return this.#refuse()
     const isFetch =
       frame[0] === 0 && (frame[1] === apis.fetch.key || frame[1] === apis.shareFetch.key)
-    if (isFetch) this.#context.recordMemory ??= this.#server.newRecordRoom()
+    if (isFetch) this.#context.recordRoom ??= this.#server.newRecordRoom()
     const slot: Slot = { answer: undefined, closes: false, isFetch }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
@@ -143,10 +143,10 @@ export class ClientPort {
 
   /** A fetch response holds its memory reservation until the client has received it. */
   #releaseWhenRead(): void {
-    const { recordMemory } = this.#context
-    if (recordMemory === undefined) return
+    const { recordRoom } = this.#context
+    if (recordRoom === undefined) return
     const readUs = Math.max(this.#toClientUs, this.#world.nowUs)
-    this.#world.at(readUs, this.#server.owner, () => recordMemory.keep(0))
+    this.#world.at(readUs, this.#server.owner, () => recordRoom.keep(0))
   }
 
   #answer(parts: readonly Uint8Array[]): void {
@@ -161,7 +161,7 @@ export class ClientPort {
   }
 
   #leave(): void {
-    this.#context.recordMemory?.close()
+    this.#context.recordRoom?.close()
     this.#context.close()
     this.#server.clients.delete(this)
   }

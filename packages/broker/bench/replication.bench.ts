@@ -210,7 +210,7 @@ async function idle(lab: Lab): Promise<Contest> {
 
 const bare = 'fs.writeSync into three files, crc32c for two'
 
-const measures: readonly Measure[] = [
+export const measures: readonly Measure[] = [
   {
     name: 'replicate batches of 64 KiB',
     naive: bare,

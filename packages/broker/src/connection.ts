@@ -50,7 +50,7 @@ export interface ConnectionContext {
    * further requests.
    */
   mutedForMs?: (() => number) | undefined
-  readonly recordMemory?: RecordMemory | undefined
+  readonly recordRoom?: RecordMemory | undefined
   /** Calls `gone` once when the connection closes. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void
   /** The client names its software in ApiVersions v3 and later (KIP-511). */

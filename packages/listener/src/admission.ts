@@ -117,7 +117,7 @@ export interface RequestInFlight {
  * `fetch.max.bytes`. (In Kafka, every request waits for the previous response.)
  */
 export class Admission {
-  readonly recordMemory: Reservation
+  readonly recordRoom: Reservation
   readonly #socket: Socket
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
@@ -157,7 +157,7 @@ export class Admission {
     this.#nowMs = nowMs
     this.#recheck = recheck
     this.#readMs = nowMs()
-    this.recordMemory = new Reservation(shared.responses)
+    this.recordRoom = new Reservation(shared.responses)
   }
 
   get readMs(): number {
@@ -334,7 +334,7 @@ export class Admission {
     if (this.#hasLeft) return
     this.#unwrittenBytes += responseBytes
     this.#shared.responses.change(responseBytes)
-    if (isFetch(request.apiKey)) this.recordMemory.keep(0)
+    if (isFetch(request.apiKey)) this.recordRoom.keep(0)
     this.#inFlightBytes -= request.heldBytes
     this.#heldBytes -= request.heldBytes
     this.#completeBytes -= request.heldBytes
@@ -355,7 +355,7 @@ export class Admission {
     requests.release(this.#heldBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.leave(this)
-    this.recordMemory.close()
+    this.recordRoom.close()
     this.countUnread(this.#unwrittenBytes)
   }
 }

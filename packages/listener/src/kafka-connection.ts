@@ -114,7 +114,7 @@ export class KafkaConnection {
     this.#lastActiveMs = this.#openedMs
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#processFrames())
     this.#mute = new Mute(context, () => this.#afterMute())
-    context.recordMemory = this.#admission.recordMemory
+    context.recordRoom = this.#admission.recordRoom
     if (login !== undefined) {
       this.#authenticator = new ConnectionAuthenticator(socket, context, host, login, {
         succeeded: rest => this.#authenticated(rest),
@@ -439,7 +439,7 @@ export class ClosableContext implements ConnectionContext {
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined
-  recordMemory: RecordMemory | undefined = undefined
+  recordRoom: RecordMemory | undefined = undefined
   sasl: SaslSession | undefined = undefined
   pendingProduce: Promise<void> | undefined = undefined
   readonly #listeners = new Set<() => void>()

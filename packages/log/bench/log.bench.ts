@@ -225,7 +225,7 @@ const write = 'a loop of fs.writeSync'
 const large = batchOf(1024, 62)
 const small = batchOf(100, 14)
 
-const measures: readonly Measure[] = [
+export const measures: readonly Measure[] = [
   {
     name: 'append 64 KiB',
     naive: write,

@@ -169,7 +169,7 @@ function sum(): Contest {
 const copy = 'a copy of the bytes'
 const checksum = 'crc32c of the bytes'
 
-const measures: readonly Measure[] = [
+export const measures: readonly Measure[] = [
   { name: 'read produce, 6 × 16 KiB', naive: copy, must: 3, prepare: readProduce },
   { name: 'crc32c, 64 KiB', naive: copy, must: 1, prepare: sum },
   { name: 'validate 64 × 1 KiB', naive: checksum, must: 0.3, prepare: () => validate(64, 1024) },

@@ -103,7 +103,7 @@ test('long polls that wake together complete as memory allows, and all eventuall
   const budget = new ResponseBudget(8 * MiB)
   const answered = []
   for (let id = 0; id < 100; id++) {
-    const recordMemory = new Reservation(budget)
+    const recordRoom = new Reservation(budget)
     const from = {
       id,
       listenerName: 'PLAINTEXT',
@@ -111,10 +111,10 @@ test('long polls that wake together complete as memory allows, and all eventuall
       principal: 'User:ANONYMOUS',
       closed: false,
       onClose: () => () => {},
-      recordMemory,
+      recordRoom,
     }
     const frame = frameOf(apis.fetch, 4, fetchOf('busy', 0)).subarray(4)
-    void node.handle(from, frame).then(() => answered.push(recordMemory))
+    void node.handle(from, frame).then(() => answered.push(recordRoom))
   }
   await nodes.run(20)
   expect(budget.heldBytes, 'a long poll holds nothing').toBe(0)
@@ -135,7 +135,7 @@ test("a share fetch alternates with a fetch for its connection's memory budget, 
   const held = []
   const { dial, listener } = await listening(async (from, frame) => {
     held.push(listener.unreadBytes)
-    from.recordMemory.keep(MiB)
+    from.recordRoom.keep(MiB)
     await nextTurn()
     return echo(from, frame)
   })
@@ -153,7 +153,7 @@ test('heartbeats of all group types are served while the memory budget is exhaus
   const { dial } = await listening(
     (from, frame) => {
       if (frame[1] !== apis.fetch.key) return echo(from, frame)
-      from.recordMemory.keep(2 * MiB)
+      from.recordRoom.keep(2 * MiB)
       filled.resolve()
       return new Promise(() => {})
     },

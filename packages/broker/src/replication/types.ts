@@ -256,7 +256,7 @@ export interface FetchResult {
 export interface Requester {
   readonly closed: boolean
   /** Absent for the node's internal fetches, which have no memory limit. */
-  readonly recordMemory?: RecordMemory | undefined
+  readonly recordRoom?: RecordMemory | undefined
   /** Returns a function that removes the listener. */
   onClose(listener: () => void): () => void
 }

@@ -168,7 +168,7 @@ export class ShareFetch implements Waiter {
     const keptBytes = this.#take(reads, results)
     // A read that timed out waiting for memory proves nothing about the partitions.
     if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#tried.clear()
-    this.#requester.recordMemory?.keep(keptBytes)
+    this.#requester.recordRoom?.keep(keptBytes)
     this.#phase = 'waiting'
     for (const { partition } of reads) partition.isBeingRead = false
     if (this.#mustRespond) this.#finish()

@@ -213,7 +213,7 @@ describe('limits of a client', () => {
       reserve: vi.fn<RecordMemory['reserve']>(() => 0),
       keep: vi.fn<RecordMemory['keep']>(),
     }
-    a.client.connection.recordMemory = room
+    a.client.connection.recordRoom = room
     const parked = a.send({ ...one, maxWaitMs: 60_000 })
     await share.cluster.clock.run(2200)
     expect(share.cluster.broker(1).shares.status()).toMatchObject({

@@ -132,7 +132,7 @@ export class InnerRequests {
     recordBytesMax = ownRecordBytesMax,
   ): Promise<ClientResponse> {
     const { handle, failed, room } = this.#listener.forInnerRequest()
-    context.recordMemory = {
+    context.recordRoom = {
       reserve: (wantedBytes, ...rest) =>
         room.reserve(Math.min(wantedBytes, recordBytesMax), ...rest),
       keep: sizeBytes => room.keep(sizeBytes),

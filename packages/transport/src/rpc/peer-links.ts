@@ -1,6 +1,7 @@
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { ControllerSettings } from '../controller-settings.ts'
 
+/** The host and port at which a node accepts inter-node links. */
 export interface PeerAddress extends HostPort {
   readonly nodeId: NodeId
 }

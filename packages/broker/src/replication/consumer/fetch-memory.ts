@@ -26,11 +26,11 @@ export interface FittedRequest {
 /** Reserves memory for a fetch. If none is available, `granted` is called once there is. */
 export function reserveFetchMemory(
   request: FetchRequest,
-  { recordMemory }: Requester,
+  { recordRoom }: Requester,
   granted: () => void,
 ): FittedRequest {
   const batchBytes = request.batchBytesMax ?? 0
-  const reservedBytes = recordMemory?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
+  const reservedBytes = recordRoom?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
   const hasCapacity = reservedBytes > 0
   const maxBytes = hasCapacity ? reservedBytes : unreservedBytesMax
   if (maxBytes >= request.maxBytes) return { request, hasCapacity }
@@ -44,11 +44,11 @@ export function reserveFetchMemory(
  * Releases the part of the reservation that the results do not use, or all of it if there are none.
  */
 export function releaseUnusedMemory(
-  { recordMemory }: Requester,
+  { recordRoom }: Requester,
   results: readonly FetchResult[] | null,
 ): void {
-  if (recordMemory === undefined) return
+  if (recordRoom === undefined) return
   let sizeBytes = 0
   if (results !== null) for (const { records } of results) sizeBytes += records.length
-  recordMemory.keep(sizeBytes)
+  recordRoom.keep(sizeBytes)
 }
