@@ -69,7 +69,7 @@ export const logs: Chapter = {
       proof: [
         'packages/log/test/partition-log.test.ts',
         'a segment is rolled before it would grow too large',
-        'a segment is rolled by the time its records span',
+        'a segment is rolled by the time span of its records',
         'a segment is rolled when its index is full',
       ],
     },

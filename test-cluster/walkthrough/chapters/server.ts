@@ -72,7 +72,10 @@ export const server: Chapter = {
       check: async kafka => {
         expect(existsSync(join(kafka.data(0), 'meta.properties'))).toBe(true)
       },
-      proof: ['packages/config/test/config.test.ts', 'of a file for ZooKeeper names its servers'],
+      proof: [
+        'packages/config/test/config.test.ts',
+        'with a ZooKeeper-mode file reports its servers',
+      ],
     },
     {
       id: 'server-9',
