@@ -134,10 +134,10 @@ export class Oracle {
   }
 
   /** Records that a new leader skips offsets that its files have lost. */
-  skips({ topic, partition, logEndOffset, previousEndOffset }: Record<string, unknown>): void {
+  skips({ topic, partition, logEndOffset, formerEndOffset }: Record<string, unknown>): void {
     const topicId = this.metadata.latest.topicsByName.get(String(topic))?.id ?? ''
     const log = this.logs.log(topicId, Number(partition))
-    log?.skipped.set(Number(previousEndOffset), Number(logEndOffset))
+    log?.skipped.set(Number(formerEndOffset), Number(logEndOffset))
   }
 
   stopped(node: SimNode): void {

@@ -125,7 +125,8 @@ export class MissingRecords {
     const { previousEndOffset, isOfUnsyncedTail } = loss
     return {
       about: aboutReplica(this.#context.brokerId, partition),
-      details: { directory, logEndOffset, previousEndOffset, isOfUnsyncedTail },
+      // These become log fields, whose names are a released interface.
+      details: { directory, logEndOffset, formerEndOffset: previousEndOffset, isOfUnsyncedTail },
     }
   }
 }
