@@ -47,7 +47,7 @@ test('a user is limited by its ACLs, and the test kit helpers are not', async ()
 
 test('a failed wait reports the ACL denial and the authentication failure, even right after a reset', async () => {
   for (let round = 0; round < 2; round++) {
-    expect(await failedWait()).not.toMatch(/Denied|login/)
+    expect(await failedWait()).not.toMatch(/Denied|Authentication failed|login/)
     await expect(send(cluster.connect(Kafka, { as: 'nobody', ...once }))).rejects.toThrow(
       /authorized/,
     )

@@ -30,7 +30,7 @@ walk(
     for (const hash of ['', 'why', 'topics', 'groups', 'nodes', 'clients', 'moves', 'access']) {
       await viewer.open(`#/${hash}`)
       expect(await page.locator('body').innerText()).not.toMatch(
-        /salaries|has failed|Page not found/,
+        /salaries|has failed|Internal error|Page not found/,
       )
     }
     await viewer.open('#/topics/orders/records')
