@@ -25,7 +25,7 @@ const valueLengthMax = 128
 export function checkGroup(image: Image, groupId: string): CallOutcome {
   if (groupId === '') return failure('INVALID_REQUEST', 'Default group resources are not allowed.')
   if (image.formatVersion >= groupsFormatVersion) return success
-  return failure('UNSUPPORTED_VERSION', `Groups cannot have settings ${untilAllAreUpgraded}.`)
+  return failure('UNSUPPORTED_VERSION', `Group configs are not supported ${untilAllAreUpgraded}.`)
 }
 
 /**
