@@ -49,7 +49,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'runtime',
     'security',
   ],
-  web: ['console', 'diagnostics'],
+  web: ['common', 'console', 'diagnostics'],
   server: [
     'broker',
     'common',

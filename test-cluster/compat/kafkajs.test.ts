@@ -295,6 +295,9 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   const topic = 'through-a-restart'
   await cluster.createTopic(topic, 3)
   const members = await Promise.all([1, 2].map(() => member('restarted', topic)))
+  // A restart during a rebalance can leave a member ID behind, which blocks the group until its
+  // session times out after 30 s.
+  await until('the group is stable', () => members.every(each => each.partitions.length % 3 > 0))
   const producer = kafka.producer({ idempotent: true })
   open.push(producer)
   await producer.connect()

@@ -47,7 +47,7 @@ test('every key is read by a part of the node, or is on the list of those withou
     .join()
   const topicKeysRead = [...topicConfigs.values()].filter(({ name }) => {
     const property = name.replace(/\.(?<letter>.)/g, (_dot, letter) => letter.toUpperCase())
-    return sources.includes(property)
+    return new RegExp(`${property}\\b`).test(sources)
   })
   const readByTopics = new Set(topicKeysRead.flatMap(({ brokerSynonyms }) => brokerSynonyms))
   const readByGroups = keysReadByGroups()

@@ -168,7 +168,9 @@ test('a rejected directory gets no journal', async () => {
     nodeId: 1,
     random: new Prng(1),
   }
-  await expect(openDiskStorage({ ...options, onFailure: () => {} })).rejects.toThrow('of node 7')
+  await expect(openDiskStorage({ ...options, onFailure: () => {} })).rejects.toThrow(
+    'belongs to node 7',
+  )
   expect(fs.readdirSync(dataDirectory)).not.toContain('events')
   expect(await readJournal(dataDirectory)).toEqual([])
 })
