@@ -108,8 +108,8 @@ export interface PartitionBeans {
 }
 
 /**
- * kafka.log:type=Log of every replica, kafka.cluster:type=Partition of every partition that this
- * broker leads.
+ * Returns the `kafka.log:type=Log` beans of every replica, and the `kafka.cluster:type=Partition`
+ * beans of every partition that this broker leads.
  */
 export function partitionBeans(broker: Broker): readonly PartitionBeans[] {
   const replicas = (): readonly HostedPartition[] => [...broker.partitions()]

@@ -70,7 +70,7 @@ export interface BrokerOptions {
   readonly controller: ControllerChannel
   readonly peers: BrokerChannel
   readonly lease?: LeaderLease
-  /** This broker does not belong to the cluster: the node must stop. */
+  /** Called if the controller reports a different cluster id. The node must stop. */
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
   readonly diskReport?: LifecycleOptions['diskReport']

@@ -51,7 +51,7 @@ export interface ReplicaFetchChannel {
 export interface ReplicaFetchRequest {
   readonly replicaId: BrokerId
   readonly brokerEpoch: BrokerEpoch
-  /** The follower chooses this id. A new one starts an empty session. */
+  /** Chosen by the follower. A new id starts an empty session. */
   readonly sessionId: number
   /** Epoch 0 starts the session, followed by 1, 2, … An unexpected epoch gets `sessionUnknown`. */
   readonly sessionEpoch: number
@@ -61,8 +61,8 @@ export interface ReplicaFetchRequest {
   readonly partitions: readonly ReplicaFetchPartition[]
   readonly forgotten: readonly { readonly topicId: TopicId; readonly partition: number }[]
   /**
-   * The state of the follower's disk. Earlier releases do not send it, which reads as
-   * `hasCapacity`.
+   * The state of the follower's disk. Earlier releases do not send it, in which case the disk is
+   * assumed to have free space.
    */
   readonly diskState: DiskState
 }
@@ -103,10 +103,11 @@ export interface ReplicaFetchResult {
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
   /**
-   * Set with a divergence or OFFSET_OUT_OF_RANGE if the leader is missing the offsets from here to
-   * `logStartOffset` because their files were deleted. Other results have this offset as
-   * `logStartOffset`, so that followers of any release keep those records. They also set this field
-   * if the follower has some of them.
+   * The start of the leader's missing prefix: the offsets from here to its log start offset, whose
+   * segment files were deleted manually. Set with a divergence or OFFSET_OUT_OF_RANGE.
+   *
+   * Other results report this offset as `logStartOffset`, so that followers of any release keep
+   * those records, and set this field only if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
   /**
@@ -213,11 +214,11 @@ export interface ReadShareStateRequest extends SharePartitionKey {
 export interface WriteShareStateRequest extends SharePartitionKey {
   readonly leaderEpoch: LeaderEpoch
   readonly checkpoint: LogCheckpoint
-  /** The state epoch that `read` has returned. */
+  /** The state epoch that `read` returned. */
   readonly stateEpoch: number
-  /** The value −1 leaves the start offset as it is. */
+  /** −1 leaves the start offset unchanged. */
   readonly startOffset: Offset
-  /** What has changed, in any order. Batches may overlap. */
+  /** The changed offset ranges, in any order. They may overlap. */
   readonly batches: readonly StateBatch[]
 }
 
@@ -237,14 +238,14 @@ export interface EndOffsetsRequest {
   readonly partitions: readonly {
     readonly topicId: TopicId
     readonly partition: number
-    /** The leader compares its log with this. */
+    /** The leader compares its log with this checkpoint to detect a truncation. */
     readonly checkpoint: LogCheckpoint | null
   }[]
 }
 export interface EndOffsetsResponse {
   /** One high watermark per partition, in order, or −1 if the broker is not its leader. */
   readonly offsets: readonly Offset[]
-  /** In the same order. Empty if the broker runs release 0.3.0. */
+  /** One entry per partition, in order. Empty if the broker runs release 0.3.0. */
   readonly logs: readonly ComparedLog[]
 }
 export interface ComparedLog {

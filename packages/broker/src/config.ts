@@ -22,7 +22,7 @@ export interface BrokerIdentity {
 
 export interface TopicToCreate {
   readonly name: string
-  /** The value −1 stands for the cluster's default. */
+  /** −1 selects the cluster default. */
   readonly partitionCount: number
   readonly replicationFactor: number
   readonly configs: readonly { readonly name: string; readonly value: string | null }[]
@@ -39,7 +39,10 @@ export interface BrokerConfig extends BrokerIdentity {
   /** The directory that DescribeLogDirs shows. */
   readonly logDir: string
   readonly autoCreateTopicsEnable: boolean
-  /** The shape of automatically created topics; −1 stands for the cluster's default. */
+  /**
+   * The partition count and replication factor of automatically created topics. −1 selects the
+   * cluster default.
+   */
   readonly autoCreated: { readonly partitionCount: number; readonly replicationFactor: number }
   readonly inspectCompressed: boolean
   readonly fetchSessionSlots: number
@@ -48,7 +51,7 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly readsByRack: boolean
   readonly fetchMaxBytes: number
   readonly servesConsumerProtocol: boolean
-  /** This timeout applies to requests to the controller that have no timeout of their own. */
+  /** The timeout of controller requests that do not specify their own. */
   readonly requestTimeoutMs: number
   readonly maxRequestPartitionSizeLimit: number
   /** A group without progress, or an open transaction, is reported as stalled after this time. */

@@ -7,7 +7,7 @@ export interface RecordMemory {
   /**
    * Reserves memory before a read, and returns how many record bytes the response may have. The
    * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
-   * available, it returns 0 and calls `granted` once the next call will succeed.
+   * available, returns 0 and calls `onAvailable` once the next call will succeed.
    */
   reserve(wantedBytes: number, batchBytes: number, granted: () => void): number
   /**
@@ -51,9 +51,9 @@ export interface ConnectionContext {
    */
   mutedForMs?: (() => number) | undefined
   readonly recordRoom?: RecordMemory | undefined
-  /** Calls `gone` once when the connection closes. Returns a function that removes the callback. */
+  /** Calls `listener` once when the connection closes. Returns a function that removes it. */
   onClose(gone: () => void): () => void
-  /** The client names its software in ApiVersions v3 and later (KIP-511). */
+  /** The client's software name and version, from ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
   /** The client id of the last request. */
   clientId?: string | null

@@ -14,7 +14,7 @@ type PartitionResponse = TopicResponse['partitions'][number]
 
 /** Maximum partitions cached across all sessions: 40 MB at 200 bytes each. */
 const partitionsMax = 200_000
-/** This is min.incremental.fetch.session.eviction.ms, which cannot be set in Kafka either. */
+/** Kafka's min.incremental.fetch.session.eviction.ms, which is not configurable there either. */
 const idleBeforeEvictionMs = 120_000
 const epochMax = 2 ** 31 - 1
 
@@ -46,12 +46,11 @@ export class ConsumerSession {
    * The session is invisible to other principals, because its responses would reveal topic names.
    */
   readonly owner: Principal | null
-  /** The next request must have this epoch. */
+  /** The session epoch expected in the next request. */
   nextEpoch = 1
   lastUsedMs: number
   /**
-   * The partitions are served in this order. A partition that has delivered records goes to the
-   * end.
+   * Partitions in serving order. A partition that returned records moves to the end, for fairness.
    */
   readonly #partitions = new Map<string, SessionPartition>()
 

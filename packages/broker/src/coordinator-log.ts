@@ -17,7 +17,7 @@ import type {
   Requester,
 } from './replication/types.ts'
 
-/** Reads are for the broker itself: there is no connection that could close. */
+/** The requester of internal reads, which have no connection that could close. */
 const broker: Requester = { closed: false, onClose: () => () => {} }
 
 export interface ReplicatedLogOptions {

@@ -43,7 +43,7 @@ export class Dispatcher<S extends AdminServices> {
   readonly #entries = new Map<number, Entry<S>>()
   readonly #advertised: readonly AdvertisedApi[]
 
-  /** `knowsAcls` returns false during startup, while the metadata image may still be stale. */
+  /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(
     services: S,
     handlers: readonly Handler<S & RequestOrigin>[],
@@ -182,7 +182,7 @@ type Parsed<S> =
       readonly request: unknown
     }
 
-/** Adds a request's origin to the services. They are its prototype, so nothing is copied. */
+/** Creates a request's handler context. The services are its prototype, so they are not copied. */
 function contextOf<S extends AdminServices>(
   services: S,
   connection: ConnectionContext,
@@ -200,7 +200,7 @@ function contextOf<S extends AdminServices>(
   return context
 }
 
-/** Handlers leave the throttle time out, so it is 0 unless a quota sets it. */
+/** Encodes a response. Handlers omit the throttle time, so it is 0 unless a quota sets it. */
 const encode = (
   api: Api,
   header: RequestHeader,

@@ -11,8 +11,7 @@ import { quotasText } from './quotas/quota-series.ts'
 export function itemMetricsText(broker: Broker): string {
   const endOf = (topic: string, partition: number, committedFor?: TopicId): number | undefined => {
     const topicId = broker.image.topicsByName.get(topic)?.id
-    // An offset that was committed for a deleted topic says nothing about a new topic of the same
-    // name.
+    // An offset committed for a deleted topic does not apply to a new topic with the same name.
     if (topicId === undefined || (committedFor ?? topicId) !== topicId) return undefined
     const hosted = broker.replicas.partition(topicId, partition)
     return hosted === undefined || hosted.role === 'offline' ? undefined : hosted.highWatermark

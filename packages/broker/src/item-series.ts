@@ -2,17 +2,17 @@ import { must } from '@trimaran/common'
 import { braced, pushHead } from '@trimaran/common/metrics'
 
 /**
- * A value per partition, or per partition of a group: computed at each scrape, as there may be tens
- * of thousands.
+ * A gauge with one series per partition, or per partition of a group. It is computed on each
+ * scrape, because there may be tens of thousands of series.
  */
 export interface ItemFamily<T> {
   readonly name: string
   readonly help: string
   /** The name of Kafka's bean for the same value, if there is one. */
   readonly beanName?: string
-  /** Returns undefined if this broker cannot know the value. */
+  /** Returns undefined if the value is unknown on this broker. */
   readonly value: (item: T) => number | undefined
-  /** This is false for ids, which cannot be added up. */
+  /** False for values that cannot be summed, such as ids. */
   readonly hasSum?: false
 }
 

@@ -59,7 +59,7 @@ export interface LifecycleOptions {
    * Called when the controller assigns a broker epoch, before anything is written in that epoch.
    */
   readonly onRegistered: (brokerEpoch: BrokerEpoch) => void
-  /** This broker does not belong to the cluster: it must stop. */
+  /** Called if the controller reports a different cluster id. The broker must stop. */
   readonly onFatal: (error: ClusterError) => void
 }
 

@@ -23,7 +23,7 @@ export interface RequestMetrics {
   readonly totalTime: Histogram
 }
 
-/** These metrics are counted per topic, and once more over all topics. */
+/** Counted per topic, and in total over all topics. */
 export interface TopicMetrics {
   readonly messagesIn: Counter
   readonly bytesIn: Counter
@@ -36,7 +36,7 @@ export interface TopicMetrics {
   readonly failedFetchRequests: Counter
 }
 
-/** These metrics measure the traffic between replicas, over all partitions. */
+/** Replication traffic, in total over all partitions. */
 export interface ReplicationMetrics {
   readonly batchBytes: Histogram
   readonly batchRecords: Histogram
@@ -48,7 +48,7 @@ export interface ReplicationMetrics {
   readonly replicationTime: Histogram
   readonly followerFetchBytes: Histogram
   readonly bytesOut: Counter
-  /** These count against the rates of replication throttles. */
+  /** Bytes counted against the replication throttles. */
   readonly throttledBytesOut: Counter
   readonly throttledBytesIn: Counter
   readonly storageErrors: Counter
@@ -111,7 +111,7 @@ export class BrokerMetrics {
     return metrics
   }
 
-  /** An API gets this series with its first throttled request. */
+  /** Returns an API's throttle time histogram, which is created on its first throttled request. */
   throttleTime(apiKey: number): Histogram {
     const name = requestBean('ThrottleTimeMs', 'Throttle time imposed by quotas, ms')
     return this.registry.histogram(name, timeBounds, { request: this.#apiNames.get(apiKey) ?? '' })

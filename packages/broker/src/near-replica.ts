@@ -8,8 +8,8 @@ interface Wanted {
 }
 
 /**
- * Finds a replica in the consumer's rack that has the record it wants (KIP-392); null if this
- * broker is in that rack itself, or if no replica there has the record.
+ * Returns the preferred read replica: one in the consumer's rack that has the fetch offset
+ * (KIP-392). Returns null if this broker is in that rack, or if no replica there has the offset.
  */
 export function nearReplica(
   { image, replicas, nodeId }: Pick<BrokerServices, 'image' | 'replicas' | 'nodeId'>,

@@ -3,7 +3,7 @@ import type { HostedPartition } from './replication/types.ts'
 
 type PartitionFamily = ItemFamily<HostedPartition>
 
-/** Every replica has these series, like the beans kafka.log:type=Log. */
+/** The series of every replica, matching Kafka's `kafka.log:type=Log` beans. */
 export const logFamilies: readonly PartitionFamily[] = [
   {
     name: 'kafka_log_log_size',
@@ -36,8 +36,8 @@ const inSyncCount = (led: LeaderPartition): number => led.inSyncCount
 const underReplicated = (led: LeaderPartition): number => flag(led.inSyncCount < replicaCount(led))
 
 /**
- * Only the leader of a partition has these series, so that a sum over the nodes counts each once.
- * They are those of the beans kafka.cluster:type=Partition and of kafka_exporter.
+ * The series of Kafka's `kafka.cluster:type=Partition` beans and of kafka_exporter. Only the leader
+ * reports them, so that a sum over all nodes counts each partition once.
  */
 export const leaderFamilies: readonly ItemFamily<LeaderPartition>[] = [
   {

@@ -4,7 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { operationsNotRequested } from './access/caller.ts'
 import { internalTopics, isAlive, nodeOf } from './topics.ts'
 
-/** Metadata and DescribeTopicPartitions both report these fields of a partition. */
+/** The partition fields common to Metadata and DescribeTopicPartitions responses. */
 export interface PartitionView {
   readonly errorCode: number
   readonly partitionIndex: number

@@ -4,17 +4,14 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import { forward } from './forward.ts'
 
-/**
- * The next block is requested when this many ids are left: a tenth of the controller's blocks of
- * 1000.
- */
+/** The next block is requested when this many ids remain, which is a tenth of a block. */
 const prefetchAtLeft = 100
-/** A starting producer waits at most this long, and then retries. */
+/** InitProducerId waits at most this long for a block, after which the client retries. */
 const blockTimeoutMs = 5000
 
 interface Block {
   next: number
-  /** The block ends before this id. */
+  /** Exclusive. */
   readonly end: number
 }
 

@@ -7,9 +7,9 @@ const servedKeys: ReadonlySet<number> = new Set([
 const firstPrivateKey = 32_000
 
 /**
- * A broker whose hung disk keeps it from applying metadata does not know what it still leads or
- * coordinates. It serves only reads and diagnostics. Any other request closes the connection, which
- * makes every client ask another broker.
+ * A broker that cannot apply metadata because its disk is hung may no longer be the leader or
+ * coordinator. It serves only reads and diagnostics. Any other request closes the connection, which
+ * makes the client try another broker.
  */
 export function isServedWithStaleMetadata(frame: Uint8Array): boolean {
   const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)

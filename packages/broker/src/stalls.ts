@@ -130,7 +130,8 @@ export class Stalls {
     const stalled = { partitions: [] as number[], lag: 0, sinceMs: nowMs }
     for (const [number, { offset }] of group.offsets.get(name) ?? []) {
       const lag = (replicas.partition(topicId, number)?.lastStableOffset ?? 0) - offset
-      // The marker of a transaction has an offset, which most clients do not commit.
+      // Ignore a lag of 1: a transaction marker occupies an offset, which most clients do not
+      // commit.
       if (offset < 0 || lag <= 1) continue
       const last = known?.partitions.get(number)
       const seen = last?.offset === offset ? last : { offset, sinceMs: nowMs }

@@ -22,7 +22,7 @@ export const topicConfig = (
   topicName: string,
 ): TopicConfig => effectiveTopicConfig(image, config.properties, topicName, brokerId)
 
-/** The key is the resolved configuration, so that topics without overrides share one object. */
+/** Keyed by the resolved configuration, so that topics without overrides share one object. */
 const replicaConfigs = new WeakPairs<BrokerConfig, TopicConfig, TopicReplicaConfig>()
 
 /** Returns the topic's configuration in the form that storage and replication need. */

@@ -11,5 +11,8 @@ const fields = {
 /** The client on whose behalf a broker calls the controller. It is used only for the journal. */
 export type ChangeOrigin = MessageOf<typeof fields>
 
-/** Null for internal operations, and in requests from brokers of earlier releases. */
+/**
+ * The request field for the client that requested a change. Null for internal operations, and in
+ * requests from brokers of earlier releases.
+ */
 export const asker = nullable(message(21, fields))

@@ -212,11 +212,14 @@ export const controllerCalls = {
       isFenced: bool(4),
       shouldShutDown: bool(5),
       /**
-       * True if the broker may send heartbeats less often, because the controller uses failure
-       * detection and Kafka's session timeout.
+       * True if the broker may send heartbeats less often, because the controller uses fast failure
+       * detection and Kafka's default session timeout.
        */
       mayBeRare: bool(6),
-      /** Set for a hung disk: metadata that ends below this offset may lack a failover. */
+      /**
+       * Set if the broker's disk is hung. Until the broker has applied the metadata up to this
+       * offset, it may have missed a failover of its partitions.
+       */
       requiredMetadataOffset: nullable(int<Offset>(30)),
     },
   },
@@ -355,7 +358,7 @@ export const controllerCalls = {
     number: 11,
     request: {
       kind: word(1, ['preferred', 'unclean']),
-      /** Null stands for every partition that needs an election. */
+      /** Null means all partitions that need an election. */
       partitions: nullable(list(2, { topic: text(1), partition: int(2) })),
       asker,
     },
@@ -455,7 +458,7 @@ export const controllerCalls = {
 } satisfies Record<string, ControllerCall>
 
 type Calls = typeof controllerCalls
-/** Makes `asker` optional, for callers that do not act on behalf of a client. */
+/** Makes the change origin optional, for callers that do not act on behalf of a client. */
 type Asked<R> = 'asker' extends keyof R
   ? Omit<R, 'asker'> & { readonly asker?: ChangeOrigin | null }
   : R

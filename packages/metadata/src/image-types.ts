@@ -54,8 +54,8 @@ export interface PartitionImage {
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
   /**
-   * With a leader: it was elected uncleanly, and is alone in the ISR until it has recovered.
-   * Without a leader: the last replica that had all committed records has lost its disk.
+   * If there is a leader, it was elected uncleanly and is alone in the ISR until it has recovered.
+   * If there is none, the last replica that had all committed records has lost its disk.
    */
   readonly recovering: boolean
   /**

@@ -65,7 +65,7 @@ export const partitionOf = (
   partition: number,
 ): PartitionImage | undefined => image.topicsById.get(topicId)?.partitions[partition]
 
-/** A map of an image is a PersistentMap, unless the image was built by hand. */
+/** Converts to a PersistentMap. Only images built by hand, as in tests, have other maps. */
 const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, V> =>
   map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)
 

@@ -9,8 +9,8 @@ import { decodeSnapshot } from './snapshot.ts'
 import type { TransitionListener } from './state-change-log.ts'
 
 /**
- * Receives metadata updates in order, once per delta. Log entries and snapshots look the same to
- * it.
+ * Receives metadata updates in order, once per delta, whether they come from log entries or from a
+ * snapshot.
  */
 export interface MetadataPublisher {
   onMetadata(delta: Delta, image: Image): void

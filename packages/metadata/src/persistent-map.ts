@@ -1,12 +1,11 @@
 import type { ImageMap } from './image-types.ts'
 
 /**
- * A map that shares structure between versions: a hash trie of 32-way branches. A new version
- * copies the path to what changed, O(log₃₂ n), and an editor copies each branch at most once
- * however many changes it makes.
+ * A persistent map, implemented as a hash array mapped trie with 32-way branches. A new version
+ * copies only the path to each change, O(log₃₂ n), and an editor copies each branch at most once.
  *
- * Canonical: equal contents give equal tries whatever the history, so iteration order is a function
- * of the content.
+ * The structure is canonical: equal contents produce equal tries, so iteration order depends only
+ * on the contents.
  */
 export type MapKey = string | number
 
@@ -24,8 +23,8 @@ interface Collision<K, V> {
 }
 type Tip<K, V> = Leaf<K, V> | Collision<K, V>
 /**
- * Invariant: one slot per set bit, in bit order; below the root never a single tip (it would move
- * up).
+ * Invariant: one slot per set bit, in bit order. Only the root may have a terminal node as its only
+ * child, because any other such branch is collapsed.
  */
 interface Branch<K, V> {
   readonly kind: 'branch'
@@ -57,7 +56,7 @@ function hashOf(key: MapKey): number {
 
 const bitAt = (hash: number, shift: number): number => 1 << ((hash >>> shift) & levelMask)
 
-/** Returns how many slots lie before the one of `bit`. */
+/** Returns the index of the slot for `bit`: the population count of the lower bits. */
 function rank(bitmap: number, bit: number): number {
   let below = bitmap & (bit - 1)
   below -= (below >>> 1) & 0x55555555
@@ -161,7 +160,7 @@ abstract class TrieMap<K extends MapKey, V> implements ImageMap<K, V> {
   }
 }
 
-/** The map is immutable. `edit` starts a new version. */
+/** An immutable map. `edit` starts a new version. */
 export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
   static empty<K extends MapKey, V>(): PersistentMap<K, V> {
     return new PersistentMap<K, V>(emptyBranch as Branch<K, V>, 0)

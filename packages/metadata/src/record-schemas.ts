@@ -17,8 +17,8 @@ import {
 import type { Struct } from '@trimaran/protocol'
 
 /**
- * The records on the wire, in the schema language of the Kafka messages. Keys are those of Kafka's
- * own metadata records where there is one of that meaning; the fields are ours.
+ * The serialized form of the metadata records, in the schema language of the Kafka messages. Record
+ * keys match Kafka's equivalent metadata records where they exist, but the fields differ.
  */
 const record = <const S extends Struct>(key: number, name: string, fields: S) =>
   api({ key, name, versions: '0', flexible: '0+', request: fields, response: {} })

@@ -78,7 +78,7 @@ export interface PartitionRecord {
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
-  /** This is true after an unclean election until the leader has recovered. */
+  /** True after an unclean election, until the leader has recovered. */
   readonly recovering: boolean
   /** Eligible leader replicas (KIP-966). The list is absent if there are none. */
   readonly elr?: readonly BrokerId[]
@@ -117,8 +117,8 @@ export interface ConfigRecord {
 }
 
 /**
- * Stored replica states of a removed topic (docs/internals/decisions.md, 5): one record per topic
- * and broker. The state `nonExistent` ends the deletion.
+ * The persisted deletion state of a removed topic's replicas (docs/internals/decisions.md, decision
+ * 5). There is one record per topic and broker. The state `nonExistent` completes the deletion.
  */
 export interface ReplicaDeletionRecord {
   readonly kind: 'replicaDeletion'

@@ -1,6 +1,6 @@
 /**
- * The records of ACLs, SCRAM credentials, client quotas and delegation tokens, and what the image
- * keeps of them.
+ * The metadata records for ACLs, SCRAM credentials, client quotas and delegation tokens, and their
+ * representation in the image.
  */
 import type { Principal, Uuid } from '@trimaran/common'
 import type { Acl, ScramMechanism } from '@trimaran/protocol'

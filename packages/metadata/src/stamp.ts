@@ -10,22 +10,25 @@ import type {
 import type { ChangeOrigin } from './change-origin.ts'
 
 /**
- * The controller prefixes every entry with a stamp: when it was written, why, and for which client.
- * Every node derives the same journal events from the stamps and records. A stamp changes no
- * metadata. It is stored in a tagged field of a `noOp` record, which earlier releases skip.
+ * The audit header ("stamp") that the controller prefixes to every metadata log entry: when the
+ * entry was written, why, and for which client. Every node derives the same journal events from the
+ * stamps and records. A stamp changes no metadata. It is stored as JSON in a tagged field of a
+ * `noOp` record, which earlier releases skip, so its field names are part of the stored format.
  */
 export interface Stamp {
   readonly time: number
   readonly node: NodeId
   readonly epoch: QuorumEpoch
+  /** The client that requested the change. */
   readonly asker?: ChangeOrigin
   /**
    * Events that cannot be derived from the records, such as a lost node. The event at index n has
    * the ID `m<offset>.<n>`.
    */
   readonly events?: readonly StampedEvent[]
+  /** The distinct causes of the entry's records. */
   readonly motives?: readonly Motive[]
-  /** Each record's index in `motives`. If absent, all records use the first. */
+  /** For each record, the index of its cause in `motives`. If absent, all records use the first. */
   readonly motiveOf?: readonly number[]
   /** In a multi-entry change, the offset of the first entry. Absent in that entry itself. */
   readonly first?: Offset
@@ -39,7 +42,7 @@ export type StampedEvent = {
     Partial<Pick<EventOf<Kind>, 'time' | 'cause' | 'certainty' | 'by' | 'cost'>>
 }[keyof ReplicatedFacts]
 
-/** Why a record was written. */
+/** The cause of a record: why the controller wrote it. */
 export interface Motive {
   readonly reason?: PartitionReason
   readonly cause?: EventId | null
@@ -51,7 +54,7 @@ export interface Motive {
 export const replicatedEventId = (offset: Offset, index: number): EventId => `m${offset}.${index}`
 
 /**
- * Node and browsers both have these globals, but the core is compiled without the types of either.
+ * Node and browsers both provide these globals, but this package is compiled without runtime types.
  */
 declare const TextEncoder: new () => { encode(text: string): Uint8Array }
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string }

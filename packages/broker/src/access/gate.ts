@@ -25,7 +25,7 @@ const cachedTopicsMax = 512
 /** A connection's cached permissions, valid until the ACLs change. */
 interface Rights {
   readonly connection: ConnectionContext
-  /** This is null if only a ceiling restricts the connection. */
+  /** Null if the connection is restricted only by its permission ceiling, and not by ACLs. */
   readonly authorizer: Authorizer | null
   /** Topics already authorized, so that Produce and Fetch need only one lookup per topic. */
   readonly topics: { readonly [operation in Operation]?: Set<string> }
@@ -42,7 +42,7 @@ export class Gate {
   readonly #rights = new WeakMap<ConnectionContext, Rights>()
   #current: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
 
-  /** `knowsAcls` returns false during startup, while the metadata image may still be stale. */
+  /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(services: AdminServices, knowsAcls: () => boolean) {
     this.services = services
     this.audit = new Audit(services.clock, services.logEvent)

@@ -29,7 +29,10 @@ export type Restriction<Request, Response> = (
 export type Restricted<Request, Response> =
   /** The handler is not called. */
   | { readonly response: Response }
-  /** The handler receives `rest`, and `joined` turns its response into the client's response. */
+  /**
+   * The handler receives `allowedRequest`, and `mergeResponse` turns its response into the client's
+   * response.
+   */
   | { readonly rest: Request; readonly joined: (response: Response) => Response }
 
 /** For a request that any client may send. */

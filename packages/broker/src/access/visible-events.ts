@@ -47,7 +47,10 @@ export const seesStall = ({ group, topics = [] }: About, caller: Caller): boolea
     ? topics.every(({ name }) => caller.may('read', 'topic', name))
     : caller.may('describe', 'group', group)
 
-/** Drops the cost counters, because they are totals that include the hidden topics. */
+/**
+ * Restricts an event to the visible topics. Drops the cost counters, because they are totals that
+ * include the hidden topics.
+ */
 function narrowed(
   event: ClusterEvent,
   topics: NonNullable<ClusterEvent['about']['topics']>,
@@ -65,7 +68,10 @@ function anonymous(event: ClusterEvent): ClusterEvent {
   return { ...event, by: null, facts } as ClusterEvent
 }
 
-/** Redacts facts that the caller may not see. Returns null if the whole event must be hidden. */
+/**
+ * Redacts the event fields (`facts`) that the caller may not see. Returns null if the whole event
+ * must be hidden.
+ */
 function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | null {
   const { topics = [], group } = event.about
   const seesSettings = (): boolean => {

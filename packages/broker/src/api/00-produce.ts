@@ -103,8 +103,8 @@ function access(request: Request, context: AdminContext): AccessResult<Request, 
 function checkTopic({ name, topicId }: TopicRequest, context: AdminContext): number {
   if (context.header.apiVersion < 13) return context.caller.check('write', 'topic', name)
   const errorCode = checkTopicId('write', topicId, context)
-  // The handler uses the same metadata: it rejects batches for an unknown topic and records them as
-  // early batches.
+  // The handler uses the same metadata: it rejects batches for an unknown topic and records their
+  // sequence numbers (see `EarlyBatches`).
   return errorCode === errorCodes.UNKNOWN_TOPIC_ID ? errorCodes.NONE : errorCode
 }
 

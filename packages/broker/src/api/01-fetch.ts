@@ -48,7 +48,7 @@ interface Slot {
   readonly topicName: string | null
   readonly outcome:
     | { readonly kind: 'reads'; readonly at: number }
-    /** A replica in the consumer's rack has the record. */
+    /** Redirect to a preferred read replica in the consumer's rack, which has the record. */
     | {
         readonly kind: 'elsewhere'
         readonly replica: BrokerId
@@ -74,7 +74,7 @@ export const fetch = handler({
       )
     }
     // `planReads` authorizes each topic, because a session includes topics that the request omits,
-    // denied ones too. A consumer that may read none of the requested topics gets no session.
+    // including denied ones. A consumer that may read none of the requested topics gets no session.
     const readsNothing =
       request.sessionEpoch === 0 &&
       request.topics.every(requested => {
@@ -167,7 +167,7 @@ async function withoutStaleResets(
 const replicaIdOf = (request: Request, { header }: AdminContext): number =>
   header.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
 
-/** Returns undefined for an id that is not known. */
+/** Returns undefined for an unknown topic id. */
 const nameOf = ({ topic, topicId }: TopicRequest, context: AdminContext): string | undefined =>
   context.header.apiVersion >= 13 ? context.image().topicsById.get(topicId)?.name : topic
 

@@ -1,7 +1,7 @@
 /**
- * DescribeDelegationToken v1–3: tokens with their HMACs, from this node's image. A client sees
- * those that it owns, has requested or may renew, and others with DESCRIBE on the token or
- * DESCRIBE_TOKENS on its owner.
+ * DescribeDelegationToken v1–3: returns tokens with their HMACs, from this node's metadata image. A
+ * client sees the tokens that it owns, has requested or may renew. Other tokens require DESCRIBE on
+ * the token or DESCRIBE_TOKENS on its owner.
  */
 import type { Principal } from '@trimaran/common'
 import type { DelegationToken } from '@trimaran/metadata'

@@ -44,8 +44,8 @@ export const describeQuorum = handler({
       currentVoters: quorum.voters.map(replicaState),
       observers: quorum.observers.map(replicaState),
     }
-    // Deduplicate partitions, or every five request bytes could add a thousand replicas to the
-    // response.
+    // Deduplicate partitions. Otherwise every five request bytes could add a thousand replicas to
+    // the response.
     const requested = partitionsByTopic(
       request.topics.map(({ topicName, partitions }) => [
         topicName,

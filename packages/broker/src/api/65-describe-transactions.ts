@@ -1,12 +1,11 @@
 /**
- * DescribeTransactions v0: the committed state of transactional ids that this broker coordinates
- * (KIP-664).
+ * DescribeTransactions v0: returns the committed state of transactional ids that this broker
+ * coordinates (KIP-664).
  *
- * - A partition is listed until it has its marker, which `kafka-transactions find-hanging` relies
- *   on.
- * - Topics that the client may not describe are left out.
- * - An id that is named twice is described once, so that a small request cannot ask for a huge
- *   response.
+ * - A partition is listed until its marker is written, which `kafka-transactions find-hanging`
+ *   relies on.
+ * - Topics that the client may not describe are omitted.
+ * - Duplicate ids are described once, so that a small request cannot cause a huge response.
  */
 import { describeTransactionError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'

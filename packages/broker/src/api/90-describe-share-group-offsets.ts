@@ -57,7 +57,8 @@ async function describe(
   const ends = await shareState.logEndsOf(started)
   const measured = started.map(async ({ topicId, partition, offset }, at) => {
     const { offset: end = -1, truncation } = ends[at] ?? {}
-    // The stored state is rewound only when a member fetches, and the group may have none.
+    // After a log truncation, the stored state is rewound only when a member fetches. The group may
+    // have no members, so compute the rewound state here.
     const { errorCode, startOffset, deliveryCompleteCount } = truncation
       ? await shareState.persister.preview({ groupId, topicId, partition }, truncation)
       : offset

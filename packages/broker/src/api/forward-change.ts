@@ -16,7 +16,7 @@ export const changeOriginOf = (
   isImplicit,
 })
 
-/** Forwards a change to the controller, with the client's identity for the journal. */
+/** Forwards a change to the controller, with the client's identity for the event journal. */
 export function forwardChange<K extends keyof ControllerRequests>(
   context: AdminContext,
   kind: K,

@@ -35,7 +35,7 @@ import type { ReadEvents } from './32000-describe-events.ts'
 import type { CheckStores } from './store-changes.ts'
 
 /**
- * The handlers of admin requests need these services. Every node has them, with and without the
+ * The services that admin request handlers need. Every node provides them, with or without the
  * broker role.
  */
 export interface AdminServices {
@@ -59,7 +59,7 @@ export interface AdminServices {
   readonly stalls?: Pick<Stalls, 'active'>
 }
 
-/** Every handler of a broker may use these services. There is one such object per broker. */
+/** The services available to all handlers of a broker. There is one instance per broker. */
 export interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig
   readonly random: Random

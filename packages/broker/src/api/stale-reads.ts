@@ -1,20 +1,25 @@
-/** Keeps a leader or coordinator that was replaced without knowing it from serving stale reads. */
+/**
+ * Prevents stale reads from a leader or coordinator that has not yet noticed that it was replaced.
+ */
 import type { PartitionName } from '../replication/types.ts'
 import type { HandlerContext } from './handler.ts'
 
-/** This outlasts the failover of an unresponsive controller. */
+/** Longer than the failover of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500
-/** This is enough to catch up with the metadata after a pause. */
+/** Long enough to catch up with the metadata after a process pause. */
 const renewalTimeoutMs = 500
 
 /**
- * For reads whose stale result makes a consumer skip or repeat records. Resolves with true once
- * the metadata here has every leader change from before the call.
+ * Confirms that the local metadata is current, for reads whose stale result would make a consumer
+ * skip or repeat records. Resolves with true once the metadata includes every leader change that
+ * preceded the call.
  */
 export const confirmMetadata = ({ lease, clock }: HandlerContext): Promise<boolean> =>
   lease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
 
-/** For reads that are better served stale than not at all. */
+/**
+ * Waits briefly for a valid leader lease, for reads where a stale result is better than an error.
+ */
 export async function tryRenewLease({ lease }: HandlerContext): Promise<void> {
   await lease.whenValid(renewalTimeoutMs)
 }

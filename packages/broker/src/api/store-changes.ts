@@ -1,6 +1,6 @@
 /**
- * As in Kafka, a broker opens a new key store or trust store before the change goes to the
- * controller.
+ * As in Kafka, a broker validates a new keystore or truststore before it forwards the config change
+ * to the controller.
  */
 import { configKey, type ControllerRequests, listenerOfStoreKey } from '@trimaran/metadata'
 import type { AdminContext } from './handler.ts'

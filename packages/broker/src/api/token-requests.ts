@@ -92,10 +92,7 @@ export const expiryResponse = (
   expiryTimestampMs,
 })
 
-/**
- * Renews or expires the token with this HMAC. The controller checks that the requester is allowed
- * to.
- */
+/** Renews or expires the token with this HMAC. The controller authorizes the requester. */
 export async function changeExpiry(
   context: AdminContext,
   kind: 'renewDelegationToken' | 'expireDelegationToken',

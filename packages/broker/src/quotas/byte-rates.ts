@@ -1,6 +1,6 @@
 /**
- * Kafka divides the recorded usage by at least this time, all windows but one. An idle client can
- * therefore use this many seconds of its quota at once.
+ * Returns the minimum time span over which Kafka measures a quota: all sample windows but one. An
+ * idle client can therefore burst this many seconds' worth of its quota.
  */
 export const spanSeconds = (windowCount: number, windowSeconds: number): number =>
   Math.max(windowCount - 1, 1) * windowSeconds

@@ -34,8 +34,8 @@ const exemptKeys: ReadonlySet<number> = new Set(
   [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(({ key }) => key),
 )
 /**
- * Reading a request from its socket and writing the response take about this long, outside of what
- * is measured.
+ * The estimated time to read a request from its socket and write the response, which the handler
+ * timing does not include.
  */
 const unmeasuredMs = 0.02
 /** One percent of a second, in milliseconds. */

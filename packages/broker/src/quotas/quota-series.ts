@@ -6,7 +6,9 @@ import type { ClientQuotas, QuotaKind } from './client-quotas.ts'
 /** A client's series are dropped after this idle time. */
 const idleMs = 60_000
 
-/** The names are those of Kafka's beans. A tenth of the milliseconds per second is a percentage. */
+/**
+ * The metric names follow Kafka's beans. The scale 0.1 converts milliseconds per second to percent.
+ */
 const usages: readonly (readonly [kind: QuotaKind, name: string, help: string, scale: number])[] = [
   ['produce', 'byte_rate', 'Request bytes per second, for a client with a quota', 1],
   ['fetch', 'byte_rate', 'Fetched record bytes per second, for a client with a quota', 1],

@@ -83,8 +83,8 @@ export class ReplicationThrottle {
   }
 
   /**
-   * Returns the bytes that `requester` may fetch. The grant stays the same until `used` is called.
-   * 0 means wait for `wake`.
+   * Returns the bytes that `requester` may fetch, or 0 if it must wait for `wake`. The grant stays
+   * the same until `recordUsage` is called.
    */
   acquire(requester: object, replica: LaggingReplica): number {
     const granted = this.#granted.get(requester)

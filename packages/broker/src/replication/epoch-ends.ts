@@ -43,8 +43,8 @@ export function endOffsetAtLeader(
  * epochs that the leader never had, so that nothing can be kept.
  */
 export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
-  // An epoch above the log's latest one has no record in it, so the latest epoch ends at the log's
-  // end.
+  // The log has no records in epochs above its latest, so the latest epoch ends at the log end
+  // offset.
   const own = log.endOffsetForEpoch(Math.min(leader.epoch, log.latestEpoch))
   if (own.endOffset < 0) return -1
   const toOffset = Math.min(leader.endOffset, own.endOffset, log.logEndOffset)
@@ -52,9 +52,9 @@ export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
 }
 
 /**
- * Finds where the log of a reader diverges from this one, if the reader's last record has
- * `lastFetchedEpoch`. Returns null if the two are equal below its fetch offset, and 'unknown' if
- * this log does not reach back to that epoch.
+ * Finds where a reader's log, whose last record has `lastFetchedEpoch`, diverges from this one.
+ * Returns null if the logs match below the fetch offset, and 'unknown' if that epoch is older than
+ * any in this log.
  */
 export function divergenceOf(
   fetchOffset: Offset,

@@ -19,8 +19,8 @@ export type IsrState =
     }
 
 /**
- * The key is the list itself. The metadata stores equal lists once, so leaders with the same ISR
- * share a state.
+ * Keyed by the identity of the ISR array. The metadata interns equal arrays, so leaders with the
+ * same ISR share a state.
  */
 const committed = new WeakMap<readonly BrokerId[], IsrState>()
 

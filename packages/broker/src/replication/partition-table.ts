@@ -14,7 +14,7 @@ export class PartitionTable {
   readonly damaged = new Set<string>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
   readonly checkpointDue = new Set<Partition>()
-  /** Partitions whose topic asks for flushes by time or by count. By default there are none. */
+  /** Partitions whose topic sets flush.ms or flush.messages. By default there are none. */
   readonly flushedPeriodically = new Set<Partition>()
   image: Image = emptyImage
   /** A snapshot for iteration, rebuilt after a change. */
@@ -105,8 +105,8 @@ export class PartitionTable {
 }
 
 /**
- * KIP-320: an older epoch makes the client refresh its metadata, a newer one makes it wait. −1
- * skips the check.
+ * Checks a request's leader epoch (KIP-320). An older epoch makes the client refresh its metadata,
+ * and a newer one makes it retry. −1 skips the check.
  */
 export function leaderEpochError(partition: Partition, currentLeaderEpoch: LeaderEpoch): number {
   if (currentLeaderEpoch < 0 || currentLeaderEpoch === partition.leaderEpoch) return errorCodes.NONE

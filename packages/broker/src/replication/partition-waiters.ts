@@ -39,7 +39,7 @@ export interface ParkedDeletion {
  */
 export class PartitionWaiters {
   fetches: Set<ParkedFetch> | null = null
-  /** Each share partition that is loaded has one of these. */
+  /** Change listeners, one for each loaded share partition. */
   watchers: Set<() => void> | null = null
   deletions: Set<ParkedDeletion> | null = null
   #untilCommitted: OffsetWaiters<ProducePart> | null = null

@@ -19,8 +19,8 @@ const noPositions: readonly FollowerPosition[] = []
 
 /**
  * A replica on this broker: its log, its role in the current leader epoch, its high watermark, and
- * the requests that wait. At most one of `leading` and `following` is set, and neither without a
- * leader or after the log has failed.
+ * its parked requests. At most one of `leading` and `following` is set. Both are null while the
+ * partition has no leader or after the log has failed.
  */
 export class Partition implements HostedPartition {
   readonly log: PartitionLog
@@ -41,7 +41,7 @@ export class Partition implements HostedPartition {
    * each change.
    */
   positions: readonly FollowerPosition[] = noPositions
-  /** This is null until a request parks here, which on most partitions never happens. */
+  /** Null until a request is parked here, which never happens on most partitions. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
   /** The end of the last batch that this process acknowledged with acks=1 as the leader. */
@@ -56,15 +56,16 @@ export class Partition implements HostedPartition {
    */
   hasLostPrefixOnline = false
   /**
-   * When last compared, this log had records that others lack because segments were deleted by
-   * hand. It outlasts fetch errors and leader changes, which can precede the replica's removal.
+   * True if, at the last comparison, this log had records that other replicas are missing because
+   * their segments were deleted manually. The flag survives fetch errors and leader changes, which
+   * can precede the replica's removal.
    */
   mayHaveLastCopyOfPrefix = false
   /** The latest epoch in which this replica won an unclean election, since the broker started. */
   uncleanEpoch: LeaderEpoch = -1
   /**
-   * A log from an earlier process may once have been longer. This is true until it has reached a
-   * leader's end.
+   * True until a log from a previous process has caught up with a leader, because it may have lost
+   * its tail in between.
    */
   mayHaveLostRecords: boolean
   #highWatermark: Offset
@@ -156,9 +157,9 @@ export class Partition implements HostedPartition {
     return this.config.log.flushMessages === 1
   }
   /**
-   * The end of the records that this replica may count as stored ("claim"): a leader for the high
-   * watermark, a follower by fetching past them. These records are written, or synced with
-   * flush.messages=1.
+   * The end of the records that this replica may count as stored: toward the high watermark as a
+   * leader, or by fetching past them as a follower. These records are written to disk, or fsynced
+   * with flush.messages=1.
    */
   get claimableEndOffset(): Offset {
     const { recoveryPoint, writtenEndOffset } = this.log
@@ -167,7 +168,9 @@ export class Partition implements HostedPartition {
   get mayClaimAll(): boolean {
     return this.claimableEndOffset >= this.log.logEndOffset
   }
-  /** True if new records may be claimed only after the flusher has seen them written or synced. */
+  /**
+   * True if new records count as stored only after the flusher has seen them written or fsynced.
+   */
   get claimsLater(): boolean {
     return this.fsyncsBeforeAck || this.log.unwritten !== null
   }

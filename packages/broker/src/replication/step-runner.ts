@@ -1,8 +1,8 @@
 import type { Clock } from '@trimaran/common'
 
 /**
- * Runs work in steps, with a limited number per event loop iteration (a "turn"). Small jobs finish
- * before `run` returns, and large ones continue in later iterations. Jobs run sequentially.
+ * Runs work in steps, with a limited number per event loop iteration. Small jobs finish before
+ * `run` returns, and large ones continue in later iterations. Jobs run sequentially.
  */
 export class StepRunner {
   readonly #clock: Clock

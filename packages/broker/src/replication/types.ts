@@ -52,19 +52,22 @@ export interface HungDiskEffects {
  */
 export interface ReplicaConfig {
   /**
-   * The topic's configuration with its overrides applied. It is read again when a configuration
-   * changes.
+   * Returns the topic's configuration with its overrides applied. Called again after every config
+   * change.
    */
   topic(image: Image, topicName: string): TopicReplicaConfig
-  /** It is read again when a configuration changes. Without it nothing is throttled. */
+  /**
+   * Returns the I/O rate limits. Called again after every config change. If this method is absent,
+   * nothing is throttled.
+   */
   rates?(image: Image): IoRates
   /** replica.lag.time.max.ms (30000) */
   readonly replicaLagTimeMaxMs: number
   /** replica.fetch.wait.max.ms (500) */
   readonly replicaFetchWaitMaxMs: number
   /**
-   * The wait of a fetch without updates that follows an empty response. Defaults to the normal
-   * wait.
+   * The longer `maxWaitMs` that an idle follower uses: after an empty response, when it has no
+   * position changes to send. Defaults to `replicaFetchWaitMaxMs`.
    */
   readonly replicaFetchIdleWaitMs?: number
   /** replica.fetch.min.bytes (1) */
@@ -73,7 +76,7 @@ export interface ReplicaConfig {
   readonly replicaFetchMaxBytes: number
   /** replica.fetch.response.max.bytes (10485760) */
   readonly replicaFetchResponseMaxBytes: number
-  /** Bytes from one leader that may wait in memory for the disk; 16 MiB by default. */
+  /** Maximum bytes fetched from one leader that are not yet written to disk. Defaults to 16 MiB. */
   readonly unwrittenBytesMax?: number
   /** replica.fetch.backoff.ms (1000) */
   readonly replicaFetchBackoffMs: number
@@ -89,11 +92,14 @@ export interface ReplicaConfig {
 }
 export interface TopicReplicaConfig {
   readonly log: LogConfig
-  /** The configured min.insync.replicas. The replication factor caps the value that is in force. */
+  /**
+   * The configured min.insync.replicas. The effective value is capped at the replication factor.
+   */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection?: boolean
   /**
-   * The items of `leader.` and `follower.replication.throttled.replicas`, unless both are empty.
+   * The entries of `leader.replication.throttled.replicas` and
+   * `follower.replication.throttled.replicas`. Absent if both are empty.
    */
   readonly throttledReplicas?: Readonly<Record<'leader' | 'follower', ReadonlySet<string>>>
 }
@@ -104,7 +110,10 @@ export interface IoRates {
   readonly leader: number
   /** follower.replication.throttled.rate */
   readonly follower: number
-  /** The span of replication.quota.window.num and .size.seconds (10) */
+  /**
+   * The time span over which the replication quota is measured, derived from
+   * replication.quota.window.num and replication.quota.window.size.seconds (10)
+   */
   readonly spanSeconds: number
   /** log.cleaner.io.max.bytes.per.second */
   readonly cleaner: number
@@ -125,7 +134,7 @@ export interface HostedPartition {
   readonly partition: number
   /** A replica is offline if its log has failed, or if there is no leader to follow. */
   readonly role: 'leader' | 'follower' | 'offline'
-  /** The id is −1 if no leader is known. */
+  /** −1 if no leader is known. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   /** The ISR that the controller has committed, without a pending change. */
@@ -138,7 +147,7 @@ export interface HostedPartition {
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** Records that a follower was behind the leader's high watermark at the last response. */
+  /** A follower's lag behind the leader's high watermark at the last fetch response, in records. */
   readonly lag: number
   readonly sizeBytes: number
   /**
@@ -146,7 +155,7 @@ export interface HostedPartition {
    * in this leader epoch.
    */
   readonly followers: readonly { readonly brokerId: BrokerId; readonly logEndOffset: Offset }[]
-  /** Returns the last leader epochs that have records, in their order. */
+  /** Returns the most recent leader epochs that have records, oldest first. */
   lastEpochs(countMax: number): EpochStart[]
   /** Returns the largest epoch of the log up to `epoch`, and where it ends (KIP-279). */
   endOffsetForEpoch(epoch: LeaderEpoch): { epoch: LeaderEpoch; endOffset: Offset }
@@ -164,38 +173,43 @@ export interface CurrentLeader {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** With 0 and 1 a produce waits for the leader's own disk, with −1 (all) for the high watermark. */
+/**
+ * A produce with acks=0 or acks=1 waits for the leader's disk, and one with acks=−1 (all) for the
+ * high watermark.
+ */
 export type Acks = 0 | 1 | -1
 
 export interface AppendRequest {
   readonly acks: Acks
-  /** With null, the produce waits as long as this broker leads with enough in-sync replicas. */
+  /**
+   * Null disables the timeout: the produce waits as long as this broker leads with enough in-sync
+   * replicas.
+   */
   readonly timeoutMs: number | null
   readonly partitions: readonly AppendPartition[]
 }
 export interface AppendPartition extends PartitionName {
   /**
-   * Exactly one v2 batch that validateProduceBatch accepted; offset and epoch are stamped into it
-   * in place.
+   * Exactly one v2 batch that passed `validateProduceBatch`. The append sets its base offset and
+   * leader epoch in place.
    */
   readonly batch: Uint8Array
   readonly header: BatchHeader
   /** Set by coordinators. The append is rejected unless this is the current leader epoch. */
   readonly leaderEpoch?: LeaderEpoch
   /**
-   * A transactional batch comes with the guard of its verification. If the producer has a
-   * transaction of an older epoch open, the log appends an abort marker for that one before the
-   * batch.
+   * The verification guard (KIP-890), set for transactional batches. If the producer has an open
+   * transaction from an older epoch, the log appends an abort marker for it before the batch.
    */
   readonly guard?: TransactionGuard
   /**
    * Set if verification failed. The batch is rejected with this error instead of being appended.
    */
   readonly refusal?: { readonly errorCode: number; readonly errorMessage: string }
-  /** A marker comes with its transaction version. */
+  /** The transaction version, set if the batch is a transaction marker. */
   readonly markerVersion?: number
 }
-/** There is one result per partition of the request, in the same order. */
+/** One result per partition of the request, in request order. */
 export interface AppendResult {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -203,7 +217,7 @@ export interface AppendResult {
   readonly baseOffset: Offset
   /** The offset of the batch's last record, or −1 if the batch was rejected before the append. */
   readonly lastOffset: Offset
-  /** The append time in Unix milliseconds, or −1 unless the topic stamps it. */
+  /** The append time in Unix milliseconds if the topic uses LogAppendTime, and otherwise −1. */
   readonly logAppendTimeMs: number
   readonly logStartOffset: Offset
   readonly currentLeader?: CurrentLeader
@@ -219,7 +233,8 @@ export interface FetchRequest {
   /** Consumers of Fetch v11 and later may read from followers (KIP-392). */
   readonly allowFollower: boolean
   /**
-   * The largest `max.message.bytes` of the topics: the first batch of a response may be as large.
+   * The largest `max.message.bytes` of the requested topics, which bounds the size of a response's
+   * first batch.
    */
   readonly batchBytesMax?: number
   /** The partitions are served in this order until maxBytes is used up. */
@@ -227,19 +242,19 @@ export interface FetchRequest {
 }
 export interface FetchPartition extends PartitionName {
   readonly fetchOffset: Offset
-  /** The value −1 skips the check of the leader epoch. */
+  /** −1 skips the leader epoch check. */
   readonly currentLeaderEpoch: LeaderEpoch
-  /** The value −1 skips the check for divergence. */
+  /** −1 skips the divergence check. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly maxBytes: number
 }
-/** There is one result per partition of the request, in the same order. */
+/** One result per partition of the request, in request order. */
 export interface FetchResult {
   readonly errorCode: number
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
-  /** The list is sorted by first offset. It is null unless the fetch is read_committed. */
+  /** Sorted by first offset. Null unless the fetch is read_committed. */
   readonly abortedTransactions:
     | readonly { readonly producerId: number; readonly firstOffset: Offset }[]
     | null
@@ -252,7 +267,9 @@ export interface FetchResult {
   readonly currentLeader?: CurrentLeader
 }
 
-/** A requester that may go away while its request is parked. A `ConnectionContext` is one. */
+/**
+ * The source of a request, such as a `ConnectionContext`. It may close while the request is parked.
+ */
 export interface Requester {
   readonly closed: boolean
   /** Absent for the node's internal fetches, which have no memory limit. */
@@ -265,7 +282,7 @@ export interface ListOffsetRequest extends PartitionName {
   /** A time in Unix milliseconds, or one of `listOffsetTimestamps`. */
   readonly timestamp: number
   readonly isolation: Isolation
-  /** The value −1 skips the check of the leader epoch. */
+  /** −1 skips the leader epoch check. */
   readonly currentLeaderEpoch: LeaderEpoch
 }
 export const listOffsetTimestamps = {
@@ -277,14 +294,14 @@ export const listOffsetTimestamps = {
 } as const
 export interface ListOffsetResult {
   readonly errorCode: number
-  /** The offset is −1 if there is no such record, and with an error. */
+  /** −1 if there is no such record, or on error. */
   readonly offset: Offset
   readonly timestampMs: number
   readonly leaderEpoch: LeaderEpoch
 }
 
 export interface OffsetForLeaderEpochRequest extends PartitionName {
-  /** The value −1 skips the check of the leader epoch. */
+  /** −1 skips the leader epoch check. */
   readonly currentLeaderEpoch: LeaderEpoch
   readonly leaderEpoch: LeaderEpoch
 }
@@ -307,7 +324,7 @@ export interface DeleteRecordsRequest extends PartitionName {
 }
 export interface DeleteRecordsResult {
   readonly errorCode: number
-  /** The lowest log start among the live replicas; −1 with an error. */
+  /** The lowest log start offset among the live replicas, or −1 on error. */
   readonly lowWatermark: Offset
 }
 
@@ -320,12 +337,12 @@ export interface IncompleteReplica extends PartitionName {
   /** A lower bound on the number of missing offsets. */
   readonly missingCount: number
   readonly isDamaged: boolean
-  /** The disk fails to read the records. An unclean election does not help then. */
+  /** True if reads fail with an I/O error, which an unclean election cannot fix. */
   readonly isUnreadable?: boolean
 }
 
 export interface LogDirDescription {
-  /** The code is NONE or KAFKA_STORAGE_ERROR. */
+  /** NONE or KAFKA_STORAGE_ERROR. */
   readonly errorCode: number
   readonly replicas: readonly {
     readonly topicId: TopicId
@@ -351,7 +368,7 @@ export interface LeadershipListener {
   onResigned(topicName: string, partition: number): void
 }
 
-/** Gauges and counters under the names of Kafka's beans in camelCase. */
+/** Gauges and counters, named after Kafka's JMX metrics. */
 export interface ReplicationStatus {
   readonly partitionCount: number
   readonly leaderCount: number

@@ -12,7 +12,10 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 export const utf8 = (text: string): Uint8Array => encoder.encode(text)
 
-/** Returns null unless the bytes are UTF-8, so that the text stands for exactly these bytes. */
+/**
+ * Decodes UTF-8 strictly, so that the text encodes back to the same bytes. Returns null if the
+ * bytes are invalid.
+ */
 export function textOf(bytes: Uint8Array): string | null {
   try {
     return decoder.decode(bytes)
@@ -36,6 +39,9 @@ export function bytesOfBase64(text: string): Uint8Array | null {
   }
 }
 
-/** Reads a name of RFC 5801, in which `,` and `=` are escaped. Returns null for any other `=`. */
+/**
+ * Unescapes an RFC 5801 name, in which `,` and `=` are escaped. Returns null for an invalid escape
+ * sequence.
+ */
 export const unescapedName = (name: string): string | null =>
   /=(?!2C|3D)/.test(name) ? null : name.replace(/=2C|=3D/g, code => (code === '=2C' ? ',' : '='))

@@ -42,7 +42,7 @@ export type Step =
  */
 export type Exchange = (message: Uint8Array, services: SaslServices) => Step | Promise<Step>
 
-/** A mechanism as one listener offers it. */
+/** A mechanism as configured on one listener. */
 export interface SaslMechanism {
   readonly first: Exchange
   /** The value of `connections.max.reauth.ms`, or 0 if sessions never expire. */

@@ -56,8 +56,8 @@ export function userAccount(
 }
 
 /**
- * The salt is the same on every node and at every attempt, and it has the form and the iterations
- * of a real one.
+ * Generates the salt for an unknown user. It is the same on every node and in every attempt, and
+ * has the format and iteration count of a real credential.
  */
 function decoySalt(
   user: string,
@@ -65,7 +65,7 @@ function decoySalt(
   { hashing, image, clusterId }: Omit<SaslServices, 'clock'>,
 ): Pick<ScramAccount, 'salt' | 'iterations'> {
   const model = modelOf(image().scramCredentials, mechanism)
-  // Without a key there is no user to hide.
+  // The key is missing only if no user exists, in which case there is nothing to hide.
   const key = image().scramDecoyKey ?? utf8(clusterId)
   const bytes = hashing.hmac('sha512', key, utf8(`${mechanism},${user}`))
   const iterations = model?.iterations ?? defaultIterations

@@ -29,7 +29,7 @@ export interface SaslListener {
   readonly failureDelayMs: number
   /** The value of `sasl.server.max.receive.size`. */
   readonly receiveBytesMax: number
-  /** A failure comes with its reason, for the log. */
+  /** `reason` is set for failures, and is logged. */
   report(event: SaslEvent, connection: ConnectionContext, reason?: string): void
 }
 
@@ -58,7 +58,7 @@ export class SaslSession {
   #next: Exchange = () => refused('no exchange has begun')
   /** The mechanism of the first handshake. */
   #mechanism = ''
-  /** After SaslHandshake v0 the messages come as frames without a header. */
+  /** After SaslHandshake v0, SASL messages arrive as raw frames without a request header. */
   #isRaw = false
   #hasReportedFailure = false
   #apiVersionsCount = 0

@@ -78,7 +78,7 @@ export class ShareState {
     this.#log.reportLeadershipTo(this.#coordinator)
   }
 
-  /** Serves the call of a group's coordinator or of a partition's leader. */
+  /** Serves a request from a group coordinator or a partition leader. */
   async serve({ operations }: ShareStateRequest): Promise<ShareStateResponse> {
     return { results: await Promise.all(operations.map(each => this.#coordinator.serve(each))) }
   }

@@ -1,10 +1,12 @@
 /** Parses and validates the acknowledgements that a member sends for acquired records. */
 import type { Offset } from '@trimaran/common'
 
-/** With `gap` the client says that the log has no record at the offset. */
+/** With `gap`, the client reports that the log has no record at the offset. */
 export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
-/** A range of offsets, both ends included, with one type for all of them or one for each. */
+/**
+ * An inclusive offset range, with either one acknowledge type for all offsets or one per offset.
+ */
 export interface AcknowledgementBatch {
   readonly firstOffset: Offset
   readonly lastOffset: Offset

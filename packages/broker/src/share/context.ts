@@ -5,7 +5,7 @@ import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { PoisonEvents } from './poison-events.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 
-/** All share partitions and sessions of one broker have this object in common. */
+/** Shared by all share partitions and share sessions of one broker. */
 export interface ShareContext {
   readonly clock: Clock
   readonly timers: TimerQueue

@@ -12,7 +12,8 @@ export interface ReadBatch extends LogBatch {
 }
 
 /**
- * A share consumer gets no list of aborted transactions, so the leader leaves their batches out.
+ * Lists the batches of a read. Share consumers receive no list of aborted transactions, so aborted
+ * batches are marked as undeliverable.
  */
 export function batchesOf({
   records,

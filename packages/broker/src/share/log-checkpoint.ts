@@ -33,7 +33,7 @@ function commonPrefixEnd({ endOffset, epochs }: LogCheckpoint, leader: HostedPar
   if (epochs.length === 0) return leader.logEndOffset < endOffset ? 0 : endOffset
   let end = endOffset
   for (const { epoch, startOffset } of epochs.toReversed()) {
-    // The log of a deposed leader says nothing about what its successor has committed.
+    // A deposed leader cannot tell from its log what its successor has committed.
     if (epoch > leader.leaderEpoch) return endOffset
     const found = leader.endOffsetForEpoch(epoch)
     // An epoch without records is in no log, but it still bounds the earlier epochs.

@@ -33,7 +33,7 @@ export interface Edit {
   readonly change: (run: Run) => Run
 }
 
-/** Returns records that have never been delivered. */
+/** Returns a run of records that have never been delivered. */
 export const freshRun = (first: Offset, last: Offset): Run => ({
   first,
   last,
@@ -56,7 +56,8 @@ export const isDone = ({ state }: Run): boolean => state === acknowledged || sta
 export const isGap = (run: Run): boolean => run.state === archived && run.deliveryCount === 0
 
 /**
- * Returns the index of the run that has `offset`, searching from `at` on. The last run has no end.
+ * Returns the index of the run that contains `offset`, searching from index `at`. The last run is
+ * unbounded.
  */
 export function indexOf(runs: readonly Run[], offset: Offset, at: number): number {
   let index = at

@@ -86,8 +86,8 @@ export class Selection {
   }
 
   /**
-   * The batches were read from `offset` on, so the log has nothing between that and the first of
-   * them.
+   * Selects records from batches that were read starting at `offset`. Any offsets between `offset`
+   * and the first batch have no records.
    */
   walk(offset: Offset, batches: readonly LogBatch[]): void {
     let next = offset
@@ -108,7 +108,7 @@ export class Selection {
     }
   }
 
-  /** Takes what is available of one batch. Returns false if the walk ends here. */
+  /** Selects the available records of one batch. Returns false if the selection must stop here. */
   #take(from: Offset, to: Offset): boolean {
     if (this.recordCount >= this.#demand.maxRecords) return false
     for (let first = from; first <= to;) {

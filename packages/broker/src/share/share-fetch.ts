@@ -48,7 +48,7 @@ interface Read {
   readonly offer: Offer
 }
 
-/** True if nothing has changed between the two offers of a partition. */
+/** True if nothing has changed between two available ranges of a partition. */
 const isSame = (a: Offer | undefined, b: Offer): boolean =>
   a?.window === b.window && a.version === b.version && a.visibleEnd === b.visibleEnd
 
@@ -61,8 +61,8 @@ export class ShareFetch implements Waiter {
   readonly #partitions: readonly SharePartition[]
   readonly #deliveries = new Map<SharePartition, Delivery>()
   /**
-   * Partitions whose last read returned too little, with their offers. They are read again after a
-   * change.
+   * Partitions whose last read returned too little, with the range that was read. They are read
+   * again after a change.
    */
   readonly #tried = new Map<SharePartition, Offer>()
   readonly #result = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
@@ -166,7 +166,8 @@ export class ShareFetch implements Waiter {
       this.#requester,
     )
     const keptBytes = this.#take(reads, results)
-    // A read that timed out waiting for memory proves nothing about the partitions.
+    // A read that timed out waiting for memory may have missed available records, so retry all
+    // partitions.
     if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#tried.clear()
     this.#requester.recordRoom?.keep(keptBytes)
     this.#phase = 'waiting'
@@ -198,8 +199,8 @@ export class ShareFetch implements Waiter {
   }
 
   /**
-   * Acquires what was read, unless the fetch waits for more. Returns the bytes that the response
-   * has.
+   * Acquires the records that were read, unless the fetch must wait for more. Returns the record
+   * bytes added to the response.
    */
   #take(reads: readonly Read[], results: readonly FetchResult[]): number {
     const { maxRecords, isStrict, batchSize } = this.#limits
@@ -211,7 +212,7 @@ export class ShareFetch implements Waiter {
       const { errorCode, records } = results[at] as FetchResult
       const batches = allBatches[at] as ReadBatch[]
       this.#tried.set(partition, offer)
-      // If the log's start has passed the offset, the window follows it at the next attempt.
+      // If the log start offset has passed the fetch offset, the next attempt advances the window.
       if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.OFFSET_OUT_OF_RANGE)
         this.#deliveries.set(partition, nothingDelivered(refusal(errorCode)))
       if (batches.length > 0) partition.lastRead = sizesOf(batches)

@@ -37,7 +37,7 @@ export class ShareMetrics {
   readonly lockTimeouts: Counter
   readonly poisonRecords: Counter
   readonly evictions: Counter
-  /** The counters have the order of the acknowledge types. Gaps are not counted. */
+  /** Indexed by acknowledge type. Gaps are not counted. */
   readonly #acknowledged: readonly (Counter | null)[]
 
   constructor(registry: MetricsRegistry, status: () => ShareStatus) {

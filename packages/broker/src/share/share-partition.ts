@@ -41,13 +41,13 @@ interface Term {
   /** The epoch in which the term started, which identifies this leader to the share coordinator. */
   readonly leaderEpoch: LeaderEpoch
   lastEpoch: LeaderEpoch
-  /** Covers every record that was delivered. It is taken only while this broker leads. */
+  /** Covers every record that was delivered. It is updated only while this broker leads. */
   checkpoint: LogCheckpoint
   readonly unwatch: () => void
   active: { readonly window: ShareWindow; readonly writer: StateWriter } | null
 }
 
-/** A read of the log for one fetch. */
+/** The range of records that one fetch could acquire, which it reads from the log. */
 export interface Offer {
   readonly window: ShareWindow
   readonly version: number
@@ -168,7 +168,7 @@ export class SharePartition {
     }
   }
 
-  /** Returns null if a fetch could get nothing now. */
+  /** Returns null if a fetch could acquire no records now. */
   offer(maxRecords: number): Offer | null {
     const { window, visibleEnd } = this
     if (window === null || !this.isReady) return null
@@ -177,7 +177,7 @@ export class SharePartition {
     return { window, version, offset, recordCount, endOffset, visibleEnd }
   }
 
-  /** Returns null if the window of the offer is gone. */
+  /** Returns null if the state was unloaded since the range was computed. */
   acquire(
     memberId: string,
     { window, offset }: Offer,
@@ -259,7 +259,7 @@ export class SharePartition {
     const truncation = truncationSince(stored.checkpoint, term.replica)
     if (truncation === null) return stored
     const fromOffset = stateEndOf(stored.startOffset, stored.batches)
-    // The event comes first, because a request that times out may still take effect.
+    // Emit the event first, because a request that times out may still take effect.
     if (fromOffset > truncation.offset) {
       const { topicName: name, partition } = term.replica
       emit({
@@ -414,7 +414,10 @@ export class SharePartition {
   }
 }
 
-/** No other broker has led between consecutive epochs, so the locks stay if the log is intact. */
+/**
+ * True if this broker's leadership is uninterrupted. No other broker can have led between
+ * consecutive epochs, so the locks stay valid if the log is intact.
+ */
 function continues({ replica, lastEpoch, checkpoint }: Term): boolean {
   if (replica.leaderEpoch <= lastEpoch) return true
   return replica.leaderEpoch === lastEpoch + 1 && truncationSince(checkpoint, replica) === null

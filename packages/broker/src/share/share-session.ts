@@ -7,7 +7,7 @@ import type { SharePartition } from './share-partition.ts'
 const epochMax = 2 ** 31 - 1
 
 export interface SessionPartition extends PartitionName {
-  /** This is null until the member has fetched the partition from this broker as its leader. */
+  /** Null until the member has fetched the partition from this broker as its leader. */
   joined: SharePartition | null
 }
 
@@ -18,7 +18,7 @@ export interface SessionPartition extends PartitionName {
 export class ShareSession {
   readonly groupId: string
   readonly memberId: string
-  /** The next request must have this epoch. */
+  /** The session epoch expected in the next request. */
   nextEpoch = 1
   /** Stops watching for the session's connection to close. */
   unbind: () => void = () => {}

@@ -50,7 +50,7 @@ export class StateWriter {
     return this.#isDue || this.#options.window.hasChanges
   }
 
-  /** Works like `stored`, but writes even if nothing has changed. */
+  /** Like `whenPersisted`, but writes even if nothing has changed. */
   confirm(): Promise<number> {
     this.#isDue = true
     return this.stored()

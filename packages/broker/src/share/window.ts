@@ -112,7 +112,7 @@ export class ShareWindow {
     return this.#nextExpiryMs
   }
 
-  /** The number grows with every change. */
+  /** Increases with every change. */
   get version(): number {
     return this.#version
   }
@@ -246,8 +246,8 @@ export class ShareWindow {
   }
 
   /**
-   * The records below the log's start are gone. A member that holds some may acknowledge them
-   * without effect.
+   * Archives the records below the log start offset, which were deleted. A member that holds some
+   * of them may acknowledge them without effect.
    */
   moveStart(logStartOffset: Offset): void {
     if (logStartOffset <= this.startOffset) return
@@ -275,7 +275,10 @@ export class ShareWindow {
     return { startOffset: this.startOffset, batches }
   }
 
-  /** Kafka has one code for a window without records, and another for an offset beyond them. */
+  /**
+   * Kafka returns INVALID_RECORD_STATE if no records are in flight, and INVALID_REQUEST for an
+   * offset beyond the in-flight records.
+   */
   #neverDelivered(offset: Offset): ShareResult {
     const errorMessage = `The offset ${offset} has not been delivered by this leader.`
     if (this.#runs.length === 1) return invalidState(errorMessage)

@@ -15,8 +15,8 @@ const retryPauseMaxMs = 500
 const writesPerCallMax = 500
 
 /**
- * A delivery ends with these codes only. Any other is retried, because nothing else would end the
- * transaction.
+ * The error codes that complete a delivery. Any other is retried, because nothing else would end
+ * the transaction.
  */
 const finalCodes: ReadonlySet<number> = new Set([
   errorCodes.NONE,

@@ -31,9 +31,12 @@ export interface VerificationRequest {
   readonly transactionalId: string
   readonly producerId: number
   readonly producerEpoch: number
-  /** This is true for transaction version 2: from Produce v12 and TxnOffsetCommit v5 on. */
+  /** True for transaction version 2, which applies from Produce v12 and TxnOffsetCommit v5. */
   readonly addsPartitions: boolean
-  /** The client knows TRANSACTION_ABORTABLE: from Produce v11 and TxnOffsetCommit v4 on. */
+  /**
+   * True if the client supports TRANSACTION_ABORTABLE, as it does from Produce v11 and
+   * TxnOffsetCommit v4.
+   */
   readonly knowsAbortable: boolean
   readonly partitions: readonly PartitionToVerify[]
 }
@@ -111,8 +114,8 @@ export class Verification {
   }
 
   /**
-   * Produce calls this after its appends. A partition that knows the producer checks the sequences
-   * from then on.
+   * Called by Produce after its appends. Once a partition has state for the producer, the log
+   * checks sequences itself.
    */
   onAppended({ producerId, addsPartitions, partitions }: VerificationRequest): void {
     if (addsPartitions) return

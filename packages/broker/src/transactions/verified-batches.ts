@@ -3,8 +3,8 @@ import type { AppendPartition } from '../replication/types.ts'
 import type { VerificationResult, Verification } from './verification.ts'
 
 /**
- * The first versions of Produce whose clients know TRANSACTION_ABORTABLE, and leave adding
- * partitions to the leader.
+ * The first Produce versions in which clients support TRANSACTION_ABORTABLE, and in which the
+ * leader adds partitions to the transaction.
  */
 const abortableVersionMin = 11
 const addingVersionMin = 12

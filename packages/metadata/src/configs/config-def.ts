@@ -39,7 +39,7 @@ export interface ConfigDef {
   readonly validText: string
   readonly dynamic: Dynamic
   /**
-   * For a key of topics or groups: the broker keys that give its default. The first one that is set
+   * For a topic or group key, the broker keys that provide its default. The first one that is set
    * wins.
    */
   readonly brokerSynonyms: readonly string[]

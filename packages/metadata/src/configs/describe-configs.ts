@@ -145,7 +145,7 @@ function describeBrokerKey(
   return described(name, def, value, synonyms)
 }
 
-/** Leaves out the dynamic layers, because tools derive who has access from this value. */
+/** Ignores the dynamic layers, because tools use this value to compute effective permissions. */
 function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): DescribedConfig {
   const def = authorizerKeys.includes(name) ? settingDef(name) : brokerConfigDef(name)
   const synonyms = withDefaults([name], layers.slice(2))

@@ -1,8 +1,8 @@
 import { parseTable } from './config-def.ts'
 
 /**
- * The topic keys of Kafka 4.3.1. Column 4 has the broker keys that give the default; hours and
- * minutes are scaled.
+ * The topic keys of Kafka 4.3.1. Column 4 lists the broker keys that provide the default. Those in
+ * hours or minutes are converted to milliseconds.
  */
 export const topicConfigs = parseTable(
   `

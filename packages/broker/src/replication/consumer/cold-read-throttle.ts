@@ -25,7 +25,7 @@ export class ColdReadThrottle {
   /** The earliest start time of the next read, given the sizes of earlier reads. */
   #freeMs = 0
 
-  /** `appendedBytes` returns what was appended since the broker started. */
+  /** `appendedBytes` returns the total bytes appended since the broker started. */
   constructor(clock: Clock, timers: TimerQueue, appendedBytes: () => number) {
     this.#clock = clock
     this.#timers = timers

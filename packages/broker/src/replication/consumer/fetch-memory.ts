@@ -23,7 +23,7 @@ export interface FittedRequest {
   readonly hasCapacity: boolean
 }
 
-/** Reserves memory for a fetch. If none is available, `granted` is called once there is. */
+/** Reserves memory for a fetch. If none is available, `onAvailable` is called once there is. */
 export function reserveFetchMemory(
   request: FetchRequest,
   { recordRoom }: Requester,

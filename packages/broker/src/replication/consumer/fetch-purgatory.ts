@@ -35,8 +35,8 @@ export class FetchPurgatory {
   }
 
   /**
-   * With `triesNow`, the first attempt runs after parking, so that no partition change is missed
-   * during its reads.
+   * Parks a fetch. With `triesNow`, the first attempt runs right after parking, so that no
+   * partition change is missed during its reads.
    */
   park(
     pending: Pick<ParkedFetch, 'request' | 'requester' | 'parkedAt'>,

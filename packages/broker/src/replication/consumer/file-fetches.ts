@@ -39,7 +39,7 @@ export class FileFetches {
   readonly #coldSlots = new Slots(coldFetchesMax)
   readonly #coldReadThrottle: ColdReadThrottle
 
-  /** `inFiles` lists the parts in the order of the request. */
+  /** `findDiskReads` lists the partitions to read from disk, in request order. */
   constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => InFile[]) {
     const { clock, timers, metrics } = context
     this.#inFiles = inFiles
@@ -47,8 +47,8 @@ export class FileFetches {
   }
 
   /**
-   * Calls `fit` just before the reads start. Calls `respond` synchronously once everything is
-   * loaded, so that the logs cannot change in between.
+   * Calls `reserveMemory` just before the reads start. Calls `respond` synchronously once
+   * everything is loaded, so that the logs cannot change in between.
    */
   load<T>(
     pending: PendingFetch,

@@ -227,7 +227,7 @@ export class ReplicaFetcher {
     )
       return
     const { brokerId, brokerEpoch, config, disks } = this.#context
-    // The leader must learn about a full disk before it accepts records that this replica cannot
+    // The leader must be notified of a full disk before it accepts records that this replica cannot
     // store.
     const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.own.state !== 'hasRoom')
     if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasUpdates)) return
@@ -316,7 +316,10 @@ export class ReplicaFetcher {
     return listed
   }
 
-  /** A fetch would bring a hung disk back into the ISR, where it stalls the next write. */
+  /**
+   * True if this replica must not fetch because its disk is hung. A fetch would add it back to the
+   * ISR, where it would stall the next write.
+   */
   #mustStayOutOfIsr({ image: { isr }, effectiveMinIsr }: Partition): boolean {
     const { hungDisk, brokerId } = this.#context
     return hungDisk?.isHung() === true && !isr.includes(brokerId) && isr.length >= effectiveMinIsr

@@ -204,8 +204,8 @@ export class FollowerSide {
       leaderLogStartOffset,
     })
     if (outcome !== 'done') return outcome
-    // An emptied log inherits the missing prefix, or as a leader it would make others delete
-    // theirs.
+    // An emptied log inherits the leader's missing prefix. Otherwise, on becoming leader, it would
+    // make other replicas delete those records.
     if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
       this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()

@@ -57,8 +57,9 @@ export class FollowerState {
   /** True if the last records from the leader were dropped, because the disk is full. */
   lacksSpace = false
   /**
-   * True while the follower only asks where the leader's log starts. It fetches beyond any log end,
-   * which acknowledges nothing, so the leader cannot add it to the ISR before it empties its log.
+   * True while the follower only queries the leader's log start offset. It fetches beyond any log
+   * end, which acknowledges nothing, so the leader cannot add it to the ISR before it empties its
+   * log.
    */
   isProbing = false
   /** The leader's `missingFromOffset` in its last response. */

@@ -184,11 +184,12 @@ function termsOf(
   follower: FollowerState,
   truncation: TruncationRequest,
 ): TruncationOptions {
-  // The metadata shows `recovering` only briefly, so a follower that was down misses it.
+  // The metadata shows `recovering` only briefly after an unclean election, so a follower that was
+  // down misses it.
   const mayLose =
     image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true
-  // An outdated log expires, so it must not hold records that the leader has lost. A probing
-  // follower has checked that the leader's log starts earlier.
+  // A quarantined log with reason `outdated` is deleted automatically, so it must not hold records
+  // that the leader has lost. A probing follower has checked that the leader's log starts earlier.
   const isOutdated =
     truncation.kind === 'copyAnew' && (follower.isProbing || follower.leaderMissingFrom === null)
   return {

@@ -8,12 +8,12 @@ import type { PartitionLog } from '@trimaran/log'
 import { type BatchHeader, forEachBatch, ProtocolError } from '@trimaran/protocol'
 
 /**
- * By default a record's timestamp may be an hour ahead. The second hour is for the clocks of the
- * brokers.
+ * Two hours: by default a record's timestamp may be an hour ahead, and another hour allows for
+ * clock skew between brokers.
  */
 const clockMarginMs = 2 * 3_600_000
 
-/** What was written before this time may have been removed by now. */
+/** Tombstones and markers written before the returned time may have been removed by compaction. */
 const expiredBeforeMs = (log: PartitionLog, nowWallMs: number): number =>
   nowWallMs - log.config.deleteRetentionMs + clockMarginMs
 
@@ -36,8 +36,8 @@ export function mayMissTombstone(
 }
 
 /**
- * Returns the producers whose transaction began below `copiedFrom`, is still open in this log, and
- * is so old that compaction may have removed its marker from the leader's log.
+ * Returns the producers whose transaction started below `startedBelow`, is still open in this log,
+ * and is so old that compaction may have removed its marker from the leader's log.
  */
 export function oldOpenTransactions(
   log: PartitionLog,
@@ -76,7 +76,7 @@ export function hasGapBeforeMarkers(
   })
 }
 
-/** `holds` receives each batch and the end offset of the previous one. */
+/** `predicate` receives each batch and the end offset of the previous one. */
 function someBatch(
   records: Uint8Array,
   from: Offset,

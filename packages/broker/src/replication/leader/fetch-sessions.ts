@@ -82,8 +82,7 @@ export class FetchSessions {
     if (position) {
       position.update(requested)
     } else {
-      // The position shares the partition's id string, because the decoded message holds a copy of
-      // its own.
+      // Reuse the partition's topic id string, to avoid retaining the copy in the decoded message.
       position = new FollowerPosition(session, requested, hosted?.topicId ?? requested.topicId)
       session.positions.add(position)
       this.#attach(position)

@@ -31,7 +31,7 @@ export interface FetchSession {
    * deadline.
    */
   readonly awaitingMetadata: Set<FollowerPosition>
-  /** The positions whose `fromFile` is set. */
+  /** The positions whose `fileRead` is set. */
   readonly readingFiles: Set<FollowerPosition>
   /** Positions waiting for a slot in `readingFiles`, in FIFO order. */
   readonly awaitingRead: Set<FollowerPosition>

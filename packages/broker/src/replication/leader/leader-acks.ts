@@ -4,7 +4,10 @@ import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { LeaderState } from './leader-state.ts'
 
-/** A follower lags if it lacks records that the previous check saw: after 200 to 400 ms. */
+/**
+ * A follower is lagging if it has not reached the log end offset of the previous check, so lag is
+ * detected after 200 to 400 ms.
+ */
 const lagCheckIntervalMs = 200
 
 interface Lag {
@@ -40,7 +43,7 @@ export class LeaderAcks {
     return hasOtherCandidates(partition) && this.#context.lease.isRequired
   }
 
-  /** The records below this offset may be acknowledged. */
+  /** Returns the offset below which acks=1 records may be acknowledged. */
   safeEndOffset(partition: Partition, leader: LeaderState): Offset {
     const lag = this.#lags.get(leader)
     let endOffset = partition.claimableEndOffset

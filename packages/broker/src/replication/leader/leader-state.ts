@@ -32,8 +32,8 @@ export interface ReplicaProgress {
    */
   partitionEpoch: PartitionEpoch
   /**
-   * The last partition epoch of this leader epoch in which the replica may have left the ISR or the
-   * ELR, or −1.
+   * The last partition epoch, within this leader epoch, in which the replica may have left the ISR
+   * or the ELR. −1 if there is none.
    */
   leftInPartitionEpoch: PartitionEpoch
   /**
@@ -73,14 +73,14 @@ export interface AlterPartitionResponse {
   readonly isr: readonly BrokerId[]
 }
 
-/** A leader needs these fields of another broker's `BrokerImage`. */
+/** The fields of another broker's `BrokerImage` that a leader needs. */
 export interface MemberBroker {
   readonly epoch: BrokerEpoch
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
 }
 
-/** All partitions that a broker leads share this object. */
+/** Shared by all partitions that a broker leads. */
 export interface LeaderContext {
   readonly me: BrokerId
   readonly lagTimeMaxMs: number
@@ -88,7 +88,10 @@ export interface LeaderContext {
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
   /** True if the broker's disk is too full for the records of this partition. */
   readonly lacksSpace?: (brokerId: BrokerId) => boolean
-  /** Followers then lag because of this leader, and must stay in the ISR to replace it. */
+  /**
+   * True while this leader's disk reads are stalled. Followers then lag through no fault of their
+   * own, and must stay in the ISR so that one can take over.
+   */
   readonly areReadsStalled?: (() => boolean) | undefined
 }
 
@@ -295,7 +298,7 @@ export class LeaderState {
     return true
   }
 
-  /** Time passed, or brokers came, went or were fenced. */
+  /** Rechecks the ISR. Called periodically, and when brokers register, unregister or are fenced. */
   tick(nowMs: number): void {
     this.#shrink(nowMs)
     for (const replica of this.#others) this.#expand(replica)

@@ -9,7 +9,8 @@ import { RejectedWrites } from './rejected-writes.ts'
 
 /**
  * Kafka never times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed.
- * This is longer than a leader takes to presume its quorum lost.
+ * This minimum exceeds the time after which a leader presumes the metadata quorum lost (see
+ * `LeaderLease`).
  */
 const leaderAckTimeoutMinMs = 15_000
 

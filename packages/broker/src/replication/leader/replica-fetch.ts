@@ -24,8 +24,8 @@ import type { LeaderSide } from './leader-side.ts'
 
 /**
  * Serves follower fetches. A fetch acknowledges the records below its offsets, which may advance
- * high watermarks (`#count`), and requests the records that follow (`#read`). `FetchSessions`
- * caches the followers' positions between fetches and decides when to respond.
+ * high watermarks (`#recordProgress`), and requests the records that follow (`#read`).
+ * `FetchSessions` caches the followers' positions between fetches and decides when to respond.
  */
 export class ReplicaFetches {
   readonly #context: ReplicationContext
@@ -202,7 +202,10 @@ function isBehind(partition: Partition, position: FollowerPosition): boolean {
   )
 }
 
-/** A lagging follower keeps its log while a replica that can continue it may take over. */
+/**
+ * While a leadership transfer is pending, an out-of-sync follower gets a retriable error instead of
+ * having to reset its log, because the next leader may have the records that it needs.
+ */
 function outOfRangeError({ service, isr }: Partition, { session }: FollowerPosition): number {
   const mayWait = service !== 'full' && !isr.includes(session.replicaId)
   return mayWait ? errorCodes.OFFSET_NOT_AVAILABLE : errorCodes.OFFSET_OUT_OF_RANGE

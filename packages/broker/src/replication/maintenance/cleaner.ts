@@ -70,7 +70,10 @@ export class Cleaner {
     this.start()
   }
 
-  /** Returns a promise if files have to be read before it is known whether a pass is worth it. */
+  /**
+   * Starts a compaction pass. Returns a promise if files must be read first to decide whether a
+   * pass is needed.
+   */
   #begin(partition: Partition): CompactionPass | Promise<void> | null {
     if (!this.#mayHaveSpace(partition)) return null
     const nowWallMs = this.#context.clock.wallMs()
@@ -118,7 +121,10 @@ export class Cleaner {
     )
   }
 
-  /** Pauses for as long as these bytes take at the cleaner's rate, which may change meanwhile. */
+  /**
+   * Waits for the time that these bytes take at the cleaner's I/O rate limit, which may change
+   * during the wait.
+   */
   #afterMoving(bytes: number, run: () => void): void {
     const { config, table } = this.#context
     const perMs = (config.rates?.(table.image).cleaner ?? Infinity) / 1000

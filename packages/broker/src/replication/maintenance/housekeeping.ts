@@ -146,7 +146,7 @@ export class Housekeeping {
     const { context, leaderSide } = this.#options
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
-    // Only a sealed segment can be removed for its deleted records.
+    // Roll the active segment, because only a closed segment can be removed after DeleteRecords.
     if (context.disks.own.isLow && partition.logStartOffset === partition.logEndOffset)
       partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)

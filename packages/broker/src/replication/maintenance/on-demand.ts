@@ -50,8 +50,8 @@ export async function compactNow(
 }
 
 /**
- * Returns where the log would begin if retention removed single records instead of segments, by age
- * and by size. As with segments, at least `retention.bytes` are left.
+ * Returns the log start offset that time-based and size-based retention would produce if it removed
+ * individual records instead of segments. As with segments, at least `retention.bytes` remain.
  */
 export async function expiredBelow(
   { log, highWatermark }: Partition,

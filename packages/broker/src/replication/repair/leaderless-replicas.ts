@@ -33,7 +33,7 @@ export class LeaderlessReplicas {
   #isStopped = false
   #isTrackingDue = false
 
-  /** `isDamaged` returns whether a read has found corruption since the log was opened. */
+  /** `isCorrupt` returns whether a read has found corruption since the log was opened. */
   constructor(
     context: ReplicationContext,
     logs: LogDirectory,
@@ -66,15 +66,16 @@ export class LeaderlessReplicas {
     return this.#leaderless.get(partitionKey(topicId, partition))?.blocker
   }
 
-  /** Call it once `onMetadata` has seen every partition as of this broker's registration. */
+  /** Must be called once `onMetadata` has seen every partition as of this broker's registration. */
   onStarted(): void {
     this.#isTrackingDue = true
     this.#startTrackingIfSafe()
   }
 
   /**
-   * An empty log on a new disk, or in data of an older release, may have lost records. While an
-   * election depends on such a log, the data directory must not start to report it as known empty.
+   * Starts tracking first writes, which lets the data directory tell a log that was never written
+   * from one that lost its records. An empty log on a new disk, or from an older release, may have
+   * lost records, so tracking is deferred while an election depends on such a log.
    */
   #startTrackingIfSafe(): void {
     if (!this.#isTrackingDue) return

@@ -98,7 +98,7 @@ export class MissingRecords {
   }
 
   /**
-   * Returns the replicas with missing records. `damaged` lists the open replicas in which a read
+   * Returns the replicas with missing records. `corrupt` lists the open replicas in which a read
    * found corruption.
    */
   all(damaged: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
