@@ -67,26 +67,26 @@ export class TopicAutoCreator {
    */
   create(
     name: string,
-    asker: ChangeOrigin | null,
+    origin: ChangeOrigin | null,
     client: MutatingClient | null = null,
   ): Promise<number> {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
-    const waited = within(this.#clock, metadataWaitMs, this.#create(name, asker, client)).then(
+    const creation = within(this.#clock, metadataWaitMs, this.#create(name, origin, client)).then(
       errorCode => errorCode ?? LEADER_NOT_AVAILABLE,
     )
-    this.#inFlight.set(name, waited)
-    return waited
+    this.#inFlight.set(name, creation)
+    return creation
   }
 
   async #create(
     name: string,
-    asker: ChangeOrigin | null,
+    origin: ChangeOrigin | null,
     client: MutatingClient | null,
   ): Promise<number> {
-    const topic = this.#fitted(this.#definition(name))
-    const errorCode = await this.#send(topic, asker, internalTopics.has(name) ? null : client)
+    const topic = this.#fitToClusterSize(this.#definition(name))
+    const errorCode = await this.#send(topic, origin, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
       this.#deleteLater(name)
       return transientErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
@@ -103,11 +103,11 @@ export class TopicAutoCreator {
     return { name, ...this.#config.autoCreated, configs: [] }
   }
 
-  #fitted(topic: TopicToCreate): TopicToCreate {
-    const least = this.#config.fewestReplicas.get(topic.name)
-    if (least === undefined) return topic
-    const possible = Math.max(least, this.#image().brokers.size)
-    return { ...topic, replicationFactor: Math.min(topic.replicationFactor, possible) }
+  #fitToClusterSize(topic: TopicToCreate): TopicToCreate {
+    const minReplicas = this.#config.minReplicationFactors.get(topic.name)
+    if (minReplicas === undefined) return topic
+    const maxReplicas = Math.max(minReplicas, this.#image().brokers.size)
+    return { ...topic, replicationFactor: Math.min(topic.replicationFactor, maxReplicas) }
   }
 
   #deleteLater(name: string): void {
@@ -117,13 +117,13 @@ export class TopicAutoCreator {
   /** Resolves with NONE if the topic exists now. */
   async #send(
     topic: TopicToCreate,
-    asker: ChangeOrigin | null,
+    origin: ChangeOrigin | null,
     client: MutatingClient | null,
   ): Promise<number> {
     const response = await forward(
       this.#controller,
       'createTopics',
-      { validateOnly: false, topics: [{ ...topic, assignments: [] }], client, asker },
+      { validateOnly: false, topics: [{ ...topic, assignments: [] }], client, asker: origin },
       this.#config.requestTimeoutMs,
     )
     const outcome = response.kind === 'failed' ? response : response.response.topics[0]
@@ -156,18 +156,18 @@ function adviceFor(
   { name, replicationFactor }: TopicToCreate,
   errorCode: number,
 ): { advice?: string } {
-  const keys = keyPrefixes.get(name)
-  if (keys === undefined) return {}
+  const keyPrefix = keyPrefixes.get(name)
+  if (keyPrefix === undefined) return {}
   switch (errorCode) {
     case errorCodes.INVALID_REPLICATION_FACTOR:
       return {
-        advice: `run ${replicationFactor} brokers, or lower ${keys}.replication.factor and restart`,
+        advice: `run ${replicationFactor} brokers, or lower ${keyPrefix}.replication.factor and restart`,
       }
     case errorCodes.INVALID_PARTITIONS:
     case errorCodes.POLICY_VIOLATION:
-      return { advice: `lower ${keys}.num.partitions and restart` }
+      return { advice: `lower ${keyPrefix}.num.partitions and restart` }
     case errorCodes.INVALID_CONFIG:
-      return { advice: `raise ${keys}.segment.bytes and restart` }
+      return { advice: `raise ${keyPrefix}.segment.bytes and restart` }
     default:
       return {}
   }

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/common/metrics'
 import type { Broker } from './broker.ts'
 import type { ItemFamily } from './item-series.ts'
-import { leaderFamilies, ledPartitions, logFamilies } from './partition-series.ts'
+import { leaderFamilies, leaderPartitions, logFamilies } from './partition-series.ts'
 import type { HostedPartition } from './replication/types.ts'
 
 export type BeanValue = number | string | { readonly [item: string]: number }
@@ -21,12 +21,12 @@ export interface Bean {
 }
 
 export function* registryBeans(registry: MetricsRegistry): Generator<Bean> {
-  const ofKafkaMetrics = new Map<string, Family[]>()
+  const kafkaMetricsByType = new Map<string, Family[]>()
   for (const family of registry.families) {
     const { domain, type, name } = family.name
     if (type.includes('-')) {
       const key = `${domain}:${type}`
-      ofKafkaMetrics.set(key, [...(ofKafkaMetrics.get(key) ?? []), family])
+      kafkaMetricsByType.set(key, [...(kafkaMetricsByType.get(key) ?? []), family])
       continue
     }
     for (const series of family.series.values()) {
@@ -42,15 +42,19 @@ export function* registryBeans(registry: MetricsRegistry): Generator<Bean> {
     }
   }
   // Metrics of Kafka's own library share one bean per type, with an attribute for each metric.
-  for (const families of ofKafkaMetrics.values()) {
+  for (const families of kafkaMetricsByType.values()) {
     const [first] = families
     if (first === undefined) continue
     const { domain, type } = first.name
-    yield { domain, properties: [['type', type]], attributes: () => ownAttributes(families) }
+    yield {
+      domain,
+      properties: [['type', type]],
+      attributes: () => kafkaMetricsAttributes(families),
+    }
   }
 }
 
-function ownAttributes(families: readonly Family[]): Record<string, BeanValue> {
+function kafkaMetricsAttributes(families: readonly Family[]): Record<string, BeanValue> {
   const attributes: Record<string, BeanValue> = {}
   for (const { name, series } of families) {
     for (const { labels, metric } of series.values()) {
@@ -114,16 +118,16 @@ export interface PartitionBeans {
 export function partitionBeans(broker: Broker): readonly PartitionBeans[] {
   const replicas = (): readonly HostedPartition[] => [...broker.partitions()]
   return [
-    ...ofFamilies('kafka.log', 'Log', logFamilies, () =>
+    ...familyBeans('kafka.log', 'Log', logFamilies, () =>
       replicas().map(partition => ({ partition, item: partition })),
     ),
-    ...ofFamilies('kafka.cluster', 'Partition', leaderFamilies, () =>
-      ledPartitions(replicas()).map(item => ({ partition: item.partition, item })),
+    ...familyBeans('kafka.cluster', 'Partition', leaderFamilies, () =>
+      leaderPartitions(replicas()).map(item => ({ partition: item.partition, item })),
     ),
   ]
 }
 
-function ofFamilies<T>(
+function familyBeans<T>(
   domain: string,
   type: string,
   families: readonly ItemFamily<T>[],

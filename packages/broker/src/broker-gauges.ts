@@ -17,7 +17,7 @@ const stateNumbers: Readonly<Record<LifecycleState, number>> = {
   shuttingDown: 7,
 }
 
-type CountOf = keyof ReplicationStatus
+type StatusField = keyof ReplicationStatus
 type GroupStatus = ReturnType<GroupCoordinator['status']>
 
 const groupStates = [
@@ -28,12 +28,12 @@ const groupStates = [
   'Empty',
 ] as const
 
-const modernGroupStates = {
+const groupStatesByProtocol = {
   consumer: ['Empty', 'Assigning', 'Reconciling', 'Stable', 'Dead'],
   share: ['Empty', 'Stable', 'Dead'],
 } as const
 
-const replicaGauges: readonly (readonly [name: string, count: CountOf, help: string])[] = [
+const replicaGauges: readonly (readonly [name: string, count: StatusField, help: string])[] = [
   ['PartitionCount', 'partitionCount', 'Replicas on this broker'],
   ['LeaderCount', 'leaderCount', 'Partitions led by this broker'],
   ['OfflineReplicaCount', 'offlineReplicaCount', 'Replicas whose log has failed or is corrupt'],
@@ -53,7 +53,7 @@ const replicaGauges: readonly (readonly [name: string, count: CountOf, help: str
     'Leader partitions exactly at min.insync.replicas',
   ],
 ]
-const replicaCounters: readonly (readonly [name: string, count: CountOf, help: string])[] = [
+const replicaCounters: readonly (readonly [name: string, count: StatusField, help: string])[] = [
   ['IsrShrinksPerSec', 'isrShrinks', 'Replicas removed from an ISR'],
   ['IsrExpandsPerSec', 'isrExpands', 'Replicas added to an ISR'],
   ['FailedIsrUpdatesPerSec', 'failedIsrUpdates', 'ISR changes rejected by the controller'],
@@ -154,11 +154,11 @@ function registerTransactionGauges(
   registry: MetricsRegistry,
   status: () => TransactionStatus,
 ): void {
-  const gaugesOf =
+  const gaugeRegistrar =
     (domain: string, type: string) =>
     (name: string, count: keyof TransactionStatus, help: string) =>
       registry.gauge(bean(domain, type, name, help), () => status()[count])
-  const coordinator = gaugesOf('kafka.coordinator.transaction', 'TransactionStateManager')
+  const coordinator = gaugeRegistrar('kafka.coordinator.transaction', 'TransactionStateManager')
   coordinator('NumTransactionalIds', 'ids', 'Transactional ids coordinated by this broker')
   coordinator('NumOngoing', 'ongoing', 'Ongoing transactions')
   coordinator(
@@ -172,7 +172,7 @@ function registerTransactionGauges(
     'Longest wait of a transaction for its markers, ms',
   )
   coordinator('NumMarkersDue', 'markersDue', 'Transaction markers not yet acknowledged')
-  const leader = gaugesOf('kafka.server', 'ReplicaManager')
+  const leader = gaugeRegistrar('kafka.server', 'ReplicaManager')
   leader(
     'OpenTransactionMaxIdleMs',
     'idleMaxMs',
@@ -226,7 +226,7 @@ function registerGroupCounts(registry: MetricsRegistry, status: () => GroupStatu
       `${protocol}-group-count`,
       `Number of ${protocol} groups on this broker, by state`,
     )
-    for (const state of modernGroupStates[protocol]) {
+    for (const state of groupStatesByProtocol[protocol]) {
       const labels = { state: state.toLowerCase() }
       registry.gauge(byState, () => status().groups[protocol][state] ?? 0, labels)
     }

@@ -47,7 +47,7 @@ import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
 import { isServedWithStaleMetadata } from './stale-metadata.ts'
-import { Stalls } from './stalls.ts'
+import { StallDetector } from './stalls.ts'
 import { cleanerBackoffMs, ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
 
@@ -102,7 +102,7 @@ export class Broker implements MetadataPublisher {
   readonly #lifecycle: BrokerLifecycle
   readonly #replicas: ReplicaManager
   readonly #groups: Groups
-  readonly #stalls: Stalls
+  readonly #stalls: StallDetector
   readonly #dispatcher: Dispatcher<BrokerServices>
   readonly #imageWaiters: ImageWaiters
   #image: Image = emptyImage
@@ -116,7 +116,7 @@ export class Broker implements MetadataPublisher {
     this.#options = options
     this.metrics = options.metrics ?? new BrokerMetrics()
     this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options), randomUuid(random))
-    this.#replicas = replicaManagerOf(options, this.metrics, this.#lifecycle)
+    this.#replicas = createReplicaManager(options, this.metrics, this.#lifecycle)
     this.#imageWaiters = new ImageWaiters(clock, image)
     const shared = {
       nodeId,
@@ -139,7 +139,7 @@ export class Broker implements MetadataPublisher {
     this.#groups = new Groups({ ...shared, persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
-    this.#stalls = new Stalls({ ...shared, groups })
+    this.#stalls = new StallDetector({ ...shared, groups })
     const services: BrokerServices = {
       ...shared,
       clusterId,
@@ -306,7 +306,7 @@ export class Broker implements MetadataPublisher {
   }
 }
 
-function replicaManagerOf(
+function createReplicaManager(
   options: BrokerOptions,
   metrics: BrokerMetrics,
   lifecycle: BrokerLifecycle,

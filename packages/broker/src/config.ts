@@ -63,7 +63,7 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly transactionStateTopic: TopicToCreate
   readonly shareGroupStateTopic: TopicToCreate
   /** Minimum replication factors of the internal topics that adapt to a small cluster. */
-  readonly fewestReplicas: ReadonlyMap<string, number>
+  readonly minReplicationFactors: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly groups: Omit<
     GroupConfig,
@@ -77,24 +77,26 @@ const minuteMs = 60_000
 
 /** @throws ClusterError BAD_CONFIG for a value that cannot be used */
 export function brokerConfig(
-  given: ReadonlyMap<string, string>,
+  explicitProperties: ReadonlyMap<string, string>,
   { endpoints, nodeHost, nodePort, directoryId }: BrokerIdentity,
   budgets: Pick<ReplicaConfig, 'unwrittenBytesMax'> = {},
 ): BrokerConfig {
-  const settings = new Settings(given)
+  const settings = new Settings(explicitProperties)
   const logDirs = settings.text('log.dirs') ?? settings.text('log.dir') ?? ''
   return {
     endpoints,
     nodeHost,
     nodePort,
     directoryId,
-    properties: given,
+    properties: explicitProperties,
     rack: settings.text('broker.rack') || null,
     logDir: (logDirs.split(',')[0] ?? '').trim(),
     autoCreateTopicsEnable: settings.boolean('auto.create.topics.enable'),
     autoCreated: {
-      partitionCount: given.has('num.partitions') ? settings.number('num.partitions') : -1,
-      replicationFactor: given.has('default.replication.factor')
+      partitionCount: explicitProperties.has('num.partitions')
+        ? settings.number('num.partitions')
+        : -1,
+      replicationFactor: explicitProperties.has('default.replication.factor')
         ? settings.number('default.replication.factor')
         : -1,
     },
@@ -114,7 +116,7 @@ export function brokerConfig(
     consumerOffsetsTopic: offsetsTopic(settings),
     transactionStateTopic: stateTopic(settings),
     shareGroupStateTopic: shareTopic(settings),
-    fewestReplicas: fewestReplicas(given, settings),
+    minReplicationFactors: minReplicationFactors(explicitProperties, settings),
     replication: { ...replicationConfig(settings), ...budgets },
     groups: groupConfig(settings),
     transactions: transactionConfig(settings),
@@ -122,25 +124,25 @@ export function brokerConfig(
   }
 }
 
-function fewestReplicas(
-  given: ReadonlyMap<string, string>,
+function minReplicationFactors(
+  explicitProperties: ReadonlyMap<string, string>,
   settings: Settings,
 ): Map<string, number> {
-  const least = settings.number('internal.topics.replicas.min')
+  const minReplicas = settings.number('internal.topics.replicas.min')
   const keys = [
     [consumerOffsetsTopic, 'offsets.topic.replication.factor'],
     [transactionStateTopic, 'transaction.state.log.replication.factor'],
   ] as const
-  const open = keys.filter(([, key]) => least > 0 && !given.has(key))
-  const fewest = new Map<string, number>(open.map(([name]) => [name, least]))
+  const unconfigured = keys.filter(([, key]) => minReplicas > 0 && !explicitProperties.has(key))
+  const minFactors = new Map<string, number>(unconfigured.map(([name]) => [name, minReplicas]))
   // Share groups need no config of their own: a cluster large enough for the offsets topic can also
   // store share state.
-  if (!given.has('share.coordinator.state.topic.replication.factor')) {
-    const ofGroups =
-      fewest.get(consumerOffsetsTopic) ?? settings.number('offsets.topic.replication.factor')
-    fewest.set(shareGroupStateTopic, ofGroups)
+  if (!explicitProperties.has('share.coordinator.state.topic.replication.factor')) {
+    const offsetsTopicFactor =
+      minFactors.get(consumerOffsetsTopic) ?? settings.number('offsets.topic.replication.factor')
+    minFactors.set(shareGroupStateTopic, offsetsTopicFactor)
   }
-  return fewest
+  return minFactors
 }
 
 function offsetsTopic(settings: Settings): TopicToCreate {
@@ -198,7 +200,7 @@ function shareTopic(settings: Settings): TopicToCreate {
  * A heartbeat is one small frame on an open stream, so the default interval is shorter than
  * Kafka's.
  */
-const ownHeartbeatIntervalMs = 500
+const defaultHeartbeatIntervalMs = 500
 
 function heartbeatIntervals(
   settings: Settings,
@@ -206,7 +208,7 @@ function heartbeatIntervals(
   const key = 'broker.heartbeat.interval.ms'
   const intervalMs = settings.number(key)
   if (settings.isGiven(key)) return { heartbeatIntervalMs: intervalMs }
-  return { heartbeatIntervalMs: ownHeartbeatIntervalMs, idleHeartbeatIntervalMs: intervalMs }
+  return { heartbeatIntervalMs: defaultHeartbeatIntervalMs, idleHeartbeatIntervalMs: intervalMs }
 }
 
 const idleFetchWaitMaxMs = 10_000
@@ -220,8 +222,8 @@ function idleFetchWaitMs(settings: Settings): number {
   const key = 'replica.fetch.wait.max.ms'
   const waitMs = settings.number(key)
   if (settings.isGiven(key) || settings.number('replica.fetch.min.bytes') > 1) return waitMs
-  const partOfLagMs = Math.floor(settings.number('replica.lag.time.max.ms') / 3)
-  return Math.max(waitMs, Math.min(partOfLagMs, idleFetchWaitMaxMs))
+  const thirdOfLagTimeMs = Math.floor(settings.number('replica.lag.time.max.ms') / 3)
+  return Math.max(waitMs, Math.min(thirdOfLagTimeMs, idleFetchWaitMaxMs))
 }
 
 const shareStateConfig = (settings: Settings): ShareStateConfig => ({

@@ -9,7 +9,7 @@ export interface RecordMemory {
    * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
    * available, returns 0 and calls `onAvailable` once the next call will succeed.
    */
-  reserve(wantedBytes: number, batchBytes: number, granted: () => void): number
+  reserve(wantedBytes: number, batchBytes: number, onAvailable: () => void): number
   /**
    * Releases the reservation or cancels the wait. `sizeBytes` stay reserved until the listener has
    * the response.
@@ -52,7 +52,7 @@ export interface ConnectionContext {
   mutedForMs?: (() => number) | undefined
   readonly recordRoom?: RecordMemory | undefined
   /** Calls `listener` once when the connection closes. Returns a function that removes it. */
-  onClose(gone: () => void): () => void
+  onClose(listener: () => void): () => void
   /** The client's software name and version, from ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
   /** The client id of the last request. */

@@ -31,7 +31,7 @@ interface SessionPartition {
  * A fetch covers either the partitions in the request (full) or those in its session (incremental).
  */
 export type SessionFetch =
-  | { readonly kind: 'refused'; readonly errorCode: number }
+  | { readonly kind: 'rejected'; readonly errorCode: number }
   | { readonly kind: 'full'; readonly session: ConsumerSession | null }
   | { readonly kind: 'incremental'; readonly session: ConsumerSession }
 
@@ -106,16 +106,18 @@ export class ConsumerSession {
   }
 
   /** Removes unchanged partitions from a response, and caches the state sent for the others. */
-  changesIn(responses: readonly TopicResponse[]): TopicResponse[] {
+  filterUnchanged(responses: readonly TopicResponse[]): TopicResponse[] {
     const topics: TopicResponse[] = []
     for (const response of responses) {
-      const partitions = response.partitions.filter(partition => this.#notify(response, partition))
+      const partitions = response.partitions.filter(partition =>
+        this.#updateAndCheckChanged(response, partition),
+      )
       if (partitions.length > 0) topics.push({ ...response, partitions })
     }
     return topics
   }
 
-  #notify(topic: TopicResponse, response: PartitionResponse): boolean {
+  #updateAndCheckChanged(topic: TopicResponse, response: PartitionResponse): boolean {
     const key = this.#keyOf(
       { topic: topic.topic ?? '', topicId: topic.topicId ?? '' },
       response.partitionIndex,
@@ -162,7 +164,7 @@ export class ConsumerSessions {
    * The latest session created by each connection. Some clients create one per fetch and never
    * reuse it.
    */
-  readonly #begun = new WeakMap<object, ConsumerSession>()
+  readonly #lastCreated = new WeakMap<object, ConsumerSession>()
   #partitionCount = 0
 
   constructor(options: ConsumerSessionsOptions) {
@@ -179,19 +181,19 @@ export class ConsumerSessions {
 
   fetch(request: Request, usesTopicIds: boolean, connection: Requester): SessionFetch {
     const { sessionId, sessionEpoch } = request
-    const named = this.#sessions.get(sessionId)
-    const session = named?.owner === connection.principal ? named : undefined
+    const cachedSession = this.#sessions.get(sessionId)
+    const session = cachedSession?.owner === connection.principal ? cachedSession : undefined
     if (sessionEpoch <= 0) {
-      if (session !== undefined) this.#end(session)
-      const begun = sessionEpoch === 0 ? this.#begin(request, usesTopicIds, connection) : null
-      return { kind: 'full', session: begun }
+      if (session !== undefined) this.#close(session)
+      const created = sessionEpoch === 0 ? this.#create(request, usesTopicIds, connection) : null
+      return { kind: 'full', session: created }
     }
     if (session === undefined)
-      return { kind: 'refused', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
+      return { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
     if (session.nextEpoch !== sessionEpoch)
-      return { kind: 'refused', errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH }
+      return { kind: 'rejected', errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH }
     if (session.usesTopicIds !== usesTopicIds)
-      return { kind: 'refused', errorCode: errorCodes.FETCH_SESSION_TOPIC_ID_ERROR }
+      return { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_TOPIC_ID_ERROR }
     session.nextEpoch = sessionEpoch === epochMax ? 1 : sessionEpoch + 1
     this.#touch(session)
     this.#update(session, request)
@@ -199,22 +201,22 @@ export class ConsumerSessions {
       return { kind: 'incremental', session }
     }
     // Close an empty session, as Kafka does, or one that would exceed the partition limit.
-    this.#end(session)
+    this.#close(session)
     return session.size === 0
       ? { kind: 'full', session: null }
-      : { kind: 'refused', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
+      : { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
   }
 
-  #begin(request: Request, usesTopicIds: boolean, connection: Requester): ConsumerSession | null {
-    const last = this.#begun.get(connection)
-    if (last?.nextEpoch === 1) this.#end(last)
+  #create(request: Request, usesTopicIds: boolean, connection: Requester): ConsumerSession | null {
+    const last = this.#lastCreated.get(connection)
+    if (last?.nextEpoch === 1) this.#close(last)
     let count = 0
     for (const { partitions } of request.topics) count += partitions.length
     if (count === 0 || !this.#ensureCapacity(count)) return null
     const nowMs = this.#options.clock.monotonicMs()
     const session = new ConsumerSession(this.#newId(), usesTopicIds, connection.principal, nowMs)
     this.#sessions.set(session.sessionId, session)
-    this.#begun.set(connection, session)
+    this.#lastCreated.set(connection, session)
     this.#update(session, request)
     return session
   }
@@ -226,7 +228,7 @@ export class ConsumerSessions {
       this.#sessions.size >= slots || this.#partitionCount + partitionCount > partitionsMax
     for (const oldest of this.#sessions.values()) {
       if (!isFull() || clock.monotonicMs() - oldest.lastUsedMs <= idleBeforeEvictionMs) break
-      this.#end(oldest)
+      this.#close(oldest)
     }
     return !isFull()
   }
@@ -250,7 +252,7 @@ export class ConsumerSessions {
     this.#partitionCount += session.size - before
   }
 
-  #end(session: ConsumerSession): void {
+  #close(session: ConsumerSession): void {
     if (this.#sessions.delete(session.sessionId)) this.#partitionCount -= session.size
   }
 }

@@ -58,11 +58,11 @@ const keysThatReadTheImage: ReadonlySet<number> = new Set(
 export class ControllerEndpoint {
   readonly #dispatcher: Dispatcher<ControllerServices>
   readonly #imageWaiters: ImageWaiters
-  readonly #knowsMetadata: () => boolean
+  readonly #hasLoadedMetadata: () => boolean
 
   constructor({ knowsMetadata, ...options }: ControllerEndpointOptions) {
     this.#imageWaiters = new ImageWaiters(options.clock, options.image)
-    this.#knowsMetadata = knowsMetadata
+    this.#hasLoadedMetadata = knowsMetadata
     const shared = { ...options, imageWaiters: this.#imageWaiters }
     const services: ControllerServices = { ...shared, propagation: new Propagation(shared) }
     this.#dispatcher = new Dispatcher(services, controllerHandlers, knowsMetadata)
@@ -76,7 +76,7 @@ export class ControllerEndpoint {
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
     const readsImage = keysThatReadTheImage.has(apiKey) || connection.sasl?.readsImage === true
-    if (readsImage && !this.#knowsMetadata()) {
+    if (readsImage && !this.#hasLoadedMetadata()) {
       return Promise.reject(new CloseConnection('the node has not loaded the metadata yet'))
     }
     return this.#dispatcher.handle(connection, frame)

@@ -18,7 +18,7 @@ import type {
 } from './replication/types.ts'
 
 /** The requester of internal reads, which have no connection that could close. */
-const broker: Requester = { closed: false, onClose: () => () => {} }
+const internalRequester: Requester = { closed: false, onClose: () => () => {} }
 
 export interface ReplicatedLogOptions {
   readonly clock: Clock
@@ -39,7 +39,7 @@ interface Coordinator {
 export class ReplicatedLog implements OffsetsLog {
   readonly #topic: string
   readonly #options: ReplicatedLogOptions
-  #endListening: (() => void) | undefined
+  #unsubscribe: (() => void) | undefined
   #stopped = false
 
   constructor(topic: string, options: ReplicatedLogOptions) {
@@ -49,7 +49,7 @@ export class ReplicatedLog implements OffsetsLog {
 
   /** Notifies the coordinator of this broker's leadership changes for the topic, until `stop`. */
   reportLeadershipTo(coordinator: Coordinator): void {
-    this.#endListening = this.#options.replicas.onLeadership({
+    this.#unsubscribe = this.#options.replicas.onLeadership({
       onElected: (topicName, partition, leaderEpoch) => {
         if (topicName === this.#topic) coordinator.elected(partition, leaderEpoch)
       },
@@ -65,7 +65,7 @@ export class ReplicatedLog implements OffsetsLog {
   }
 
   stop(): void {
-    this.#endListening?.()
+    this.#unsubscribe?.()
     this.#stopped = true
   }
 
@@ -142,7 +142,7 @@ export class ReplicatedLog implements OffsetsLog {
   async read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null> {
     const topicId = this.#topicId()
     if (topicId === undefined) return null
-    const wanted = {
+    const fetchPartition = {
       topicId,
       partition,
       fetchOffset: fromOffset,
@@ -157,9 +157,9 @@ export class ReplicatedLog implements OffsetsLog {
         maxBytes,
         isolation: 'readUncommitted',
         allowFollower: false,
-        partitions: [wanted],
+        partitions: [fetchPartition],
       },
-      broker,
+      internalRequester,
     )
     return result === undefined || result.errorCode !== errorCodes.NONE ? null : result.records
   }
@@ -167,7 +167,7 @@ export class ReplicatedLog implements OffsetsLog {
   async deleteBefore(partition: number, leaderEpoch: LeaderEpoch, offset: Offset): Promise<void> {
     const topicId = this.#topicId()
     if (topicId === undefined) return
-    await this.#options.replicas.recordDeletions.deleteReplaced(
+    await this.#options.replicas.recordDeletions.deleteSuperseded(
       { topicId, partition },
       leaderEpoch,
       offset,
@@ -176,14 +176,20 @@ export class ReplicatedLog implements OffsetsLog {
 
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null {
     const topicId = this.#topicId()
-    return topicId === undefined ? null : (this.#led(topicId, partition, leaderEpoch) ?? null)
+    return topicId === undefined
+      ? null
+      : (this.#leaderReplica(topicId, partition, leaderEpoch) ?? null)
   }
 
   #topicId(): TopicId | undefined {
     return this.#options.image().topicsByName.get(this.#topic)?.id
   }
 
-  #led(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): HostedPartition | undefined {
+  #leaderReplica(
+    topicId: TopicId,
+    partition: number,
+    leaderEpoch: LeaderEpoch,
+  ): HostedPartition | undefined {
     const hosted = this.#options.replicas.partition(topicId, partition)
     return hosted?.role === 'leader' && hosted.leaderEpoch === leaderEpoch ? hosted : undefined
   }
@@ -197,7 +203,7 @@ export class ReplicatedLog implements OffsetsLog {
     readonly endOffset: Offset
   }): Promise<AppendOutcome> {
     const { topicId, partition, leaderEpoch, baseOffset, endOffset } = record
-    while (!this.#stopped && this.#led(topicId, partition, leaderEpoch) !== undefined) {
+    while (!this.#stopped && this.#leaderReplica(topicId, partition, leaderEpoch) !== undefined) {
       const errorCode = await this.#options.replicas.produces.whenCommitted(record, endOffset)
       if (errorCode === errorCodes.NONE) return { kind: 'committed', baseOffset }
       // An undersized ISR is the only failure that does not also end the leadership.

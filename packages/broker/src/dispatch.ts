@@ -20,8 +20,8 @@ import {
   type Api,
 } from '@trimaran/protocol'
 import type { Caller } from './access/caller.ts'
-import { Gate, handleAllowed } from './access/gate.ts'
-import { advertised, apiVersions, type AdvertisedApi } from './api/18-api-versions.ts'
+import { AccessControl, authorizeAndHandle } from './access/gate.ts'
+import { listAdvertisedApis, apiVersions, type AdvertisedApi } from './api/18-api-versions.ts'
 import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api/handler.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
 import type { RequestMetrics } from './metrics.ts'
@@ -39,7 +39,7 @@ interface Entry<S> {
 export class Dispatcher<S extends AdminServices> {
   readonly quotas: ClientQuotas
   readonly #services: S
-  readonly #gate: Gate
+  readonly #accessControl: AccessControl
   readonly #entries = new Map<number, Entry<S>>()
   readonly #advertised: readonly AdvertisedApi[]
 
@@ -47,11 +47,11 @@ export class Dispatcher<S extends AdminServices> {
   constructor(
     services: S,
     handlers: readonly Handler<S & RequestOrigin>[],
-    knowsAcls = (): boolean => true,
+    hasLoadedAcls = (): boolean => true,
   ) {
     this.#services = services
     this.quotas = new ClientQuotas(services)
-    this.#gate = new Gate(services, knowsAcls)
+    this.#accessControl = new AccessControl(services, hasLoadedAcls)
     for (const handler of [...handlers, apiVersions(() => this.#advertised)]) {
       const codecs = codecsOf(handler.api)
       this.#entries.set(handler.api.key, {
@@ -60,7 +60,7 @@ export class Dispatcher<S extends AdminServices> {
         metrics: services.metrics.ofApi(handler.api.key, handler.api.name),
       })
     }
-    this.#advertised = advertised([...this.#entries.values()].map(entry => entry.handler))
+    this.#advertised = listAdvertisedApis([...this.#entries.values()].map(entry => entry.handler))
   }
 
   /** The list that ApiVersions returns, derived from the handler table. */
@@ -81,20 +81,20 @@ export class Dispatcher<S extends AdminServices> {
         return response.catch((error: unknown) => this.#reject(error))
       }
       const parsed = this.#parse(connection, frame, startMs)
-      if (parsed.kind === 'answered') return Promise.resolve(parsed.response)
+      if (parsed.kind === 'responded') return Promise.resolve(parsed.response)
       const { entry, header, request } = parsed
       connection.clientId = header.clientId
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
-      const caller = this.#gate.callerOf(connection, entry.handler.api.name, header)
+      const caller = this.#accessControl.callerOf(connection, entry.handler.api.name, header)
       const quota = this.quotas.of(connection, header)
-      const context = contextOf(this.#services, connection, header, caller, quota)
+      const context = createContext(this.#services, connection, header, caller, quota)
       // Read the size now, because the handler may transfer or free the request buffer.
       const requestBytes = frame.length
-      const outcome = handleAllowed(entry.handler, request, context)
-      quota?.handled(requestBytes, startMs)
+      const outcome = authorizeAndHandle(entry.handler, request, context)
+      quota?.chargeRequest(requestBytes, startMs)
       const finish = (body: unknown): readonly Uint8Array[] | null => {
         const response = body === null ? null : encode(entry.handler.api, header, body, quota)
-        this.#count(
+        this.#recordMetrics(
           entry,
           requestBytes,
           response,
@@ -126,7 +126,7 @@ export class Dispatcher<S extends AdminServices> {
       if (apiKey !== apis.apiVersions.key) {
         throw new CloseConnection(`${entry.handler.api.name} v${apiVersion} is not supported`)
       }
-      return { kind: 'answered', response: this.#unsupportedVersionResponse(reader.int32()) }
+      return { kind: 'responded', response: this.#unsupportedVersionResponse(reader.int32()) }
     }
     reader.position = 0
     const header = decodeRequestHeader(reader)
@@ -144,7 +144,7 @@ export class Dispatcher<S extends AdminServices> {
     })
   }
 
-  #count(
+  #recordMetrics(
     { handler, metrics }: Entry<S>,
     requestBytes: number,
     response: readonly Uint8Array[] | null,
@@ -174,7 +174,7 @@ export class Dispatcher<S extends AdminServices> {
 }
 
 type Parsed<S> =
-  | { readonly kind: 'answered'; readonly response: readonly Uint8Array[] }
+  | { readonly kind: 'responded'; readonly response: readonly Uint8Array[] }
   | {
       readonly kind: 'request'
       readonly entry: Entry<S>
@@ -183,7 +183,7 @@ type Parsed<S> =
     }
 
 /** Creates a request's handler context. The services are its prototype, so they are not copied. */
-function contextOf<S extends AdminServices>(
+function createContext<S extends AdminServices>(
   services: S,
   connection: ConnectionContext,
   header: RequestHeader,

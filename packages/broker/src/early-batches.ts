@@ -10,7 +10,7 @@ import { FirstSequences } from './transactions/first-sequences.ts'
  */
 const retryMaxMs = 5000
 
-const overtaking = {
+const outOfOrderRejection = {
   errorCode: errorCodes.NOT_ENOUGH_REPLICAS,
   errorMessage:
     'an earlier batch from this producer arrived before this broker became the leader: retry that batch first',
@@ -35,20 +35,20 @@ export class EarlyBatches {
    * Records a batch for a partition that this broker does not lead. The batch may be unvalidated.
    */
   record(topic: string, partition: number, batch: Uint8Array | null): void {
-    const header = batch !== null && topicNameProblem(topic) === null ? headerOf(batch) : null
+    const header = batch !== null && topicNameProblem(topic) === null ? tryReadHeader(batch) : null
     if (header !== null && header.producerId >= 0 && header.baseSequence >= 0)
-      this.#sequences.lowest({ topicId: topic, partition }, header)
+      this.#sequences.recordAndGetLowest({ topicId: topic, partition }, header)
   }
 
   /** Marks the batch as rejected if it would overtake a recorded one. */
-  inOrder(topic: string, part: AppendPartition, hosted: HostedPartition): AppendPartition {
+  enforceOrder(topic: string, part: AppendPartition, hosted: HostedPartition): AppendPartition {
     const { partition, header } = part
     if (!this.#sequences.hasEarlier({ topicId: topic, partition }, header)) return part
-    return hosted.producer(header.producerId) ? part : { ...part, refusal: overtaking }
+    return hosted.producer(header.producerId) ? part : { ...part, rejection: outOfOrderRejection }
   }
 }
 
-function headerOf(batch: Uint8Array): BatchHeader | null {
+function tryReadHeader(batch: Uint8Array): BatchHeader | null {
   try {
     return readBatchHeader(batch, 0)
   } catch (error) {

@@ -7,7 +7,7 @@ import type { ControllerChannel } from './channels.ts'
 const forwardMaxMs = 5 * 60_000
 
 export type Forwarded<K extends keyof ControllerRequests> =
-  | { readonly kind: 'answered'; readonly response: ControllerRequests[K]['response'] }
+  | { readonly kind: 'responded'; readonly response: ControllerRequests[K]['response'] }
   | { readonly kind: 'failed'; readonly errorCode: number; readonly errorMessage: string }
 
 /**
@@ -23,7 +23,7 @@ export async function forward<K extends keyof ControllerRequests>(
 ): Promise<Forwarded<K>> {
   const boundedMs = Math.min(Math.max(timeoutMs, 1), forwardMaxMs)
   try {
-    return { kind: 'answered', response: await controller.request(kind, request, boundedMs) }
+    return { kind: 'responded', response: await controller.request(kind, request, boundedMs) }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     return { kind: 'failed', errorCode: errorCodeOf(error), errorMessage: error.message }
@@ -41,7 +41,10 @@ export const partitionsPerForwardMax = 500
  * Splits topics into parts of at most `partitionsPerForwardMax` partitions. A larger topic gets its
  * own part.
  */
-export function inParts<T>(topics: readonly T[], partitionCount: (topic: T) => number): T[][] {
+export function splitByPartitionCount<T>(
+  topics: readonly T[],
+  partitionCount: (topic: T) => number,
+): T[][] {
   const parts: T[][] = []
   let remaining = 0
   for (const topic of topics) {

@@ -56,21 +56,21 @@ const memberFamilies: readonly ItemFamily<GroupOffsets>[] = [
   },
 ]
 
-const ofGroup = ({ groupId }: { readonly groupId: string }): string =>
+const groupLabels = ({ groupId }: { readonly groupId: string }): string =>
   labelText({ consumergroup: groupId })
-const ofTopic = ({ groupId, topic }: Pick<Position, 'groupId' | 'topic'>): string =>
+const topicLabels = ({ groupId, topic }: Pick<Position, 'groupId' | 'topic'>): string =>
   labelText({ consumergroup: groupId, topic })
-const byGroup = { keyOf: ofGroup, labelsOf: ofGroup }
-const byTopic = { keyOf: ofTopic, labelsOf: ofTopic }
+const byGroup = { keyOf: groupLabels, labelsOf: groupLabels }
+const byTopic = { keyOf: topicLabels, labelsOf: topicLabels }
 
 /**
  * Returns the series of the groups that this broker coordinates, using kafka_exporter's names.
- * `endOf` returns a partition's end offset if this broker has a replica. Otherwise the lag is
+ * `endOffsetOf` returns a partition's end offset if this broker has a replica. Otherwise the lag is
  * unknown and omitted, as is any sum that includes it.
  */
-export function groupsText(
+export function groupMetricsText(
   groups: Iterable<GroupOffsets>,
-  endOf: (topic: string, partition: number, topicId?: TopicId) => number | undefined,
+  endOffsetOf: (topic: string, partition: number, topicId?: TopicId) => number | undefined,
 ): string {
   const all = [...groups]
   const topics: TopicPosition[] = all.flatMap(({ groupId, offsets }) =>
@@ -78,7 +78,7 @@ export function groupsText(
       groupId,
       topic,
       positions: [...committed].map(([partition, { offset, topicId }]) => {
-        const { lag } = consumerLag({ offset, end: endOf(topic, partition, topicId) ?? null })
+        const { lag } = consumerLag({ offset, end: endOffsetOf(topic, partition, topicId) ?? null })
         // A follower's high watermark trails the leader's, so the committed offset may be above it.
         return {
           groupId,
@@ -91,10 +91,11 @@ export function groupsText(
     })),
   )
   const positions = topics.flatMap(topic => topic.positions)
-  const ofPosition = (each: Position): string => `${ofTopic(each)},partition="${each.partition}"`
+  const partitionLabels = (each: Position): string =>
+    `${topicLabels(each)},partition="${each.partition}"`
   return (
-    itemsText(offsetFamilies, positions, ofPosition, [byTopic, byGroup]) +
-    itemsText(topicFamilies, topics, ofTopic, [byGroup]) +
-    itemsText(memberFamilies, all, ofGroup)
+    itemsText(offsetFamilies, positions, partitionLabels, [byTopic, byGroup]) +
+    itemsText(topicFamilies, topics, topicLabels, [byGroup]) +
+    itemsText(memberFamilies, all, groupLabels)
   )
 }

@@ -24,7 +24,7 @@ export interface ItemFamily<T> {
 export const itemSeriesMax = 1_000
 
 /** An aggregation level: items with the same key are summed into one series. */
-export interface Level<T> {
+export interface AggregationLevel<T> {
   readonly keyOf: (item: T) => string
   /** Items with equal keys must get equal labels. */
   readonly labelsOf: (item: T) => string
@@ -35,13 +35,13 @@ export function itemsText<T>(
   families: readonly ItemFamily<T>[],
   items: readonly T[],
   labelsOf: (item: T) => string,
-  levels: readonly Level<T>[] = [],
+  levels: readonly AggregationLevel<T>[] = [],
 ): string {
   if (items.length === 0) return ''
   const lines: string[] = []
   const isSummed = items.length > itemSeriesMax
   const groups = isSummed
-    ? grouped(items, levels)
+    ? aggregateItems(items, levels)
     : items.map(item => ({ labels: braced(labelsOf(item)), members: [item] }))
   for (const { name, help, value, hasSum } of families) {
     if (isSummed && hasSum === false) continue
@@ -63,7 +63,10 @@ interface Group<T> {
 }
 
 /** Groups the items by the finest level that fits the series limit, or else into a single group. */
-function grouped<T>(items: readonly T[], levels: readonly Level<T>[]): readonly Group<T>[] {
+function aggregateItems<T>(
+  items: readonly T[],
+  levels: readonly AggregationLevel<T>[],
+): readonly Group<T>[] {
   for (const { keyOf, labelsOf } of levels) {
     const groups = Map.groupBy(items, keyOf)
     if (groups.size > itemSeriesMax) continue

@@ -96,8 +96,8 @@ export class BrokerLifecycle {
    * Another broker is in controlled shutdown, which completes once all other brokers report that
    * they have seen it.
    */
-  #isAnotherLeaving = false
-  #busy = false
+  #isPeerShuttingDown = false
+  #isRequestInFlight = false
   /** Something changed while a request was in flight, so the next one is sent immediately. */
   #isNextDue = false
   #failures = 0
@@ -106,7 +106,7 @@ export class BrokerLifecycle {
   /** The next heartbeat may wait until this time, unless there is something to report. */
   #idleUntilMs = 0
   #cancelTimer: (() => void) | null = null
-  #leaving: { readonly settle: () => void; readonly promise: Promise<void> } | null = null
+  #shutdown: { readonly settle: () => void; readonly promise: Promise<void> } | null = null
   #cancelDeadline: (() => void) | null = null
 
   constructor(options: LifecycleOptions, incarnationId: Uuid) {
@@ -134,7 +134,7 @@ export class BrokerLifecycle {
 
   start(): void {
     if (this.#state !== 'notRunning') return
-    this.#become('starting')
+    this.#transitionTo('starting')
     this.#sendNext()
   }
 
@@ -147,13 +147,13 @@ export class BrokerLifecycle {
     const before = this.#image
     this.#image = image
     if (before?.brokers !== image.brokers)
-      this.#isAnotherLeaving = this.#hasOtherBrokerShuttingDown(image)
+      this.#isPeerShuttingDown = this.#hasOtherBrokerShuttingDown(image)
     if (this.#state === 'notRunning' || this.#state === 'shuttingDown') return
     if (this.#brokerEpoch === noEpoch) return
-    const me = this.#options.registration.brokerId
-    const changed = before?.brokers.get(me) !== image.brokers.get(me)
+    const selfId = this.#options.registration.brokerId
+    const changed = before?.brokers.get(selfId) !== image.brokers.get(selfId)
     const waitsForMetadata = this.#fenced || this.#state === 'pendingControlledShutdown'
-    if (changed || waitsForMetadata || this.#isAnotherLeaving) this.#sendNext()
+    if (changed || waitsForMetadata || this.#isPeerShuttingDown) this.#sendNext()
   }
 
   /**
@@ -165,24 +165,24 @@ export class BrokerLifecycle {
   }
 
   #hasOtherBrokerShuttingDown({ brokers }: Image): boolean {
-    const me = this.#options.registration.brokerId
+    const selfId = this.#options.registration.brokerId
     for (const { id, fenced, inControlledShutdown } of brokers.values()) {
-      if (id !== me && inControlledShutdown && !fenced) return true
+      if (id !== selfId && inControlledShutdown && !fenced) return true
     }
     return false
   }
 
   /** Resolves when the controller has transferred all leaderships, or on timeout. */
   controlledShutdown(): Promise<void> {
-    if (this.#leaving !== null) return this.#leaving.promise
+    if (this.#shutdown !== null) return this.#shutdown.promise
     const { promise, resolve } = Promise.withResolvers<void>()
-    this.#leaving = { promise, settle: resolve }
+    this.#shutdown = { promise, settle: resolve }
     const isMember = this.#brokerEpoch !== noEpoch && !this.#fenced
     if (!isMember) {
       this.#finish('not a member')
       return promise
     }
-    this.#become('pendingControlledShutdown')
+    this.#transitionTo('pendingControlledShutdown')
     const { clock } = this.#options
     this.#cancelDeadline = clock.wakeAt(clock.monotonicMs() + controlledShutdownMaxMs, () => {
       this.#finish('timed out')
@@ -198,35 +198,35 @@ export class BrokerLifecycle {
   #finish(why: string): void {
     if (this.#state === 'shuttingDown') return
     const from = this.#state
-    this.#become('shuttingDown')
+    this.#transitionTo('shuttingDown')
     this.#cancelTimer?.()
     this.#cancelDeadline?.()
     if (from === 'pendingControlledShutdown') {
       this.#options.logEvent('info', 'controlled shutdown finished', { why })
     }
-    this.#leaving?.settle()
+    this.#shutdown?.settle()
   }
 
-  #become(state: LifecycleState): void {
+  #transitionTo(state: LifecycleState): void {
     if (state === this.#state) return
     this.#options.logEvent('info', 'broker state changed', { from: this.#state, to: state })
     this.#state = state
   }
 
-  #isOver(): boolean {
+  #isStopped(): boolean {
     return this.#state === 'shuttingDown' || this.#state === 'notRunning'
   }
 
   /** Sends the registration or the next heartbeat. One request is in flight at a time. */
   #sendNext(): void {
-    if (this.#isOver()) return
-    if (this.#busy) {
+    if (this.#isStopped()) return
+    if (this.#isRequestInFlight) {
       this.#isNextDue = true
       return
     }
     this.#cancelTimer?.()
     this.#cancelTimer = null
-    this.#busy = true
+    this.#isRequestInFlight = true
     this.#isNextDue = false
     const request = this.#brokerEpoch === noEpoch ? this.#register() : this.#heartbeat()
     void request.then(
@@ -236,8 +236,8 @@ export class BrokerLifecycle {
   }
 
   #onResponse(succeeded: boolean): void {
-    this.#busy = false
-    if (this.#isOver()) return
+    this.#isRequestInFlight = false
+    if (this.#isStopped()) return
     if (!succeeded) {
       this.#retryLater()
       return
@@ -245,7 +245,7 @@ export class BrokerLifecycle {
     this.#failures = 0
     if (this.#isNextDue) this.#sendNext()
     else if (this.#isIdle()) this.#idle()
-    else this.#wakeIn(this.#intervalMs())
+    else this.#scheduleNext(this.#intervalMs())
   }
 
   #isIdle(): boolean {
@@ -265,19 +265,19 @@ export class BrokerLifecycle {
   }
 
   #onRequestFailed(error: unknown): void {
-    this.#busy = false
+    this.#isRequestInFlight = false
     if (!(error instanceof ClusterError)) throw error
-    if (this.#isOver()) return
+    if (this.#isStopped()) return
     this.#options.logEvent('debug', 'no response from the controller', { err: error })
     this.#retryLater()
   }
 
   #retryLater(): void {
     const delayMs = backoffMs(retryMs, this.#failures++, retryMaxMs)
-    this.#wakeIn(delayMs + this.#options.random.between(0, delayMs))
+    this.#scheduleNext(delayMs + this.#options.random.between(0, delayMs))
   }
 
-  #wakeIn(delayMs: number): void {
+  #scheduleNext(delayMs: number): void {
     const { clock } = this.#options
     this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
       this.#cancelTimer = null
@@ -298,7 +298,7 @@ export class BrokerLifecycle {
       { ...registration, incarnationId: this.#incarnationId, previousBrokerEpoch },
       sessionTimeoutMs,
     )
-    if (this.#isOver()) return true
+    if (this.#isStopped()) return true
     if (response.errorCode !== errorCodes.NONE) {
       this.#onRejected('registration rejected', response)
       return false
@@ -328,7 +328,7 @@ export class BrokerLifecycle {
       },
       Math.ceil(sessionTimeoutMs / heartbeatsPerSession),
     )
-    if (this.#isOver()) return true
+    if (this.#isStopped()) return true
     if (response.errorCode !== errorCodes.NONE) {
       this.#onRejected('heartbeat rejected', response)
       return false
@@ -341,17 +341,17 @@ export class BrokerLifecycle {
     this.#idleUntilMs = response.mayBeRare
       ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)
       : 0
-    this.#followResponse(response)
+    this.#advanceState(response)
     return true
   }
 
-  #followResponse(response: ControllerRequests['heartbeat']['response']): void {
+  #advanceState(response: ControllerRequests['heartbeat']['response']): void {
     switch (this.#state) {
       case 'starting':
-        if (response.isCaughtUp) this.#become(response.isFenced ? 'recovery' : 'running')
+        if (response.isCaughtUp) this.#transitionTo(response.isFenced ? 'recovery' : 'running')
         return
       case 'recovery':
-        if (!response.isFenced) this.#become('running')
+        if (!response.isFenced) this.#transitionTo('running')
         return
       case 'pendingControlledShutdown':
         if (response.shouldShutDown) this.#finish('all leaderships transferred')
@@ -364,7 +364,7 @@ export class BrokerLifecycle {
   }
 
   #onRejected(
-    phrase: string,
+    message: string,
     response: { readonly errorCode: number; readonly errorMessage: string | null },
   ): void {
     const error = errorInfo(response.errorCode).name
@@ -373,7 +373,7 @@ export class BrokerLifecycle {
       case errorCodes.INCONSISTENT_CLUSTER_ID:
         this.#finish(error)
         this.#options.onFatal(
-          new ClusterError('WRONG_DIRECTORY', `${phrase}: ${errorMessage ?? error}`),
+          new ClusterError('WRONG_DIRECTORY', `${message}: ${errorMessage ?? error}`),
         )
         return
       case errorCodes.STALE_BROKER_EPOCH:
@@ -383,10 +383,10 @@ export class BrokerLifecycle {
         this.#brokerEpoch = noEpoch
         this.#fenced = true
         if (this.#state === 'pendingControlledShutdown') this.#finish(error)
-        else this.#become('starting')
+        else this.#transitionTo('starting')
         break
       default:
     }
-    this.#options.logEvent('warn', phrase, { error, errorMessage })
+    this.#options.logEvent('warn', message, { error, errorMessage })
   }
 }

@@ -123,7 +123,7 @@ export class BrokerMetrics {
   }
 
   /** Call this only for existing topics, so that clients cannot create arbitrary labels. */
-  ofTopic(topic: string): TopicMetrics {
+  forTopic(topic: string): TopicMetrics {
     let metrics = this.#byTopic.get(topic)
     if (metrics === undefined) {
       metrics = topicMetrics(this.registry, { topic })
@@ -141,12 +141,14 @@ export class BrokerMetrics {
     if (counters === undefined) return null
     const meter = (key: keyof Traffic): Traffic[keyof Traffic] => {
       const count = counters[key].value
-      const kept =
+      const rateMeter =
         withRates && count > 0
           ? this.registry.meterOf(topicBeans[key], topic === null ? {} : { topic })
           : null
       const rates =
-        kept === null ? [] : [kept.oneMinuteRate, kept.fiveMinuteRate, kept.fifteenMinuteRate]
+        rateMeter === null
+          ? []
+          : [rateMeter.oneMinuteRate, rateMeter.fiveMinuteRate, rateMeter.fifteenMinuteRate]
       return { count, rates }
     }
     return {
@@ -212,12 +214,20 @@ function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMet
 }
 
 function replicationMetrics(registry: MetricsRegistry): ReplicationMetrics {
-  const ofAppends = (name: string, help: string, bounds: Bounds): Histogram =>
+  const appendHistogram = (name: string, help: string, bounds: Bounds): Histogram =>
     registry.histogram(bean('kafka.log', 'LogAppendStats', name, help), bounds)
   return {
-    batchBytes: ofAppends('BatchBytes', 'Bytes of a batch appended as leader', sizeBounds),
-    batchRecords: ofAppends('BatchRecords', 'Records of a batch appended as leader', countBounds),
-    appendTime: ofAppends('AppendTimeMs', 'Time to append a batch to the log, ms', shortTimeBounds),
+    batchBytes: appendHistogram('BatchBytes', 'Bytes of a batch appended as leader', sizeBounds),
+    batchRecords: appendHistogram(
+      'BatchRecords',
+      'Records of a batch appended as leader',
+      countBounds,
+    ),
+    appendTime: appendHistogram(
+      'AppendTimeMs',
+      'Time to append a batch to the log, ms',
+      shortTimeBounds,
+    ),
     replicationTime: registry.histogram(
       requestBean('RemoteTimeMs', 'Time from append until all in-sync replicas have the batch, ms'),
       timeBounds,

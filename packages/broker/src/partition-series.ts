@@ -30,7 +30,7 @@ export interface LeaderPartition {
   /** Computed once for all series, because a leader rebuilds its ISR list on every access. */
   readonly inSyncCount: number
 }
-const flag = (isSo: boolean): number => (isSo ? 1 : 0)
+const flag = (condition: boolean): number => (condition ? 1 : 0)
 const replicaCount = ({ partition }: LeaderPartition): number => partition.replicas.length
 const inSyncCount = (led: LeaderPartition): number => led.inSyncCount
 const underReplicated = (led: LeaderPartition): number => flag(led.inSyncCount < replicaCount(led))
@@ -109,25 +109,25 @@ export const leaderFamilies: readonly ItemFamily<LeaderPartition>[] = [
 ]
 
 /** Topic names contain nothing that needs to be escaped. */
-const ofTopic = ({ topicName }: HostedPartition): string => `topic="${topicName}"`
-const ofPartition = (each: HostedPartition): string =>
-  `${ofTopic(each)},partition="${each.partition}"`
+const topicLabels = ({ topicName }: HostedPartition): string => `topic="${topicName}"`
+const partitionLabels = (each: HostedPartition): string =>
+  `${topicLabels(each)},partition="${each.partition}"`
 
-export const ledPartitions = (all: readonly HostedPartition[]): readonly LeaderPartition[] =>
+export const leaderPartitions = (all: readonly HostedPartition[]): readonly LeaderPartition[] =>
   all
     .filter(({ role }) => role === 'leader')
     .map(partition => ({ partition, inSyncCount: partition.isr.length }))
 
-export function partitionsText(partitions: Iterable<HostedPartition>): string {
+export function partitionMetricsText(partitions: Iterable<HostedPartition>): string {
   const all = [...partitions]
-  const led = ledPartitions(all)
-  const byTopic = { keyOf: (each: HostedPartition) => each.topicName, labelsOf: ofTopic }
+  const led = leaderPartitions(all)
+  const byTopic = { keyOf: (each: HostedPartition) => each.topicName, labelsOf: topicLabels }
   const ledByTopic = {
     keyOf: ({ partition }: LeaderPartition) => partition.topicName,
-    labelsOf: ({ partition }: LeaderPartition) => ofTopic(partition),
+    labelsOf: ({ partition }: LeaderPartition) => topicLabels(partition),
   }
   return (
-    itemsText(logFamilies, all, ofPartition, [byTopic]) +
-    itemsText(leaderFamilies, led, ({ partition }) => ofPartition(partition), [ledByTopic])
+    itemsText(logFamilies, all, partitionLabels, [byTopic]) +
+    itemsText(leaderFamilies, led, ({ partition }) => partitionLabels(partition), [ledByTopic])
   )
 }

@@ -2,7 +2,7 @@ import type { BrokerId, TopicId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { operationsNotRequested } from './access/caller.ts'
-import { internalTopics, isAlive, nodeOf } from './topics.ts'
+import { internalTopics, isAlive, brokerEndpoint } from './topics.ts'
 
 /** The partition fields common to Metadata and DescribeTopicPartitions responses. */
 export interface PartitionView {
@@ -24,7 +24,7 @@ export interface PartitionView {
 export class PartitionViews {
   readonly #image: Image
   readonly #listenerName: string
-  readonly #states = new Map<BrokerId, 'reachable' | 'elsewhere' | 'down'>()
+  readonly #states = new Map<BrokerId, 'reachable' | 'listenerMissing' | 'down'>()
   readonly #offline = new Map<readonly BrokerId[], readonly BrokerId[]>()
 
   constructor(image: Image, listenerName: string) {
@@ -35,28 +35,28 @@ export class PartitionViews {
   of({ partition, leader, leaderEpoch, replicas, isr }: PartitionImage): PartitionView {
     const state = this.#stateOf(leader)
     return {
-      errorCode: errorOfLeader[state],
+      errorCode: errorByLeaderState[state],
       partitionIndex: partition,
       leaderId: state === 'reachable' ? leader : -1,
       leaderEpoch,
       replicaNodes: replicas,
       isrNodes: isr,
-      offlineReplicas: this.#offlineOf(replicas),
+      offlineReplicas: this.#offlineReplicas(replicas),
     }
   }
 
-  #stateOf(id: BrokerId): 'reachable' | 'elsewhere' | 'down' {
+  #stateOf(id: BrokerId): 'reachable' | 'listenerMissing' | 'down' {
     let state = this.#states.get(id)
     if (state === undefined) {
-      const endpoint = nodeOf(this.#image, id, this.#listenerName)
+      const endpoint = brokerEndpoint(this.#image, id, this.#listenerName)
       if (!isAlive(this.#image, id)) state = 'down'
-      else state = endpoint === undefined ? 'elsewhere' : 'reachable'
+      else state = endpoint === undefined ? 'listenerMissing' : 'reachable'
       this.#states.set(id, state)
     }
     return state
   }
 
-  #offlineOf(replicas: readonly BrokerId[]): readonly BrokerId[] {
+  #offlineReplicas(replicas: readonly BrokerId[]): readonly BrokerId[] {
     let offline = this.#offline.get(replicas)
     if (offline === undefined) {
       offline = replicas.filter(id => this.#stateOf(id) !== 'reachable')
@@ -66,9 +66,9 @@ export class PartitionViews {
   }
 }
 
-const errorOfLeader = {
+const errorByLeaderState = {
   reachable: errorCodes.NONE,
-  elsewhere: errorCodes.LISTENER_NOT_FOUND,
+  listenerMissing: errorCodes.LISTENER_NOT_FOUND,
   down: errorCodes.LEADER_NOT_AVAILABLE,
 } as const
 

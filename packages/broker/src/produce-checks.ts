@@ -65,12 +65,12 @@ export function checkProduce(
     bytes: deferred.map(({ batch }) => batch),
   })
   if (!(result instanceof Promise)) {
-    enterVerdicts(request, deferred, result)
+    applyCheckResults(request, deferred, result)
     return checks
   }
-  return result.then(late => {
-    context.quota?.ranInThread(late.elapsedMs)
-    enterVerdicts(request, deferred, late)
+  return result.then(completed => {
+    context.quota?.chargeWorkerTime(completed.elapsedMs)
+    applyCheckResults(request, deferred, completed)
     return checks
   })
 }
@@ -84,13 +84,13 @@ function checkTopic(
   const image = context.image()
   const byId = context.header.apiVersion >= 13
   const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-  const rejection = rejectionOf(request, topic)
+  const rejection = validateAcksAndTopic(request, topic)
   if (rejection !== null || topic === undefined) {
     const outcome = rejection ?? (byId ? unknownTopicId : unknownPartition)
     return { name, topicId, topic, partitionData, outcomes: partitionData.map(() => outcome) }
   }
   const outcomes: BatchOutcome[] = []
-  const rules = rulesOf(topic, context)
+  const rules = batchRules(topic, context)
   for (const { index: partition, records: batch } of partitionData) {
     if (partitionOf(topic, partition) === undefined) outcomes.push(unknownPartition)
     else if (batch !== null && needsCodec(batch, rules)) {
@@ -100,7 +100,7 @@ function checkTopic(
       const valid = validateProduceBatch(batch, rules)
       outcomes.push(
         valid.ok
-          ? accepted(request, topic.id, partition, batch as Uint8Array, valid.header)
+          ? toAppendPartition(request, topic.id, partition, batch as Uint8Array, valid.header)
           : valid,
       )
     }
@@ -113,7 +113,7 @@ const unknownPartition: Rejected = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PART
 /** A placeholder until the job returns. */
 const unchecked: Rejected = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
 
-function rejectionOf({ acks }: Request, topic: TopicImage | undefined): Rejected | null {
+function validateAcksAndTopic({ acks }: Request, topic: TopicImage | undefined): Rejected | null {
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return { errorCode: errorCodes.INVALID_REQUIRED_ACKS }
   if (topic === undefined || !internalTopics.has(topic.name)) return null
@@ -121,7 +121,7 @@ function rejectionOf({ acks }: Request, topic: TopicImage | undefined): Rejected
   return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage }
 }
 
-function rulesOf(topic: TopicImage, context: HandlerContext): BatchRules {
+function batchRules(topic: TopicImage, context: HandlerContext): BatchRules {
   const config = topicConfig(context.image(), context.config, context.nodeId, topic.name)
   const type = config.compressionType
   return {
@@ -139,23 +139,29 @@ function rulesOf(topic: TopicImage, context: HandlerContext): BatchRules {
   }
 }
 
-function enterVerdicts(
+function applyCheckResults(
   request: Request,
   deferred: readonly Deferred[],
   { data, bytes }: Parcel<readonly BatchCheckResult[]>,
 ): void {
   let changedCount = 0
   for (const [index, { batch: sent, topicId, partition, outcomes, at }] of deferred.entries()) {
-    const verdict = data[index] as BatchCheckResult
-    if (typeof verdict !== 'string') outcomes[at] = verdict
+    const checkResult = data[index] as BatchCheckResult
+    if (typeof checkResult !== 'string') outcomes[at] = checkResult
     else {
-      const batch = verdict === 'same' ? sent : (bytes[changedCount++] as Uint8Array)
-      outcomes[at] = accepted(request, topicId, partition, batch, readBatchHeader(batch, 0))
+      const batch = checkResult === 'same' ? sent : (bytes[changedCount++] as Uint8Array)
+      outcomes[at] = toAppendPartition(
+        request,
+        topicId,
+        partition,
+        batch,
+        readBatchHeader(batch, 0),
+      )
     }
   }
 }
 
-const accepted = (
+const toAppendPartition = (
   request: Request,
   topicId: TopicId,
   partition: number,

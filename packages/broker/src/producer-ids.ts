@@ -5,7 +5,7 @@ import type { ControllerChannel } from './channels.ts'
 import { forward } from './forward.ts'
 
 /** The next block is requested when this many ids remain, which is a tenth of a block. */
-const prefetchAtLeft = 100
+const prefetchThreshold = 100
 /** InitProducerId waits at most this long for a block, after which the client retries. */
 const blockTimeoutMs = 5000
 
@@ -25,7 +25,7 @@ export class ProducerIds {
   readonly #brokerId: BrokerId
   readonly #brokerEpoch: () => BrokerEpoch
   #current: Block = { next: 0, end: 0 }
-  #following: Block | null = null
+  #prefetched: Block | null = null
   /**
    * The request for a block that is in flight, shared by all waiting producers. Its result is an
    * error code.
@@ -52,14 +52,14 @@ export class ProducerIds {
   }
 
   #take(): ProducerId | null {
-    if (this.#current.next === this.#current.end && this.#following !== null) {
-      this.#current = this.#following
-      this.#following = null
+    if (this.#current.next === this.#current.end && this.#prefetched !== null) {
+      this.#current = this.#prefetched
+      this.#prefetched = null
     }
     if (this.#current.next === this.#current.end) return null
     const producerId = this.#current.next++
-    const left = this.#current.end - this.#current.next
-    if (left <= prefetchAtLeft && this.#following === null) void this.#requestBlock()
+    const remaining = this.#current.end - this.#current.next
+    if (remaining <= prefetchThreshold && this.#prefetched === null) void this.#requestBlock()
     return producerId
   }
 
@@ -81,7 +81,7 @@ export class ProducerIds {
     if (response.kind === 'failed') return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
     const { errorCode, firstProducerId, count } = response.response
     if (errorCode !== errorCodes.NONE || count <= 0) return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
-    this.#following = { next: firstProducerId, end: firstProducerId + count }
+    this.#prefetched = { next: firstProducerId, end: firstProducerId + count }
     return errorCodes.NONE
   }
 }

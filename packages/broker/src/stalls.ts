@@ -45,17 +45,17 @@ interface OpenTransaction extends ObservedOffset {
 /** Check four times per stall timeout. */
 const checksPerTimeout = 4
 /** A step is one partition, or one topic of one group. */
-const stepsPerTurn = 500
+const stepsPerIteration = 500
 
 /**
  * Detects stalls: groups that commit no progress, and transactions that stay open. No request
  * signals these, so they are found by periodic checks. A coordinator knows a partition's end offset
  * only if its broker hosts a replica.
  */
-export class Stalls {
+export class StallDetector {
   readonly #options: StallsOptions
   readonly #work: StepRunner
-  #waiting = new Map<string, TopicLag>()
+  #lagging = new Map<string, TopicLag>()
   /** The entries of the previous check that the running one has not carried over yet. */
   #unchecked = new Map<string, TopicLag>()
   readonly #open = new Map<HostedPartition, OpenTransaction>()
@@ -63,7 +63,11 @@ export class Stalls {
 
   constructor(options: StallsOptions) {
     this.#options = options
-    this.#work = new StepRunner({ clock: options.clock, stepsPerTurn, onTurnEnd: () => {} })
+    this.#work = new StepRunner({
+      clock: options.clock,
+      stepsPerIteration,
+      onIterationEnd: () => {},
+    })
   }
 
   start(): void {
@@ -84,7 +88,7 @@ export class Stalls {
 
   /** Yields each stalled group, and each partition with a hanging transaction. */
   *active(): Generator<About> {
-    for (const { about, eventId } of [...this.#waiting.values(), ...this.#unchecked.values()])
+    for (const { about, eventId } of [...this.#lagging.values(), ...this.#unchecked.values()])
       if (eventId !== null) yield about
     for (const [partition, { eventId }] of this.#open)
       if (eventId !== null) yield aboutReplica(this.#options.nodeId, partition)
@@ -94,9 +98,9 @@ export class Stalls {
     const { replicas, groups, emit } = this.#options
     for (const partition of new Set([...this.#open.keys(), ...replicas.partitions()]))
       yield this.#checkTransactions(partition)
-    const before = this.#waiting
+    const before = this.#lagging
     this.#unchecked = before
-    this.#waiting = new Map()
+    this.#lagging = new Map()
     const withMembers = new Set<string>()
     const coordinated = new Set<string>()
     for (const group of groups.committed()) {
@@ -109,10 +113,10 @@ export class Stalls {
     for (const { about, eventId } of before.values()) {
       if (eventId === null) continue
       const groupId = about.group ?? ''
-      const gone = coordinated.has(groupId) ? 'empty' : 'moved'
+      const inactiveReason = coordinated.has(groupId) ? 'empty' : 'moved'
       const facts = {
         type: 'classic',
-        reason: withMembers.has(groupId) ? 'committed' : gone,
+        reason: withMembers.has(groupId) ? 'committed' : inactiveReason,
       } as const
       emit({ kind: 'group.resumed', about, cause: eventId, facts })
     }
@@ -144,14 +148,14 @@ export class Stalls {
     const isStalled = stalled.partitions.length > 0 && group.isSubscribedTo(name)
     if (isStalled && known !== undefined && known.eventId !== null) {
       before.delete(key)
-      this.#waiting.set(key, { ...known, partitions })
+      this.#lagging.set(key, { ...known, partitions })
     } else if (partitions.size > 0) {
       const topics = [{ name, partitions: rangesOf(stalled.partitions) }]
       const about = { group: group.groupId, topics }
       const idleMs = Math.round(nowMs - stalled.sinceMs)
       const facts = { type: group.type, members: group.memberCount, lag: stalled.lag, idleMs }
       const eventId = isStalled ? emit({ kind: 'group.stalled', about, facts }) : null
-      this.#waiting.set(key, { about, partitions, eventId })
+      this.#lagging.set(key, { about, partitions, eventId })
     }
   }
 

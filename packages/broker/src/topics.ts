@@ -45,7 +45,7 @@ export interface BrokerNode {
 }
 
 /** Returns a broker's advertised endpoint for a listener. */
-export function nodeOf(
+export function brokerEndpoint(
   image: Image,
   nodeId: BrokerId,
   listenerName: string,
@@ -68,12 +68,12 @@ export function clusterView(context: {
   for (const broker of context.image().brokers.values()) {
     const node = broker.fenced
       ? undefined
-      : nodeOf(context.image(), broker.id, context.connection.listenerName)
+      : brokerEndpoint(context.image(), broker.id, context.connection.listenerName)
     if (node !== undefined) brokers.push(node)
   }
   brokers.sort((a, b) => a.nodeId - b.nodeId)
-  const me = brokers.find(broker => broker.nodeId === context.nodeId)
-  return { brokers, controllerId: (me ?? brokers[0])?.nodeId ?? -1 }
+  const self = brokers.find(broker => broker.nodeId === context.nodeId)
+  return { brokers, controllerId: (self ?? brokers[0])?.nodeId ?? -1 }
 }
 
 /**
@@ -92,7 +92,7 @@ export class LeaderHints {
   /** Keeps the leader's endpoint for `nodes`. */
   add(leader: { readonly leaderId: BrokerId; readonly leaderEpoch: number }): void {
     if (this.#nodes.has(leader.leaderId)) return
-    const node = nodeOf(this.#image, leader.leaderId, this.#listenerName)
+    const node = brokerEndpoint(this.#image, leader.leaderId, this.#listenerName)
     if (node !== undefined) this.#nodes.set(leader.leaderId, node)
   }
 

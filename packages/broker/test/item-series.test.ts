@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { groupsText } from '../src/group-series.ts'
+import { groupMetricsText } from '../src/group-series.ts'
 import { itemSeriesMax } from '../src/item-series.ts'
 import { BrokerMetrics } from '../src/metrics.ts'
-import { partitionsText } from '../src/partition-series.ts'
+import { partitionMetricsText } from '../src/partition-series.ts'
 import type { HostedPartition } from '../src/replication/types.ts'
 
 const hosted = (topicName: string, partition: number, isLeader = true): HostedPartition => ({
@@ -33,7 +33,7 @@ const valuesIn = (text: string, name: string): readonly (readonly [string, numbe
   ])
 
 test('a partition is reported by its leader, and its log by every replica', () => {
-  const text = partitionsText([hosted('orders', 0), hosted('orders', 1, false)])
+  const text = partitionMetricsText([hosted('orders', 0), hosted('orders', 1, false)])
   expect(valuesIn(text, 'kafka_log_log_size')).toEqual([
     ['orders 0', 100],
     ['orders 1', 100],
@@ -49,7 +49,9 @@ test('a partition is reported by its leader, and its log by every replica', () =
 
 test('ten thousand partitions are added up by topic, and those of too many topics all together', () => {
   const ofTopics = (count: number): string =>
-    partitionsText(Array.from({ length: 10_000 }, (_, at) => hosted(`topic-${at % count}`, at)))
+    partitionMetricsText(
+      Array.from({ length: 10_000 }, (_, at) => hosted(`topic-${at % count}`, at)),
+    )
   const some = ofTopics(100)
   expect(valuesIn(some, 'kafka_log_log_size')).toHaveLength(100)
   expect(valuesIn(some, 'kafka_log_log_size')[7]).toEqual(['topic-7', 10_000])
@@ -74,7 +76,7 @@ test('a lag that this broker cannot know is left out, and so is its sum', () => 
     ['orders 0', 10],
     ['words 0', 25],
   ])
-  const text = groupsText([{ groupId: 'b"g', memberCount: 2, offsets }], (topic, partition) =>
+  const text = groupMetricsText([{ groupId: 'b"g', memberCount: 2, offsets }], (topic, partition) =>
     ends.get(`${topic} ${partition}`),
   )
   expect(valuesIn(text, 'kafka_consumergroup_lag')).toEqual([
@@ -92,9 +94,9 @@ test('a lag that this broker cannot know is left out, and so is its sum', () => 
 test('counters have their other names per topic while the topics are not too many', () => {
   const metrics = new BrokerMetrics()
   const other = 'kafka_server_brokertopicmetrics_messagesinpersec'
-  for (let topic = 0; topic < itemSeriesMax - 1; topic++) metrics.ofTopic(`t${topic}`)
+  for (let topic = 0; topic < itemSeriesMax - 1; topic++) metrics.forTopic(`t${topic}`)
   metrics.allTopics.messagesIn.add(7)
   expect(valuesIn(metrics.registry.prometheusText(), other)).toHaveLength(itemSeriesMax)
-  metrics.ofTopic('one more')
+  metrics.forTopic('one more')
   expect(valuesIn(metrics.registry.prometheusText(), other)).toEqual([['', 7]])
 })

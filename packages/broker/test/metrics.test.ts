@@ -6,7 +6,7 @@ import { BrokerMetrics } from '../src/metrics.ts'
 
 test('metrics carry the names that the JMX exporter gives to Kafka beans', () => {
   const metrics = new BrokerMetrics()
-  metrics.ofTopic('orders').bytesIn.add(100)
+  metrics.forTopic('orders').bytesIn.add(100)
   metrics.ofApi(0, 'Produce').requests.add()
   metrics.registry.gauge(
     bean('kafka.server', 'ReplicaManager', 'UnderReplicatedPartitions'),
@@ -64,7 +64,7 @@ test('a percentile is the end of its bucket', () => {
 test('all broker metrics are valid Prometheus text, with help', () => {
   const metrics = new BrokerMetrics()
   metrics.ofApi(0, 'Produce').totalTime.record(3)
-  metrics.ofTopic('q"\\\n').bytesIn.add(5)
+  metrics.forTopic('q"\\\n').bytesIn.add(5)
   metrics.countError('Fetch', 'NOT_CONTROLLER')
   expect(readPrometheusText(metrics.registry.prometheusText()).size).toBeGreaterThan(15)
 })
@@ -89,7 +89,7 @@ test('the parser of these tests rejects invalid Prometheus text', () => {
 
 test('the series of a deleted topic are gone', () => {
   const metrics = new BrokerMetrics()
-  metrics.ofTopic('orders').messagesIn.add()
+  metrics.forTopic('orders').messagesIn.add()
   metrics.topicDeleted('orders')
   expect(metrics.registry.prometheusText()).not.toContain('orders')
 })

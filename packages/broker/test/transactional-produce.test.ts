@@ -207,7 +207,7 @@ test('first sequences are forgotten after their time, and when there are too man
   const sequences = new FirstSequences(clock, () => 1000)
   const header = readBatchHeader(inTransaction(), 0)
   const offer = (baseSequence: number, partition = 0): number =>
-    sequences.lowest({ topicId: 'orders', partition }, { ...header, baseSequence })
+    sequences.recordAndGetLowest({ topicId: 'orders', partition }, { ...header, baseSequence })
   expect([offer(5), offer(6), offer(4)]).toEqual([5, 5, 4])
   clock.advance(1000)
   expect(offer(7)).toBe(7)

@@ -3,9 +3,11 @@ import { visibleEvents } from '../src/access/visible-events.ts'
 
 /** A right is `operation type name`. */
 const seenWith = (rights, event) => {
-  const may = (operation, type, name) =>
+  const isAllowed = (operation, type, name) =>
     rights.includes([operation, type, name ?? []].flat().join(' '))
-  return visibleEvents([{ by: 'User:ops', about: {}, facts: {}, cost: {}, ...event }], { may })[0]
+  return visibleEvents([{ by: 'User:ops', about: {}, facts: {}, cost: {}, ...event }], {
+    isAllowed,
+  })[0]
 }
 const topics = [{ name: 'a' }, { name: 'b' }]
 const ofA = { topics: [{ name: 'a' }] }

@@ -459,12 +459,12 @@ export const controllerCalls = {
 
 type Calls = typeof controllerCalls
 /** Makes the change origin optional, for callers that do not act on behalf of a client. */
-type Asked<R> = 'asker' extends keyof R
+type WithOptionalOrigin<R> = 'asker' extends keyof R
   ? Omit<R, 'asker'> & { readonly asker?: ChangeOrigin | null }
   : R
 export type ControllerRequests = {
   [K in keyof Calls]: {
-    request: Asked<MessageOf<Calls[K]['request']>>
+    request: WithOptionalOrigin<MessageOf<Calls[K]['request']>>
     response: MessageOf<Calls[K]['response']>
   }
 }

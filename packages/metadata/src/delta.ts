@@ -16,7 +16,7 @@ import type { MapEditor } from './persistent-map.ts'
 import type { MetadataRecord, PartitionChangeRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
 import { LiveSecurity } from './security-image.ts'
-import { sharedOverrides } from './shared.ts'
+import { internOverrides } from './shared.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 
 /**
@@ -87,7 +87,7 @@ export class Delta {
   /** Topics that this delta has created or copied, and may change in place. */
   readonly #builders = new Map<TopicId, TopicBuilder>()
   /** Replicas of removed topics whose deletion record must follow in the same entry. */
-  readonly #undecided = new Map<string, number[]>()
+  readonly #awaitingDeletionRecord = new Map<string, number[]>()
   #image: Image | null = null
 
   constructor(base: Image, listener?: TransitionListener) {
@@ -169,7 +169,10 @@ export class Delta {
   apply(endOffset: Offset): Image {
     assert(endOffset >= this.base.endOffset, 'the metadata end offset never decreases')
     if (this.#image === null) {
-      assert(this.#undecided.size === 0, 'each replica of a removed topic has a deletion state')
+      assert(
+        this.#awaitingDeletionRecord.size === 0,
+        'each replica of a removed topic has a deletion state',
+      )
       this.#builders.clear()
       this.#image = this.#live.freeze(endOffset)
     }
@@ -248,8 +251,8 @@ export class Delta {
 
   /** Copies a topic's list of partitions once per delta, however many of them change. */
   #builder(topicId: TopicId): TopicBuilder {
-    const own = this.#builders.get(topicId)
-    if (own !== undefined) return own
+    const existing = this.#builders.get(topicId)
+    if (existing !== undefined) return existing
     const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} exists`)
     const copy = { id: topic.id, name: topic.name, partitions: topic.partitions.slice() }
     this.#setTopic(copy)
@@ -262,8 +265,8 @@ export class Delta {
     for (const { partition, replicas } of topic.partitions) {
       for (const brokerId of replicas) {
         const key = deletionKey(topicId, brokerId)
-        const known = this.#undecided.get(key)
-        if (known === undefined) this.#undecided.set(key, [partition])
+        const known = this.#awaitingDeletionRecord.get(key)
+        if (known === undefined) this.#awaitingDeletionRecord.set(key, [partition])
         else known.push(partition)
       }
     }
@@ -312,14 +315,14 @@ export class Delta {
     if (record.value === null) overrides.delete(record.key)
     else overrides.set(record.key, record.value)
     if (overrides.size === 0) this.#live.configs.delete(key)
-    else this.#live.configs.set(key, sharedOverrides(overrides))
+    else this.#live.configs.set(key, internOverrides(overrides))
     this.#changes.configs.add(key)
   }
 
   #changeDeletion(record: ReplicaDeletionRecord): void {
     const key = deletionKey(record.topicId, record.brokerId)
     const before = this.#live.deletions.get(key)
-    const partitions = before?.partitions ?? this.#undecided.get(key)
+    const partitions = before?.partitions ?? this.#awaitingDeletionRecord.get(key)
     assert(partitions !== undefined, `${key} belongs to a removed topic`)
     const isSame =
       partitions.length === record.partitions.length &&
@@ -336,7 +339,7 @@ export class Delta {
       this.#log.deletion(rest, from, replicaStateOfDeletion(deletion))
       this.#live.deletions.set(key, deletion)
     }
-    this.#undecided.delete(key)
+    this.#awaitingDeletionRecord.delete(key)
     this.#changes.deletions.add(key)
   }
 }

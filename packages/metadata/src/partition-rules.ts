@@ -2,7 +2,7 @@ import { assert, type BrokerId, noLeader } from '@trimaran/common'
 import type { Image, PartitionImage } from './image-types.ts'
 import type { PartitionChangeRecord, PartitionRecord } from './records.ts'
 import { isBrokerActive } from './replica-states.ts'
-import { sharedIds } from './shared.ts'
+import { internIds } from './shared.ts'
 
 /** Omits empty lists, because most partitions have neither. */
 const eligibleFields = (
@@ -16,10 +16,10 @@ const eligibleFields = (
 export function newPartition(record: PartitionRecord): PartitionImage {
   return {
     partition: record.partition,
-    replicas: sharedIds(record.replicas),
-    isr: sharedIds(record.isr),
-    addingReplicas: sharedIds(record.addingReplicas),
-    removingReplicas: sharedIds(record.removingReplicas),
+    replicas: internIds(record.replicas),
+    isr: internIds(record.isr),
+    addingReplicas: internIds(record.addingReplicas),
+    removingReplicas: internIds(record.removingReplicas),
     leader: record.leader,
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
@@ -35,13 +35,13 @@ export function changedPartition(
 ): PartitionImage {
   return {
     partition: before.partition,
-    replicas: sharedIds(record.replicas ?? before.replicas, before.replicas),
-    isr: sharedIds(record.isr ?? before.isr, before.isr),
-    addingReplicas: sharedIds(
+    replicas: internIds(record.replicas ?? before.replicas, before.replicas),
+    isr: internIds(record.isr ?? before.isr, before.isr),
+    addingReplicas: internIds(
       record.addingReplicas ?? before.addingReplicas,
       before.addingReplicas,
     ),
-    removingReplicas: sharedIds(
+    removingReplicas: internIds(
       record.removingReplicas ?? before.removingReplicas,
       before.removingReplicas,
     ),
@@ -53,27 +53,27 @@ export function changedPartition(
   }
 }
 
-const isSubset = (part: readonly BrokerId[], whole: readonly BrokerId[]): boolean =>
-  part.every((id, at) => whole.includes(id) && part.indexOf(id) === at)
+const isSubset = (subset: readonly BrokerId[], superset: readonly BrokerId[]): boolean =>
+  subset.every((id, at) => superset.includes(id) && subset.indexOf(id) === at)
 
 /** Asserts the partition invariants that hold after every record (KIP-841, KIP-966). */
 export function checkPartition(topicName: string, partition: PartitionImage, view: Image): void {
   const { replicas, isr, leader, elr = [], lastKnownElr = [] } = partition
   // Build the message only on failure: a broker's death can check ten thousand partitions.
-  const rule = (holds: boolean, before: string, after: string): void => {
+  const check = (holds: boolean, before: string, after: string): void => {
     if (!holds) assert(false, `${before}${topicName}-${partition.partition}${after}`)
   }
   const isActive = (id: BrokerId): boolean => isBrokerActive(view.brokers.get(id))
-  rule(replicas.length > 0, '', ' has replicas')
-  rule(isSubset(replicas, replicas), '', ' has each replica once')
-  rule(isSubset(isr, replicas), 'the ISR of ', ' is part of its replicas')
-  rule(isSubset(elr, replicas), 'the ELR of ', ' is part of its replicas')
-  rule(!elr.some(id => isr.includes(id)), 'the ELR of ', ' is disjoint from its ISR')
-  rule(isSubset(lastKnownElr, replicas), 'the last known ELR of ', ' is part of its replicas')
-  rule(isSubset(partition.addingReplicas, replicas), '', ' adds replicas it has')
-  rule(isSubset(partition.removingReplicas, replicas), '', ' removes replicas it has')
-  rule(partition.removingReplicas.length < replicas.length, '', ' keeps a replica')
+  check(replicas.length > 0, '', ' has replicas')
+  check(isSubset(replicas, replicas), '', ' has each replica once')
+  check(isSubset(isr, replicas), 'the ISR of ', ' is part of its replicas')
+  check(isSubset(elr, replicas), 'the ELR of ', ' is part of its replicas')
+  check(!elr.some(id => isr.includes(id)), 'the ELR of ', ' is disjoint from its ISR')
+  check(isSubset(lastKnownElr, replicas), 'the last known ELR of ', ' is part of its replicas')
+  check(isSubset(partition.addingReplicas, replicas), '', ' adds replicas it has')
+  check(isSubset(partition.removingReplicas, replicas), '', ' removes replicas it has')
+  check(partition.removingReplicas.length < replicas.length, '', ' keeps a replica')
   if (leader === noLeader) return
-  rule(isr.includes(leader), 'the leader of ', ' is in its ISR')
-  rule(isr.every(isActive), 'the ISR of ', ' is unfenced and not shutting down')
+  check(isr.includes(leader), 'the leader of ', ' is in its ISR')
+  check(isr.every(isActive), 'the ISR of ', ' is unfenced and not shutting down')
 }

@@ -21,7 +21,7 @@ interface Collision<K, V> {
   readonly hash: number
   readonly leaves: readonly Leaf<K, V>[]
 }
-type Tip<K, V> = Leaf<K, V> | Collision<K, V>
+type Terminal<K, V> = Leaf<K, V> | Collision<K, V>
 /**
  * Invariant: one slot per set bit, in bit order. Only the root may have a terminal node as its only
  * child, because any other such branch is collapsed.
@@ -33,7 +33,7 @@ interface Branch<K, V> {
   bitmap: number
   readonly slots: Slot<K, V>[]
 }
-type Slot<K, V> = Tip<K, V> | Branch<K, V>
+type Slot<K, V> = Terminal<K, V> | Branch<K, V>
 
 const bitsPerLevel = 5
 const levelMask = 31
@@ -204,11 +204,11 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
 
   delete(key: K): boolean {
     const before = this.count
-    const left = this.#deleteIn(this.root, 0, hashOf(key), key)
+    const remaining = this.#deleteIn(this.root, 0, hashOf(key), key)
     // The root is always a branch, so that equal contents have equal roots, too.
-    if (left === undefined) this.root = emptyBranch as Branch<K, V>
-    else if (left.kind === 'branch') this.root = left
-    else this.root = this.#branch(bitAt(left.hash, 0), [left])
+    if (remaining === undefined) this.root = emptyBranch as Branch<K, V>
+    else if (remaining.kind === 'branch') this.root = remaining
+    else this.root = this.#branch(bitAt(remaining.hash, 0), [remaining])
     return this.count < before
   }
 
@@ -229,7 +229,7 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     return { kind: 'branch', owner: this.#owner, bitmap, slots }
   }
 
-  #own(branch: Branch<K, V>): Branch<K, V> {
+  #ensureOwned(branch: Branch<K, V>): Branch<K, V> {
     return branch.owner === this.#owner ? branch : this.#branch(branch.bitmap, branch.slots.slice())
   }
 
@@ -237,11 +237,11 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     const bit = bitAt(leaf.hash, shift)
     const at = rank(branch.bitmap, bit)
     if ((branch.bitmap & bit) === 0) {
-      const own = this.#own(branch)
-      own.bitmap |= bit
-      own.slots.splice(at, 0, leaf)
+      const owned = this.#ensureOwned(branch)
+      owned.bitmap |= bit
+      owned.slots.splice(at, 0, leaf)
       this.count++
-      return own
+      return owned
     }
     const old = branch.slots[at] as Slot<K, V>
     const next =
@@ -249,25 +249,26 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
         ? this.#setIn(old, shift + bitsPerLevel, leaf)
         : this.#join(old, leaf, shift)
     if (next === old) return branch
-    const own = this.#own(branch)
-    own.slots[at] = next
-    return own
+    const owned = this.#ensureOwned(branch)
+    owned.slots[at] = next
+    return owned
   }
 
-  #join(tip: Tip<K, V>, leaf: Leaf<K, V>, shift: number): Slot<K, V> {
-    if (tip.hash !== leaf.hash) {
+  #join(terminal: Terminal<K, V>, leaf: Leaf<K, V>, shift: number): Slot<K, V> {
+    if (terminal.hash !== leaf.hash) {
       this.count++
-      return this.#split(tip, leaf, shift + bitsPerLevel)
+      return this.#split(terminal, leaf, shift + bitsPerLevel)
     }
-    if (tip.kind === 'leaf' && tip.key === leaf.key) return tip.value === leaf.value ? tip : leaf
-    const others = (tip.kind === 'leaf' ? [tip] : tip.leaves).filter(
+    if (terminal.kind === 'leaf' && terminal.key === leaf.key)
+      return terminal.value === leaf.value ? terminal : leaf
+    const others = (terminal.kind === 'leaf' ? [terminal] : terminal.leaves).filter(
       other => other.key !== leaf.key,
     )
-    if (tip.kind === 'leaf' || others.length === tip.leaves.length) this.count++
+    if (terminal.kind === 'leaf' || others.length === terminal.leaves.length) this.count++
     return { kind: 'collision', hash: leaf.hash, leaves: [...others, leaf].toSorted(compareLeaves) }
   }
 
-  #split(a: Tip<K, V>, b: Tip<K, V>, shift: number): Branch<K, V> {
+  #split(a: Terminal<K, V>, b: Terminal<K, V>, shift: number): Branch<K, V> {
     const bitA = bitAt(a.hash, shift)
     const bitB = bitAt(b.hash, shift)
     if (bitA === bitB) return this.#branch(bitA, [this.#split(a, b, shift + bitsPerLevel)])
@@ -279,32 +280,32 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     if ((branch.bitmap & bit) === 0) return branch
     const at = rank(branch.bitmap, bit)
     const old = branch.slots[at] as Slot<K, V>
-    const left =
+    const remaining =
       old.kind === 'branch'
         ? this.#deleteIn(old, shift + bitsPerLevel, hash, key)
-        : this.#deleteTip(old, key)
-    if (left === old) return branch
-    const own = this.#own(branch)
-    if (left !== undefined) {
-      own.slots[at] = left
+        : this.#deleteFromTerminal(old, key)
+    if (remaining === old) return branch
+    const owned = this.#ensureOwned(branch)
+    if (remaining !== undefined) {
+      owned.slots[at] = remaining
     } else {
-      own.bitmap &= ~bit
-      own.slots.splice(at, 1)
+      owned.bitmap &= ~bit
+      owned.slots.splice(at, 1)
     }
-    if (own.slots.length === 0) return undefined
-    const only = own.slots[0] as Slot<K, V>
-    return own.slots.length === 1 && only.kind !== 'branch' ? only : own
+    if (owned.slots.length === 0) return undefined
+    const only = owned.slots[0] as Slot<K, V>
+    return owned.slots.length === 1 && only.kind !== 'branch' ? only : owned
   }
 
-  #deleteTip(tip: Tip<K, V>, key: K): Tip<K, V> | undefined {
-    if (tip.kind === 'leaf') {
-      if (tip.key !== key) return tip
+  #deleteFromTerminal(terminal: Terminal<K, V>, key: K): Terminal<K, V> | undefined {
+    if (terminal.kind === 'leaf') {
+      if (terminal.key !== key) return terminal
       this.count--
       return undefined
     }
-    const leaves = tip.leaves.filter(leaf => leaf.key !== key)
-    if (leaves.length === tip.leaves.length) return tip
+    const leaves = terminal.leaves.filter(leaf => leaf.key !== key)
+    if (leaves.length === terminal.leaves.length) return terminal
     this.count--
-    return leaves.length === 1 ? leaves[0] : { ...tip, leaves }
+    return leaves.length === 1 ? leaves[0] : { ...terminal, leaves }
   }
 }

@@ -89,7 +89,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       ...value,
       endpoints: value.endpoints.map(endpoint => ({
         ...endpoint,
-        securityProtocol: known(securityProtocols, endpoint.securityProtocol, 'security protocol'),
+        securityProtocol: enumValueAt(
+          securityProtocols,
+          endpoint.securityProtocol,
+          'security protocol',
+        ),
       })),
     }),
   ),
@@ -175,7 +179,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     value => ({
       kind: 'config',
       ...value,
-      resourceType: resourceTypeOf.get(value.resourceType) ?? unknown('resource type'),
+      resourceType: resourceTypeOf.get(value.resourceType) ?? throwUnknown('resource type'),
     }),
   ),
   producerIds: codec<'producerIds', (typeof schemas.producerIds)['request']>(
@@ -189,7 +193,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     value => ({
       kind: 'replicaDeletion',
       ...value,
-      state: known(deletionStates, value.state, 'deletion state'),
+      state: enumValueAt(deletionStates, value.state, 'deletion state'),
     }),
   ),
   formatVersion: codec<'formatVersion', (typeof schemas.formatVersion)['request']>(
@@ -218,7 +222,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     value => ({
       kind: 'scramCredential',
       user: value.user,
-      mechanism: scramMechanismOf(value.mechanism) ?? unknown('SCRAM mechanism'),
+      mechanism: scramMechanismOf(value.mechanism) ?? throwUnknown('SCRAM mechanism'),
       // A view would keep the whole entry or snapshot in memory.
       salt: Uint8Array.from(value.salt),
       storedKey: Uint8Array.from(value.storedKey),
@@ -235,7 +239,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     value => ({
       kind: 'removeScramCredential',
       user: value.user,
-      mechanism: scramMechanismOf(value.mechanism) ?? unknown('SCRAM mechanism'),
+      mechanism: scramMechanismOf(value.mechanism) ?? throwUnknown('SCRAM mechanism'),
     }),
   ),
   clientQuota: codec<'clientQuota', (typeof schemas.clientQuota)['request']>(
@@ -248,7 +252,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     }),
     ({ entity, key, value, remove }) => ({
       kind: 'clientQuota',
-      entity: quotaEntityOf(entity) ?? unknown('entity type'),
+      entity: quotaEntityOf(entity) ?? throwUnknown('entity type'),
       key,
       value: remove ? null : value,
     }),
@@ -274,7 +278,10 @@ const codecs: Readonly<Record<Kind, Codec>> = {
   initialized: codec<'initialized', (typeof schemas.initialized)['request']>(
     schemas.initialized,
     record => ({ subject: initialSubjects.indexOf(record.subject) }),
-    value => ({ kind: 'initialized', subject: known(initialSubjects, value.subject, 'subject') }),
+    value => ({
+      kind: 'initialized',
+      subject: enumValueAt(initialSubjects, value.subject, 'subject'),
+    }),
   ),
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,
@@ -287,12 +294,12 @@ const codecByKey: ReadonlyMap<number, Codec> = new Map(
   Object.values(codecs).map(each => [each.key, each]),
 )
 
-function known<T>(values: readonly T[], at: number, what: string): T {
-  return values[at] ?? unknown(`${what} ${at}`)
+function enumValueAt<T>(values: readonly T[], at: number, description: string): T {
+  return values[at] ?? throwUnknown(`${description} ${at}`)
 }
 
-function unknown(what: string): never {
-  throw new ProtocolError(`unknown ${what}`)
+function throwUnknown(description: string): never {
+  throw new ProtocolError(`unknown ${description}`)
 }
 
 /** Encodes the payload of one metadata log entry, which is applied atomically. */
@@ -328,7 +335,7 @@ export function* recordsIn(payload: Uint8Array): Generator<MetadataRecord, void>
     const count = reader.uvarint()
     if (count > reader.remaining)
       throw new ProtocolError(`the payload is too short for ${count} records`)
-    for (let at = 0; at < count; at++) yield ofKnownFormat(decodeRecord(reader))
+    for (let at = 0; at < count; at++) yield requireSupportedFormat(decodeRecord(reader))
     if (reader.remaining > 0) throw new ProtocolError(`${reader.remaining} trailing bytes`)
   } catch (error) {
     if (error instanceof AssertionError || error instanceof ClusterError) throw error
@@ -340,7 +347,7 @@ export function* recordsIn(payload: Uint8Array): Generator<MetadataRecord, void>
  * The format record precedes all records of that format, even in a snapshot, so an outdated node
  * can fail with a clear message.
  */
-function ofKnownFormat(record: MetadataRecord): MetadataRecord {
+function requireSupportedFormat(record: MetadataRecord): MetadataRecord {
   if (record.kind !== 'formatVersion' || record.version <= newestFormatVersion) return record
   throw new ClusterError(
     'CORRUPT',

@@ -89,9 +89,9 @@ export function replicaStateOf(
  */
 export function deletionPath(from: ReplicaState, to: ReplicaState): readonly ReplicaState[] {
   const path = replicaPath(from, to)
-  const unsaid = path.slice(0, -1)
+  const skippedStates = path.slice(0, -1)
   assert(
-    path.length > 0 && unsaid.every(state => state === 'offline'),
+    path.length > 0 && skippedStates.every(state => state === 'offline'),
     `illegal transition from ${from} to ${to}`,
   )
   return path

@@ -40,9 +40,9 @@ type Codes = Readonly<Record<string, number>>
 
 const isKnown = (codes: Codes, code: number): boolean => Object.values(codes).includes(code)
 
-function invalidCode(what: string, codes: Codes, code: number): string | null {
+function invalidCode(fieldName: string, codes: Codes, code: number): string | null {
   const isValid = isKnown(codes, code) && code !== codes['any'] && code !== codes['match']
-  return isValid ? null : `Invalid ${what} ${aclCodeName(codes, code)}`
+  return isValid ? null : `Invalid ${fieldName} ${aclCodeName(codes, code)}`
 }
 
 /** Returns an error message for an invalid ACL, or null. */

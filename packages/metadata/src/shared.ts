@@ -5,7 +5,7 @@ import type { BrokerId } from '@trimaran/common'
  * few distinct broker lists and override maps. The table is cleared when it is full, so some values
  * may exist twice.
  */
-class Shared<Value> {
+class Interner<Value> {
   readonly #countMax: number
   readonly #byContent = new Map<string, Value>()
 
@@ -13,11 +13,11 @@ class Shared<Value> {
     this.#countMax = countMax
   }
 
-  get(content: string, make: () => Value): Value {
+  get(content: string, create: () => Value): Value {
     let value = this.#byContent.get(content)
     if (value === undefined) {
       if (this.#byContent.size >= this.#countMax) this.#byContent.clear()
-      value = make()
+      value = create()
       this.#byContent.set(content, value)
     }
     return value
@@ -25,16 +25,16 @@ class Shared<Value> {
 }
 
 /** At about 150 B per list, at most 600 KB. */
-const lists = new Shared<readonly BrokerId[]>(4_096)
+const lists = new Interner<readonly BrokerId[]>(4_096)
 /** At about 500 B per map, at most 500 KB. */
-const overrideMaps = new Shared<ReadonlyMap<string, string>>(1_024)
+const overrideMaps = new Interner<ReadonlyMap<string, string>>(1_024)
 const none: readonly BrokerId[] = []
 
 /**
  * Interns a broker list. If `ids` is `before`, the lookup is skipped. A new list is copied, because
  * `ids` may have spare capacity.
  */
-export function sharedIds(
+export function internIds(
   ids: readonly BrokerId[],
   before: readonly BrokerId[] = none,
 ): readonly BrokerId[] {
@@ -46,7 +46,7 @@ export function sharedIds(
  * Interns an override map. It is sorted, so that its order is the same on every node regardless of
  * history.
  */
-export function sharedOverrides(
+export function internOverrides(
   overrides: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> {
   const entries = [...overrides].sort(([a], [b]) => (a < b ? -1 : 1))

@@ -72,9 +72,9 @@ export class StateChangeLog {
     after: PartitionImage,
     view: Image,
   ): void {
-    this.#partitionHops(topic, before, after)
-    const gone = before?.replicas.filter(id => !after.replicas.includes(id)) ?? []
-    for (const brokerId of [...after.replicas, ...gone]) {
+    this.#reportPartitionPath(topic, before, after)
+    const removed = before?.replicas.filter(id => !after.replicas.includes(id)) ?? []
+    for (const brokerId of [...after.replicas, ...removed]) {
       const broker = view.brokers.get(brokerId)
       const from = derivedReplicaState(before, brokerId, broker)
       const to = derivedReplicaState(after, brokerId, broker)
@@ -82,7 +82,7 @@ export class StateChangeLog {
       if (path.length === 0 || this.#notify === null) continue
       const { partition } = after
       const name = { topicId: topic.id, topicName: topic.name, partition, brokerId }
-      this.#replicaHops(name, from, path)
+      this.#reportReplicaPath(name, from, path)
     }
   }
 
@@ -99,7 +99,7 @@ export class StateChangeLog {
           partition: partition.partition,
           brokerId,
         }
-        this.#replicaHops(name, from, replicaPath(from, 'offline'))
+        this.#reportReplicaPath(name, from, replicaPath(from, 'offline'))
       }
       let from = partitionStateOf(partition)
       for (const to of partitionPath(from, 'nonExistent')) {
@@ -117,11 +117,11 @@ export class StateChangeLog {
     const path = deletionPath(from, to)
     const { topicId, topicName, brokerId } = deletion
     for (const partition of deletion.partitions) {
-      this.#replicaHops({ topicId, topicName, partition, brokerId }, from, path)
+      this.#reportReplicaPath({ topicId, topicName, partition, brokerId }, from, path)
     }
   }
 
-  #partitionHops(
+  #reportPartitionPath(
     topic: TopicImage,
     before: PartitionImage | undefined,
     after: PartitionImage,
@@ -159,7 +159,7 @@ export class StateChangeLog {
     })
   }
 
-  #replicaHops(name: ReplicaName, start: ReplicaState, path: readonly ReplicaState[]): void {
+  #reportReplicaPath(name: ReplicaName, start: ReplicaState, path: readonly ReplicaState[]): void {
     let from = start
     for (const to of path) {
       this.#notify?.({ kind: 'replica', ...name, from, to })

@@ -40,32 +40,32 @@ export class Audit {
     this.#logEvent = logEvent
   }
 
-  record(question: AccessRequest, decision: Decision, request: AuditedRequest): void {
+  record(accessRequest: AccessRequest, decision: Decision, request: AuditedRequest): void {
     if (decision.isAllowed) {
-      this.#logEvent('debug', 'operation allowed', fieldsOf(question, decision, request))
-    } else if (this.#takeLine(question)) {
-      this.#logEvent('info', 'operation denied', fieldsOf(question, decision, request))
+      this.#logEvent('debug', 'operation allowed', auditFields(accessRequest, decision, request))
+    } else if (this.#tryReserveLine(accessRequest)) {
+      this.#logEvent('info', 'operation denied', auditFields(accessRequest, decision, request))
     } else {
-      const fields = { line: 'operation denied', ...fieldsOf(question, decision, request) }
+      const fields = { line: 'operation denied', ...auditFields(accessRequest, decision, request) }
       this.#logEvent('trace', 'log line suppressed', fields)
     }
   }
 
-  #takeLine({ principal, operation, resourceType, resourceName }: AccessRequest): boolean {
+  #tryReserveLine({ principal, operation, resourceType, resourceName }: AccessRequest): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#windowEndMs) {
       this.#windowEndMs = nowMs + windowMs
       this.#logged.clear()
       this.#lineCount = 0
     }
-    const own = this.#logged.get(principal) ?? new Set()
+    const loggedKeys = this.#logged.get(principal) ?? new Set()
     const key = `${operation} ${resourceType} ${truncate(resourceName)}`
-    if (own.has(key)) return false
-    if (this.#lineCount >= linesMax || own.size >= linesPerPrincipalMax) {
+    if (loggedKeys.has(key)) return false
+    if (this.#lineCount >= linesMax || loggedKeys.size >= linesPerPrincipalMax) {
       if (this.#omittedCount++ === 0) this.#clock.wakeAt(this.#windowEndMs, this.#logOmitted)
       return false
     }
-    this.#logged.set(principal, own.add(key))
+    this.#logged.set(principal, loggedKeys.add(key))
     this.#lineCount++
     return true
   }
@@ -79,20 +79,20 @@ export class Audit {
 const truncate = (text: string): string =>
   text.length > textLengthMax ? `${text.slice(0, textLengthMax)}…` : text
 
-const namesOf = (codes: Readonly<Record<string, number>>): ReadonlyMap<number, string> =>
+const namesByCode = (codes: Readonly<Record<string, number>>): ReadonlyMap<number, string> =>
   new Map(Object.values(codes).map(code => [code, aclCodeName(codes, code)]))
-const operationNames = namesOf(aclOperations)
-const typeNames = namesOf(resourceTypes)
-const patternNames = namesOf(patternTypes)
-const permissionNames = namesOf(aclPermissions)
+const operationNames = namesByCode(aclOperations)
+const typeNames = namesByCode(resourceTypes)
+const patternNames = namesByCode(patternTypes)
+const permissionNames = namesByCode(aclPermissions)
 
-const aclText = (acl: Acl): string =>
+const formatAcl = (acl: Acl): string =>
   `${permissionNames.get(acl.permissionType)} ${truncate(acl.principal)} from ${truncate(acl.host)} ${operationNames.get(acl.operation)} on ${typeNames.get(acl.resourceType)}:${patternNames.get(acl.patternType)}:${truncate(acl.resourceName)}`
 
-function ruleText(decision: Decision): string {
+function describeRule(decision: Decision): string {
   switch (decision.rule) {
     case 'acl':
-      return aclText(decision.acl)
+      return formatAcl(decision.acl)
     case 'superUser':
       return 'super.users'
     case 'noAclFound':
@@ -104,13 +104,17 @@ function ruleText(decision: Decision): string {
   }
 }
 
-const fieldsOf = (question: AccessRequest, decision: Decision, request: AuditedRequest) => ({
-  principal: truncate(question.principal),
-  operation: operationNames.get(question.operation),
-  resourceType: typeNames.get(question.resourceType),
-  resourceName: truncate(question.resourceName),
-  rule: ruleText(decision),
+const auditFields = (
+  accessRequest: AccessRequest,
+  decision: Decision,
+  request: AuditedRequest,
+) => ({
+  principal: truncate(accessRequest.principal),
+  operation: operationNames.get(accessRequest.operation),
+  resourceType: typeNames.get(accessRequest.resourceType),
+  resourceName: truncate(accessRequest.resourceName),
+  rule: describeRule(decision),
   api: request.api,
   clientId: request.clientId === null ? null : truncate(request.clientId),
-  client: question.host,
+  client: accessRequest.host,
 })

@@ -21,16 +21,16 @@ export interface Caller {
    * Checks without audit logging. Use it to filter lists, or for the first of two alternative
    * permissions.
    */
-  may(operation: Operation, type: ResourceType, name?: string): boolean
+  isAllowed(operation: Operation, type: ResourceType, name?: string): boolean
   /** True if the operation is allowed on at least one resource of the type. */
-  mayOnAny(operation: Operation, type: ResourceType): boolean
+  isAllowedOnAny(operation: Operation, type: ResourceType): boolean
 }
 
 /** Used for every request when there is neither an authorizer nor a permission ceiling. */
 export const unrestricted: Caller = {
   check: () => errorCodes.NONE,
-  may: () => true,
-  mayOnAny: () => true,
+  isAllowed: () => true,
+  isAllowedOnAny: () => true,
 }
 
 export const denialCodes: Readonly<Record<ResourceType, number>> = {
@@ -46,7 +46,7 @@ export const denialCodes: Readonly<Record<ResourceType, number>> = {
 export const operationsNotRequested = -2_147_483_648
 
 const configOperations = ['describeConfigs', 'alterConfigs'] as const
-const operationsOn = {
+const operationsByResourceType = {
   topic: ['read', 'write', 'create', 'delete', 'alter', 'describe', ...configOperations],
   group: ['read', 'delete', 'describe', ...configOperations],
   cluster: ['create', 'alter', 'describe', 'clusterAction', 'idempotentWrite', ...configOperations],
@@ -58,13 +58,13 @@ const operationsOn = {
  */
 export function authorizedOperations(
   caller: Caller,
-  type: keyof typeof operationsOn,
+  type: keyof typeof operationsByResourceType,
   name?: string,
 ): number {
-  if (type === 'cluster' && !caller.may('describe', type)) return 0
+  if (type === 'cluster' && !caller.isAllowed('describe', type)) return 0
   let bits = 0
-  for (const operation of operationsOn[type]) {
-    if (caller.may(operation, type, name)) bits |= 1 << aclOperations[operation]
+  for (const operation of operationsByResourceType[type]) {
+    if (caller.isAllowed(operation, type, name)) bits |= 1 << aclOperations[operation]
   }
   return bits
 }

@@ -23,7 +23,7 @@ import { authorizerSettingsOf } from './settings.ts'
 const cachedTopicsMax = 512
 
 /** A connection's cached permissions, valid until the ACLs change. */
-interface Rights {
+interface PermissionCache {
   readonly connection: ConnectionContext
   /** Null if the connection is restricted only by its permission ceiling, and not by ACLs. */
   readonly authorizer: Authorizer | null
@@ -34,42 +34,42 @@ interface Rights {
 /**
  * Enforces each handler's access rule before dispatch, using the ACLs in the node's metadata image.
  */
-export class Gate {
+export class AccessControl {
   readonly audit: Audit
   readonly services: AdminServices
   readonly #settings: AuthorizerSettings | null
-  readonly #knowsAcls: () => boolean
-  readonly #rights = new WeakMap<ConnectionContext, Rights>()
+  readonly #hasLoadedAcls: () => boolean
+  readonly #permissions = new WeakMap<ConnectionContext, PermissionCache>()
   #current: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
 
   /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
-  constructor(services: AdminServices, knowsAcls: () => boolean) {
+  constructor(services: AdminServices, hasLoadedAcls: () => boolean) {
     this.services = services
     this.audit = new Audit(services.clock, services.logEvent)
     this.#settings = authorizerSettingsOf(services.config.properties)
-    this.#knowsAcls = knowsAcls
+    this.#hasLoadedAcls = hasLoadedAcls
   }
 
   callerOf(connection: ConnectionContext, api: string, { clientId }: RequestHeader): Caller {
     if (this.#settings === null && connection.ceiling === undefined) return unrestricted
     const isObserver = connection.isObserver === true && connection.ceiling !== undefined
     const authorizer = isObserver ? null : this.#authorizer()
-    let rights = this.#rights.get(connection)
-    if (rights === undefined || rights.authorizer !== authorizer) {
-      rights = { connection, authorizer, topics: { read: new Set(), write: new Set() } }
-      this.#rights.set(connection, rights)
+    let permissions = this.#permissions.get(connection)
+    if (permissions === undefined || permissions.authorizer !== authorizer) {
+      permissions = { connection, authorizer, topics: { read: new Set(), write: new Set() } }
+      this.#permissions.set(connection, permissions)
     }
-    return new RestrictedCaller(this, rights, { api, clientId })
+    return new RestrictedCaller(this, permissions, { api, clientId })
   }
 
   /**
    * Closes the connection if it cannot be authorized yet, because clients do not retry an
    * authorization error.
    */
-  principalOf({ principal }: ConnectionContext): Principal {
+  requirePrincipal({ principal }: ConnectionContext): Principal {
     if (principal === null) throw new CloseConnection('the client has not authenticated')
     if (this.#settings === null || this.#settings.superUsers.has(principal)) return principal
-    if (!this.#knowsAcls()) throw new CloseConnection('the node has not loaded the ACLs yet')
+    if (!this.#hasLoadedAcls()) throw new CloseConnection('the node has not loaded the ACLs yet')
     return principal
   }
 
@@ -84,76 +84,82 @@ export class Gate {
 }
 
 /** Calls the handler with the authorized part of the request and returns the client's response. */
-export function handleAllowed<C extends AdminContext>(
+export function authorizeAndHandle<C extends AdminContext>(
   handler: Handler<C>,
   request: unknown,
   context: C,
 ): unknown {
   if (context.caller === unrestricted) return handler.handle(request, context)
-  const verdict = handler.access(request as never, context)
-  if (verdict === errorCodes.NONE) return handler.handle(request, context)
-  const fail = failureOf(handler, context.image())
-  if (typeof verdict === 'number') return fail(request, verdict)
-  const restricted = verdict(fail)
+  const accessResult = handler.access(request as never, context)
+  if (accessResult === errorCodes.NONE) return handler.handle(request, context)
+  const fail = errorResponder(handler, context.image())
+  if (typeof accessResult === 'number') return fail(request, accessResult)
+  const restricted = accessResult(fail)
   if ('response' in restricted) return restricted.response
-  const outcome = handler.handle(restricted.rest, context)
-  return outcome instanceof Promise ? outcome.then(restricted.joined) : restricted.joined(outcome)
+  const outcome = handler.handle(restricted.allowedRequest, context)
+  return outcome instanceof Promise
+    ? outcome.then(restricted.mergeResponse)
+    : restricted.mergeResponse(outcome)
 }
 
-const failureOf =
+const errorResponder =
   ({ errorResponse }: Pick<Handler, 'errorResponse'>, image: Image) =>
   (request: unknown, errorCode: number): unknown =>
     errorResponse(request as never, errorCode, image)
 
 class RestrictedCaller implements Caller {
-  readonly #gate: Gate
-  readonly #rights: Rights
+  readonly #accessControl: AccessControl
+  readonly #permissions: PermissionCache
   readonly #request: AuditedRequest
 
-  constructor(gate: Gate, rights: Rights, request: AuditedRequest) {
-    this.#gate = gate
-    this.#rights = rights
+  constructor(accessControl: AccessControl, permissions: PermissionCache, request: AuditedRequest) {
+    this.#accessControl = accessControl
+    this.#permissions = permissions
     this.#request = request
   }
 
   check(operation: Operation, type: ResourceType, name = clusterResourceName): number {
-    const cached = type === 'topic' ? this.#rights.topics[operation] : undefined
+    const cached = type === 'topic' ? this.#permissions.topics[operation] : undefined
     if (cached?.has(name)) return errorCodes.NONE
-    const question = this.#question(operation, type, name)
-    const decision = this.#decide(question, operation, type)
-    if (decision !== null) this.#gate.audit.record(question, decision, this.#request)
+    const accessRequest = this.#accessRequest(operation, type, name)
+    const decision = this.#decide(accessRequest, operation, type)
+    if (decision !== null) this.#accessControl.audit.record(accessRequest, decision, this.#request)
     if (decision?.isAllowed === false) return denialCodes[type]
     if (cached !== undefined && cached.size < cachedTopicsMax) {
-      const topic = this.#gate.services.image().topicsByName.get(name)
+      const topic = this.#accessControl.services.image().topicsByName.get(name)
       if (topic !== undefined) cached.add(topic.name)
     }
     return errorCodes.NONE
   }
 
-  may(operation: Operation, type: ResourceType, name = clusterResourceName): boolean {
-    return this.#decide(this.#question(operation, type, name), operation, type)?.isAllowed ?? true
+  isAllowed(operation: Operation, type: ResourceType, name = clusterResourceName): boolean {
+    return (
+      this.#decide(this.#accessRequest(operation, type, name), operation, type)?.isAllowed ?? true
+    )
   }
 
-  mayOnAny(operation: Operation, type: ResourceType): boolean {
-    if (!this.#isBelowCeiling(operation, type)) return false
-    return this.#rights.authorizer?.allowsOnAny(this.#question(operation, type, '')) ?? true
+  isAllowedOnAny(operation: Operation, type: ResourceType): boolean {
+    if (!this.#isWithinCeiling(operation, type)) return false
+    return (
+      this.#permissions.authorizer?.allowsOnAny(this.#accessRequest(operation, type, '')) ?? true
+    )
   }
 
   /** Returns null if the ceiling permits the operation and no authorizer is configured. */
-  #decide(question: AccessRequest, operation: Operation, type: ResourceType): Decision | null {
-    if (!this.#isBelowCeiling(operation, type)) return { isAllowed: false, rule: 'ceiling' }
-    return this.#rights.authorizer?.decide(question) ?? null
+  #decide(accessRequest: AccessRequest, operation: Operation, type: ResourceType): Decision | null {
+    if (!this.#isWithinCeiling(operation, type)) return { isAllowed: false, rule: 'ceiling' }
+    return this.#permissions.authorizer?.decide(accessRequest) ?? null
   }
 
-  #isBelowCeiling(operation: Operation, type: ResourceType): boolean {
-    const { ceiling } = this.#rights.connection
+  #isWithinCeiling(operation: Operation, type: ResourceType): boolean {
+    const { ceiling } = this.#permissions.connection
     return ceiling === undefined || ceiling.has(operation) || ceiling.has(`${operation} ${type}`)
   }
 
-  #question(operation: Operation, type: ResourceType, resourceName: string): AccessRequest {
-    const { connection } = this.#rights
+  #accessRequest(operation: Operation, type: ResourceType, resourceName: string): AccessRequest {
+    const { connection } = this.#permissions
     return {
-      principal: this.#gate.principalOf(connection),
+      principal: this.#accessControl.requirePrincipal(connection),
       host: connection.remoteAddress,
       operation: aclOperations[operation],
       resourceType: resourceTypes[type],

@@ -33,26 +33,26 @@ export type Restricted<Request, Response> =
    * The handler receives `allowedRequest`, and `mergeResponse` turns its response into the client's
    * response.
    */
-  | { readonly rest: Request; readonly joined: (response: Response) => Response }
+  | { readonly allowedRequest: Request; readonly mergeResponse: (response: Response) => Response }
 
 /** For a request that any client may send. */
-export const needsNothing = (): number => errorCodes.NONE
+export const allowAll = (): number => errorCodes.NONE
 
 /** For a request whose handler authorizes each topic itself through `context.caller`. */
 export const checkedByHandler = (): number => errorCodes.NONE
 
-export const needsCluster =
+export const requireClusterAccess =
   (operation: Operation) =>
   (_request: unknown, { caller }: AdminContext): number =>
     caller.check(operation, 'cluster')
 
-export const needsGroup =
+export const requireGroupAccess =
   (operation: Operation) =>
   ({ groupId }: { readonly groupId: string }, { caller }: AdminContext): number =>
     caller.check(operation, 'group', groupId)
 
 /** For consumer and share group heartbeats, whose responses reveal the subscribed topics. */
-export const needsGroupAndSubscription = (
+export const requireGroupAndSubscriptionAccess = (
   request: { readonly groupId: string; readonly subscribedTopicNames: readonly string[] | null },
   { caller }: AdminContext,
 ): number =>
@@ -72,7 +72,7 @@ export const filterResponse =
     request: Request,
     visible: (response: Response) => NoInfer<Response>,
   ): Restriction<Request, Response> =>
-  () => ({ rest: request, joined: visible })
+  () => ({ allowedRequest: request, mergeResponse: visible })
 
 type ListName<T> = {
   [K in keyof T]-?: NonNullable<T[K]> extends readonly unknown[] ? K : never
@@ -85,7 +85,7 @@ type Lists = Readonly<Record<PropertyKey, readonly unknown[] | null | undefined>
  * or the item's response. The handler receives the allowed items and is not called if there are
  * none. Results for denied items are appended to the response's `responseField` list.
  */
-export function each<Request, Response, RequestField extends keyof Request>(
+export function authorizeEach<Request, Response, RequestField extends keyof Request>(
   request: Request,
   requestField: RequestField,
   responseField: NoInfer<ListName<Response>>,
@@ -105,16 +105,17 @@ export function each<Request, Response, RequestField extends keyof Request>(
         (fail({ ...request, [requestField]: [items[at]] }, outcome) as Lists)[responseField] ?? []
       )
     })
-    const joined = joining<Response>(responseField, denied)
-    if (allowed.length > 0) return { rest: { ...request, [requestField]: allowed }, joined }
-    return { response: joined(fail({ ...request, [requestField]: [] }, errorCodes.NONE)) }
+    const mergeResponse = appendDenied<Response>(responseField, denied)
+    if (allowed.length > 0)
+      return { allowedRequest: { ...request, [requestField]: allowed }, mergeResponse }
+    return { response: mergeResponse(fail({ ...request, [requestField]: [] }, errorCodes.NONE)) }
   }
 }
 
 /**
  * A separate function, so that the closure of a pending response does not retain the request bytes.
  */
-const joining =
+const appendDenied =
   <Response>(responseField: keyof Response, denied: readonly unknown[]) =>
   (response: Response): Response => ({
     ...response,
@@ -122,7 +123,7 @@ const joining =
   })
 
 /** Authorizes each of the request's `topics` by `name`. The response must also have `topics`. */
-export const eachTopic = <
+export const authorizeEachTopic = <
   Request extends { readonly topics: readonly { readonly name: string }[] },
   Response extends { readonly topics: readonly unknown[] },
 >(
@@ -130,8 +131,11 @@ export const eachTopic = <
   request: Request,
   { caller }: AdminContext,
 ): AccessResult<Request, Response> =>
-  each<Request, Response, 'topics'>(request, 'topics', 'topics' as ListName<Response>, topic =>
-    caller.check(operation, 'topic', (topic as { readonly name: string }).name),
+  authorizeEach<Request, Response, 'topics'>(
+    request,
+    'topics',
+    'topics' as ListName<Response>,
+    topic => caller.check(operation, 'topic', (topic as { readonly name: string }).name),
   )
 
 /** Authorizes a topic by id. An unknown id is rejected, because there is no name to check. */

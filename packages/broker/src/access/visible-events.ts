@@ -14,44 +14,45 @@ export function visibleEvents(
   caller: Caller,
 ): readonly ClusterEvent[] {
   if (caller === unrestricted) return events
-  const seesCluster = caller.may('describe', 'cluster')
-  const decided = new Map<string, boolean>()
-  const seesTopic = ({ name }: { readonly name: string }): boolean => {
-    const sees = decided.get(name) ?? caller.may('describe', 'topic', name)
-    decided.set(name, sees)
-    return sees
+  const canDescribeCluster = caller.isAllowed('describe', 'cluster')
+  const topicVisibility = new Map<string, boolean>()
+  const canDescribeTopic = ({ name }: { readonly name: string }): boolean => {
+    const isVisible = topicVisibility.get(name) ?? caller.isAllowed('describe', 'topic', name)
+    topicVisibility.set(name, isVisible)
+    return isVisible
   }
   return events.flatMap(event => {
     const { topics = [], group, transactionalId } = event.about
-    if (group !== undefined && !caller.may('describe', 'group', group)) return []
+    if (group !== undefined && !caller.isAllowed('describe', 'group', group)) return []
     if (
       transactionalId !== undefined &&
-      !caller.may('describe', 'transactionalId', transactionalId)
+      !caller.isAllowed('describe', 'transactionalId', transactionalId)
     )
       return []
-    const seen = topics.filter(seesTopic)
-    const isOfCluster = topics.length === 0 && (group ?? transactionalId) === undefined
-    if (isOfCluster ? !seesCluster : topics.length > 0 && seen.length === 0) return []
-    const shown = withVisibleFacts(
-      seen.length < topics.length ? narrowed(event, seen) : event,
+    const visibleTopics = topics.filter(canDescribeTopic)
+    const isClusterEvent = topics.length === 0 && (group ?? transactionalId) === undefined
+    if (isClusterEvent ? !canDescribeCluster : topics.length > 0 && visibleTopics.length === 0)
+      return []
+    const redacted = withVisibleFacts(
+      visibleTopics.length < topics.length ? restrictToTopics(event, visibleTopics) : event,
       caller,
     )
-    if (shown === null) return []
-    return seesCluster ? shown : anonymous(shown)
+    if (redacted === null) return []
+    return canDescribeCluster ? redacted : withoutRequester(redacted)
   })
 }
 
 /** Whether a caller who may describe the topics sees a stalled group or a hanging transaction. */
-export const seesStall = ({ group, topics = [] }: About, caller: Caller): boolean =>
+export const isStallVisible = ({ group, topics = [] }: About, caller: Caller): boolean =>
   group === undefined
-    ? topics.every(({ name }) => caller.may('read', 'topic', name))
-    : caller.may('describe', 'group', group)
+    ? topics.every(({ name }) => caller.isAllowed('read', 'topic', name))
+    : caller.isAllowed('describe', 'group', group)
 
 /**
  * Restricts an event to the visible topics. Drops the cost counters, because they are totals that
  * include the hidden topics.
  */
-function narrowed(
+function restrictToTopics(
   event: ClusterEvent,
   topics: NonNullable<ClusterEvent['about']['topics']>,
 ): ClusterEvent {
@@ -63,7 +64,7 @@ function narrowed(
   }
 }
 
-function anonymous(event: ClusterEvent): ClusterEvent {
+function withoutRequester(event: ClusterEvent): ClusterEvent {
   const { client: _client, ...facts } = event.facts as { readonly client?: unknown }
   return { ...event, by: null, facts } as ClusterEvent
 }
@@ -74,38 +75,38 @@ function anonymous(event: ClusterEvent): ClusterEvent {
  */
 function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | null {
   const { topics = [], group } = event.about
-  const seesSettings = (): boolean => {
+  const canDescribeConfigs = (): boolean => {
     if (topics.length > 0)
-      return topics.every(({ name }) => caller.may('describeConfigs', 'topic', name))
+      return topics.every(({ name }) => caller.isAllowed('describeConfigs', 'topic', name))
     return group === undefined
-      ? caller.may('describeConfigs', 'cluster')
-      : caller.may('describeConfigs', 'group', group)
+      ? caller.isAllowed('describeConfigs', 'cluster')
+      : caller.isAllowed('describeConfigs', 'group', group)
   }
-  const without = (name: string): ClusterEvent =>
+  const redactFact = (name: string): ClusterEvent =>
     ({ ...event, facts: { ...event.facts, [name]: null } }) as ClusterEvent
   switch (event.kind) {
     case 'config.changed':
-      return seesSettings() ? event : without('changes')
+      return canDescribeConfigs() ? event : redactFact('changes')
     case 'node.started':
-      return seesSettings() ? event : without('changedSettings')
+      return canDescribeConfigs() ? event : redactFact('changedSettings')
     case 'config.overridden':
     case 'config.override.ended':
-      return seesSettings() ? event : null
+      return canDescribeConfigs() ? event : null
     case 'writes.refused':
-      return seesSettings() ? event : without('required')
+      return canDescribeConfigs() ? event : redactFact('required')
     case 'quota.changed':
-      return seesSettings() ? event : null
+      return canDescribeConfigs() ? event : null
     // DescribeLogDirs requires DESCRIBE on the cluster to see sizes.
     case 'segments.deleted':
-      return caller.may('describe', 'cluster') ? event : without('bytes')
+      return caller.isAllowed('describe', 'cluster') ? event : redactFact('bytes')
     // DescribeProducers needs READ.
     case 'transaction.hanging':
     case 'transaction.released':
-      return seesStall({ topics }, caller) ? event : null
+      return isStallVisible({ topics }, caller) ? event : null
     // The error may contain a file path of any topic. A caller with ALTER on the cluster could
     // grant itself any permission anyway.
     case 'node.died':
-      return caller.may('alter', 'cluster') ? event : without('error')
+      return caller.isAllowed('alter', 'cluster') ? event : redactFact('error')
     default:
       return event
   }

@@ -27,7 +27,7 @@
 import { free, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { checkTopicId, each, type AccessResult } from '../access/rules.ts'
+import { checkTopicId, authorizeEach, type AccessResult } from '../access/rules.ts'
 import { CloseConnection } from '../connection.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
 import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
@@ -75,7 +75,7 @@ export const produce = handler({
     if (request.transactionalId !== null || context.connection.pendingProduce !== undefined) {
       return inConnectionOrder(context.connection, () => verifyAndAppend(request, checks, context))
     }
-    const { topics, batches } = admit(checks, context)
+    const { topics, batches } = collectBatches(checks, context)
     return append(request, topics, batches, context)
   },
   errorResponse: ({ topicData }, errorCode) => ({
@@ -89,14 +89,16 @@ export const produce = handler({
 
 function access(request: Request, context: AdminContext): AccessResult<Request, Response> {
   const { transactionalId } = request
-  const verdict: AccessResult<Request, Response> =
+  const accessResult: AccessResult<Request, Response> =
     (transactionalId !== null &&
       context.caller.check('write', 'transactionalId', transactionalId)) ||
-    each(request, 'topicData', 'responses', topic => checkTopic(topic, context))
-  if (request.acks !== 0 || verdict === errorCodes.NONE) return verdict
+    authorizeEach(request, 'topicData', 'responses', topic => checkTopic(topic, context))
+  if (request.acks !== 0 || accessResult === errorCodes.NONE) return accessResult
   return fail => {
-    const allowed = typeof verdict === 'number' ? closeDenied() : verdict(fail)
-    return 'rest' in allowed ? { rest: allowed.rest, joined: closeDenied } : closeDenied()
+    const allowed = typeof accessResult === 'number' ? closeDenied() : accessResult(fail)
+    return 'allowedRequest' in allowed
+      ? { allowedRequest: allowed.allowedRequest, mergeResponse: closeDenied }
+      : closeDenied()
   }
 }
 
@@ -130,7 +132,7 @@ function verifyAndAppend(
   checks: readonly TopicCheck[],
   context: HandlerContext,
 ): Appended<Response | null> | Promise<Appended<Response | null>> {
-  const { topics, batches } = admit(checks, context)
+  const { topics, batches } = collectBatches(checks, context)
   const { transactionalId } = request
   if (transactionalId === null) return { response: append(request, topics, batches, context) }
   const { verification, connection, header } = context
@@ -158,7 +160,7 @@ function append(
   })
   // The log has copied the records, so free the request's memory while waiting for acks.
   freeRecords(request)
-  const finish = request.acks === 0 ? closeOnError : responseOf
+  const finish = request.acks === 0 ? closeOnError : buildResponse
   return acknowledged.then(results => finish(topics, results, context))
 }
 
@@ -169,7 +171,7 @@ function freeRecords({ topicData }: Request): void {
 }
 
 /** Returns the batches to append. Must be called in the order of the connection's requests. */
-function admit(
+function collectBatches(
   checks: readonly TopicCheck[],
   context: HandlerContext,
 ): { readonly topics: readonly CheckedTopic[]; readonly batches: readonly AppendPartition[] } {
@@ -189,7 +191,9 @@ function admit(
         const outcome = failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
         return { topic, index, sizeBytes, recordCount: 0, outcome }
       }
-      batches.push(isLeader ? context.earlyBatches.inOrder(topicKey, checked, hosted) : checked)
+      batches.push(
+        isLeader ? context.earlyBatches.enforceOrder(topicKey, checked, hosted) : checked,
+      )
       const { recordCount } = checked.header
       return { topic, index, sizeBytes, recordCount, outcome: batches.length - 1 }
     })
@@ -213,7 +217,7 @@ const failed = (
   logStartOffset: -1,
 })
 
-function responseOf(
+function buildResponse(
   topics: readonly CheckedTopic[],
   results: readonly AppendResult[],
   context: HandlerContext,
@@ -223,13 +227,13 @@ function responseOf(
     name,
     topicId,
     partitionResponses: partitions.map(checked =>
-      partitionResponseOf(checked, results, hints, context),
+      buildPartitionResponse(checked, results, hints, context),
     ),
   }))
   return { responses, nodeEndpoints: hints.nodes }
 }
 
-function partitionResponseOf(
+function buildPartitionResponse(
   checked: CheckedPartition,
   results: readonly AppendResult[],
   hints: LeaderHints,
@@ -237,18 +241,18 @@ function partitionResponseOf(
 ): PartitionResponse {
   const { topic, index, outcome } = checked
   if (typeof outcome !== 'number') {
-    count(checked, outcome.errorCode, context)
+    recordMetrics(checked, outcome.errorCode, context)
     return outcome
   }
   const result = results[outcome] as AppendResult
-  count(checked, result.errorCode, context)
+  recordMetrics(checked, result.errorCode, context)
   // Clients of v3 do not know KAFKA_STORAGE_ERROR and would not retry it, so Kafka sends them this
   // instead.
-  const isUnknown =
+  const isCodeUnsupported =
     result.errorCode === errorCodes.KAFKA_STORAGE_ERROR && context.header.apiVersion <= 3
   const partition: PartitionResponse = {
     index,
-    errorCode: isUnknown ? errorCodes.NOT_LEADER_OR_FOLLOWER : result.errorCode,
+    errorCode: isCodeUnsupported ? errorCodes.NOT_LEADER_OR_FOLLOWER : result.errorCode,
     errorMessage: result.errorMessage,
     recordErrors: [],
     baseOffset: result.baseOffset,
@@ -271,7 +275,7 @@ function closeOnError(
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   for (const { partitions } of topics) {
     for (const checked of partitions) {
-      const { errorCode } = partitionResponseOf(checked, results, hints, context)
+      const { errorCode } = buildPartitionResponse(checked, results, hints, context)
       if (errorCode !== errorCodes.NONE)
         throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`)
     }
@@ -279,7 +283,11 @@ function closeOnError(
   return null
 }
 
-function count(checked: CheckedPartition, errorCode: number, context: HandlerContext): void {
+function recordMetrics(
+  checked: CheckedPartition,
+  errorCode: number,
+  context: HandlerContext,
+): void {
   for (const topic of topicMetricsOf(checked.topic?.name ?? null, context)) {
     topic.produceRequests.add()
     if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(checked.sizeBytes)

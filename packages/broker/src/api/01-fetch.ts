@@ -22,7 +22,7 @@
  */
 import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { nearReplica } from '../near-replica.ts'
+import { selectReadReplica } from '../near-replica.ts'
 import type { FetchPartition, FetchResult, HostedPartition } from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
@@ -43,24 +43,24 @@ export const waitMaxMs = 5 * 60_000
  */
 export const responseMaxBytes = 4 * 1024 * 1024
 
-interface Slot {
+interface PlannedPartition {
   readonly partitionIndex: number
   readonly topicName: string | null
   readonly outcome:
     | { readonly kind: 'reads'; readonly at: number }
     /** Redirect to a preferred read replica in the consumer's rack, which has the record. */
     | {
-        readonly kind: 'elsewhere'
+        readonly kind: 'redirect'
         readonly replica: BrokerId
         readonly partition: HostedPartition
       }
-    | { readonly kind: 'refused'; readonly errorCode: number }
+    | { readonly kind: 'rejected'; readonly errorCode: number }
 }
-interface Plan {
+interface FetchPlan {
   readonly reads: FetchPartition[]
-  readonly topics: { readonly request: TopicRequest; readonly slots: readonly Slot[] }[]
+  readonly topics: { readonly request: TopicRequest; readonly slots: readonly PlannedPartition[] }[]
   /** True if the consumer is being redirected, in which case the fetch must not wait. */
-  readonly isUrgent: boolean
+  readonly hasRedirect: boolean
   readonly batchBytesMax: number
 }
 
@@ -78,22 +78,25 @@ export const fetch = handler({
     const readsNothing =
       request.sessionEpoch === 0 &&
       request.topics.every(requested => {
-        const name = nameOf(requested, context)
-        return name === undefined || !context.caller.may('read', 'topic', name)
+        const name = resolveTopicName(requested, context)
+        return name === undefined || !context.caller.isAllowed('read', 'topic', name)
       })
     if (!readsNothing) return errorCodes.NONE
-    return () => ({ rest: { ...request, sessionEpoch: -1 }, joined: response => response })
+    return () => ({
+      allowedRequest: { ...request, sessionEpoch: -1 },
+      mergeResponse: response => response,
+    })
   },
   handle: async (request, context) => {
     const { consumerSessions, connection, header } = context
     const quotaBytes = context.quota?.fetchBytes() ?? Infinity
     // As in Kafka, a throttled response has no partitions and no session.
     if (quotaBytes === 0) return failedSession(errorCodes.NONE)
-    const about = consumerSessions.fetch(request, header.apiVersion >= 13, connection)
-    if (about.kind === 'refused') {
-      return failedSession(about.errorCode)
+    const sessionFetch = consumerSessions.fetch(request, header.apiVersion >= 13, connection)
+    if (sessionFetch.kind === 'rejected') {
+      return failedSession(sessionFetch.errorCode)
     }
-    const topics = about.kind === 'full' ? request.topics : about.session.topics()
+    const topics = sessionFetch.kind === 'full' ? request.topics : sessionFetch.session.topics()
     const plan = planReads({ ...request, topics }, context)
     const maxBytes = Math.min(
       Math.max(request.maxBytes, 0),
@@ -103,7 +106,7 @@ export const fetch = handler({
     )
     let results = await context.replicas.reads.fetch(
       {
-        maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
+        maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
         minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
         maxBytes,
         batchBytesMax: plan.batchBytesMax,
@@ -118,11 +121,11 @@ export const fetch = handler({
     const { responses, ...rest } = buildResponse(plan, results, context)
     // A session's first response is complete, but still passes through the session, which caches
     // what was sent.
-    const news = about.session?.changesIn(responses) ?? responses
+    const changedTopics = sessionFetch.session?.filterUnchanged(responses) ?? responses
     return {
       ...rest,
-      sessionId: about.session?.sessionId ?? 0,
-      responses: about.kind === 'full' ? responses : news,
+      sessionId: sessionFetch.session?.sessionId ?? 0,
+      responses: sessionFetch.kind === 'full' ? responses : changedTopics,
     }
   },
   errorResponse: ({ topics }, errorCode) =>
@@ -147,7 +150,7 @@ function isBeyondLog({ fetchOffset }: FetchPartition, result: FetchResult | unde
  * position, so only a confirmed leader reports that the offset does not exist.
  */
 async function withoutStaleResets(
-  { reads }: Plan,
+  { reads }: FetchPlan,
   results: readonly FetchResult[],
   context: HandlerContext,
 ): Promise<readonly FetchResult[]> {
@@ -168,16 +171,19 @@ const replicaIdOf = (request: Request, { header }: AdminContext): number =>
   header.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
 
 /** Returns undefined for an unknown topic id. */
-const nameOf = ({ topic, topicId }: TopicRequest, context: AdminContext): string | undefined =>
+const resolveTopicName = (
+  { topic, topicId }: TopicRequest,
+  context: AdminContext,
+): string | undefined =>
   context.header.apiVersion >= 13 ? context.image().topicsById.get(topicId)?.name : topic
 
-function planReads(request: Request, context: HandlerContext): Plan {
+function planReads(request: Request, context: HandlerContext): FetchPlan {
   const image = context.image()
   const { apiVersion } = context.header
   const replicaId = replicaIdOf(request, context)
   const reads: FetchPartition[] = []
   const rack = context.config.readsByRack && apiVersion >= 11 ? request.rackId : ''
-  let isUrgent = false
+  let hasRedirect = false
   let batchBytesMax = 0
   const topics = request.topics.map(topicRequest => {
     const byId = apiVersion >= 13
@@ -192,17 +198,19 @@ function planReads(request: Request, context: HandlerContext): Plan {
       const { maxMessageBytes } = topicConfig(image, context.config, context.nodeId, topic.name)
       batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
     }
-    const unknown = byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    const slots = topicRequest.partitions.map((requested): Slot => {
+    const unknownTopicError = byId
+      ? errorCodes.UNKNOWN_TOPIC_ID
+      : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    const slots = topicRequest.partitions.map((requested): PlannedPartition => {
       const slot = { partitionIndex: requested.partition, topicName: topic?.name ?? null }
-      const refused = (errorCode: number): Slot => ({
+      const rejected = (errorCode: number): PlannedPartition => ({
         ...slot,
-        outcome: { kind: 'refused', errorCode },
+        outcome: { kind: 'rejected', errorCode },
       })
-      if (isDenied) return refused(errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      if (topic === undefined) return refused(unknown)
+      if (isDenied) return rejected(errorCodes.TOPIC_AUTHORIZATION_FAILED)
+      if (topic === undefined) return rejected(unknownTopicError)
       if (partitionOf(topic, requested.partition) === undefined)
-        return refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+        return rejected(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       const read: FetchPartition = {
         topicId: topic.id,
         partition: requested.partition,
@@ -211,23 +219,23 @@ function planReads(request: Request, context: HandlerContext): Plan {
         lastFetchedEpoch: requested.lastFetchedEpoch,
         maxBytes: Math.max(requested.partitionMaxBytes, 0),
       }
-      const replica = rack === '' ? null : nearReplica(context, read, rack)
-      const here =
+      const replica = rack === '' ? null : selectReadReplica(context, read, rack)
+      const hosted =
         replica === null ? undefined : context.replicas.partition(topic.id, requested.partition)
-      if (replica !== null && here !== undefined) {
-        isUrgent = true
-        return { ...slot, outcome: { kind: 'elsewhere', replica, partition: here } }
+      if (replica !== null && hosted !== undefined) {
+        hasRedirect = true
+        return { ...slot, outcome: { kind: 'redirect', replica, partition: hosted } }
       }
       reads.push(read)
       return { ...slot, outcome: { kind: 'reads', at: reads.length - 1 } }
     })
     return { request: topicRequest, slots }
   })
-  return { reads, topics, isUrgent, batchBytesMax }
+  return { reads, topics, hasRedirect: hasRedirect, batchBytesMax }
 }
 
 function buildResponse(
-  plan: Plan,
+  plan: FetchPlan,
   results: readonly FetchResult[],
   context: HandlerContext,
 ): Response {
@@ -253,22 +261,22 @@ function buildResponse(
 }
 
 function partitionResponse(
-  { partitionIndex, outcome }: Slot,
-  { reads }: Plan,
+  { partitionIndex, outcome }: PlannedPartition,
+  { reads }: FetchPlan,
   results: readonly FetchResult[],
   hints: LeaderHints,
 ): PartitionResponse {
   switch (outcome.kind) {
-    case 'refused':
+    case 'rejected':
       return failed(partitionIndex, outcome.errorCode)
-    case 'elsewhere': {
+    case 'redirect': {
       const { highWatermark, lastStableOffset, logStartOffset } = outcome.partition
       const offsets = { highWatermark, lastStableOffset, logStartOffset }
       const preferredReadReplica = outcome.replica
       return { ...failed(partitionIndex, errorCodes.NONE), ...offsets, preferredReadReplica }
     }
     case 'reads':
-      return describe(
+      return readResponse(
         reads[outcome.at] as FetchPartition,
         results[outcome.at] as FetchResult,
         hints,
@@ -295,7 +303,7 @@ const failed = (partitionIndex: number, errorCode: number): PartitionResponse =>
   highWatermark: -1,
   lastStableOffset: -1,
   logStartOffset: -1,
-  abortedTransactions: isUnread(errorCode) ? [] : null,
+  abortedTransactions: isUnknownOrDenied(errorCode) ? [] : null,
   preferredReadReplica: -1,
   records: emptyBytes,
 })
@@ -304,12 +312,12 @@ const failed = (partitionIndex: number, errorCode: number): PartitionResponse =>
  * Kafka returns an empty list of aborted transactions for an unknown or denied partition, and null
  * for other errors.
  */
-const isUnread = (errorCode: number): boolean =>
+const isUnknownOrDenied = (errorCode: number): boolean =>
   errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION ||
   errorCode === errorCodes.UNKNOWN_TOPIC_ID ||
   errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED
 
-function describe(
+function readResponse(
   read: FetchPartition,
   result: FetchResult,
   hints: LeaderHints,
@@ -320,15 +328,15 @@ function describe(
     highWatermark: result.highWatermark,
     lastStableOffset: result.lastStableOffset,
     logStartOffset: result.logStartOffset,
-    abortedTransactions: isUnread(result.errorCode) ? [] : result.abortedTransactions,
+    abortedTransactions: isUnknownOrDenied(result.errorCode) ? [] : result.abortedTransactions,
     preferredReadReplica: -1,
     records: result.records,
   }
   if (result.diverging !== null) return { ...partition, divergingEpoch: result.diverging }
-  const movedAway =
+  const hasLeaderChanged =
     result.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ||
     result.errorCode === errorCodes.FENCED_LEADER_EPOCH
-  const leader = movedAway
+  const leader = hasLeaderChanged
     ? (result.currentLeader ?? hints.leaderOf(read.topicId, read.partition))
     : undefined
   if (leader === undefined) return partition

@@ -16,9 +16,9 @@
  * Tiered storage is not supported, so −5 and −6 return offset −1, as Kafka does without it.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { eachTopic } from '../access/rules.ts'
+import { authorizeEachTopic } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { tryRenewLease } from './stale-reads.ts'
 
@@ -41,10 +41,10 @@ const latestTiered = -5
 export const listOffsets = handler({
   api: apis.listOffsets,
   versions: { min: 1, max: 11 },
-  access: (request, context) => eachTopic('describe', request, context),
+  access: (request, context) => authorizeEachTopic('describe', request, context),
   handle: async (request, context) => {
     if (!context.lease.isValid()) await tryRenewLease(context)
-    const duplicates = duplicatesOf(
+    const duplicates = findDuplicates(
       request.topics.flatMap(({ name, partitions }) =>
         partitions.map(p => `${name}-${p.partitionIndex}`),
       ),

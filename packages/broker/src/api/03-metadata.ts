@@ -83,14 +83,15 @@ function namesToCreate(request: Request, context: HandlerContext): string[] {
   const { topicsByName } = context.image()
   const names = new Set<string>()
   for (const { name, topicId } of request.topics) {
-    if (name === null || topicsByName.has(name) || isTooNew(name, topicId, context)) continue
+    if (name === null || topicsByName.has(name) || isUnsupportedIdLookup(name, topicId, context))
+      continue
     if (topicNameProblem(name) === null && name !== clusterMetadataTopic) names.add(name)
   }
   const { caller } = context
   return [...names].filter(
     name =>
-      caller.may('describe', 'topic', name) &&
-      (caller.may('create', 'cluster') || caller.may('create', 'topic', name)),
+      caller.isAllowed('describe', 'topic', name) &&
+      (caller.isAllowed('create', 'cluster') || caller.isAllowed('create', 'topic', name)),
   )
 }
 
@@ -101,8 +102,11 @@ const requestedName = (name: string | null, topicId: string): string | null =>
   name === '' && topicId !== zeroUuid ? null : name
 
 /** Querying by id is supported from v12, although the field was added in v10. */
-const isTooNew = (name: string | null, topicId: string, { header }: HandlerContext): boolean =>
-  header.apiVersion < 12 && (name === null || topicId !== zeroUuid)
+const isUnsupportedIdLookup = (
+  name: string | null,
+  topicId: string,
+  { header }: HandlerContext,
+): boolean => header.apiVersion < 12 && (name === null || topicId !== zeroUuid)
 
 function buildResponse(
   request: Request,
@@ -130,17 +134,17 @@ function topicResponses(
 ): TopicResponse[] {
   const image = context.image()
   const { caller } = context
-  const operationsOn = ({ name }: TopicImage): number =>
+  const topicOperations = ({ name }: TopicImage): number =>
     request.includeTopicAuthorizedOperations
       ? authorizedOperations(caller, 'topic', name)
       : operationsNotRequested
   const views = new PartitionViews(image, context.connection.listenerName)
   const describe = (topic: TopicImage): TopicResponse =>
-    describeTopic(topic, views, operationsOn(topic), context.header.apiVersion)
+    describeTopic(topic, views, topicOperations(topic), context.header.apiVersion)
   const { topics } = request
   if (topics === null || (context.header.apiVersion === 0 && topics.length === 0)) {
     return [...image.topicsByName.values()]
-      .filter(({ name }) => caller.may('describe', 'topic', name))
+      .filter(({ name }) => caller.isAllowed('describe', 'topic', name))
       .map(describe)
   }
   const responses: TopicResponse[] = []
@@ -150,7 +154,7 @@ function topicResponses(
     const requested = name ?? topicId
     if (seen.has(requested)) continue
     seen.add(requested)
-    if (isTooNew(name, topicId, context)) {
+    if (isUnsupportedIdLookup(name, topicId, context)) {
       responses.push(failedTopic(errorCodes.INVALID_REQUEST, name ?? '', topicId))
       continue
     }
@@ -164,15 +168,15 @@ function topicResponses(
     else if (name === null) responses.push(failedTopic(errorCodes.UNKNOWN_TOPIC_ID, null, topicId))
     else
       responses.push(
-        failedTopic(errors.get(name) ?? missing(name, request, context), name, zeroUuid),
+        failedTopic(errors.get(name) ?? missingTopicError(name, request, context), name, zeroUuid),
       )
   }
   return responses
 }
 
-function missing(name: string, request: Request, context: HandlerContext): number {
+function missingTopicError(name: string, request: Request, context: HandlerContext): number {
   const { caller } = context
-  if (mayCreate(request, context) && !caller.may('create', 'cluster')) {
+  if (mayCreate(request, context) && !caller.isAllowed('create', 'cluster')) {
     const denial = caller.check('create', 'topic', name)
     if (denial !== errorCodes.NONE) return denial
   }
@@ -193,12 +197,14 @@ function describeTopic(
     name: topic.name,
     topicId: topic.id,
     isInternal: internalTopics.has(topic.name),
-    partitions: topic.partitions.map(partition => forVersion(views.of(partition), apiVersion)),
+    partitions: topic.partitions.map(partition =>
+      downgradeForVersion(views.of(partition), apiVersion),
+    ),
     topicAuthorizedOperations: operations,
   }
 }
 
-function forVersion(response: PartitionView, apiVersion: number): PartitionView {
+function downgradeForVersion(response: PartitionView, apiVersion: number): PartitionView {
   if (apiVersion === 0) return withoutOffline(response)
   return apiVersion < 6 && response.errorCode === errorCodes.LISTENER_NOT_FOUND
     ? { ...response, errorCode: errorCodes.LEADER_NOT_AVAILABLE }

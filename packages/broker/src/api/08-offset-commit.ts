@@ -10,7 +10,7 @@
  * Commits from one connection are appended in request order.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { checkTopicId, each } from '../access/rules.ts'
+import { checkTopicId, authorizeEach } from '../access/rules.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
@@ -22,7 +22,7 @@ export const offsetCommit = handler({
   versions: { min: 2, max: 10 },
   access: (request, context) =>
     context.caller.check('read', 'group', request.groupId) ||
-    each(request, 'topics', 'topics', ({ name, topicId }) =>
+    authorizeEach(request, 'topics', 'topics', ({ name, topicId }) =>
       context.header.apiVersion >= firstVersionWithTopicIds
         ? checkTopicId('read', topicId, context)
         : context.caller.check('read', 'topic', name),
@@ -52,7 +52,7 @@ export const offsetCommit = handler({
           topic,
           found[at],
           index => committed.topics[at]?.partitions[index]?.errorCode,
-          found[at] ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context),
+          found[at] ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopicError(context),
         ),
       })),
     }
@@ -66,7 +66,7 @@ export const offsetCommit = handler({
   }),
 })
 
-const unknownTopic = (context: HandlerContext): number =>
+const unknownTopicError = (context: HandlerContext): number =>
   context.header.apiVersion >= firstVersionWithTopicIds
     ? errorCodes.UNKNOWN_TOPIC_ID
     : errorCodes.UNKNOWN_TOPIC_OR_PARTITION

@@ -10,7 +10,7 @@
 import type { FetchOffsetsResponse } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { each, filterResponse, type AccessResult } from '../access/rules.ts'
+import { authorizeEach, filterResponse, type AccessResult } from '../access/rules.ts'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 import { confirmMetadata, isResigning } from './stale-reads.ts'
@@ -29,9 +29,9 @@ export const offsetFetch = handler({
   versions: { min: 1, max: 10 },
   access: (request, context) =>
     context.header.apiVersion >= firstVersionWithGroups
-      ? accessToGroups(request, context)
+      ? authorizeGroups(request, context)
       : context.caller.check('describe', 'group', request.groupId) ||
-        accessToTopics(request, context),
+        authorizeTopics(request, context),
   handle: (request, context) =>
     context.lease.isRequired ? fetchConfirmed(request, context) : fetchOffsets(request, context),
   errorResponse,
@@ -56,20 +56,21 @@ function fetchOffsets(request: Request, context: HandlerContext): Response {
     return { groups }
   }
   const { groupId, requireStable } = request
-  const wanted = request.topics?.map(({ name, partitionIndexes }) => ({
+  const requestedTopics = request.topics?.map(({ name, partitionIndexes }) => ({
     name,
     partitions: partitionIndexes,
   }))
   const { errorCode, topics } = context.groups.fetchOffsets({
     groupId,
     requireStable,
-    topics: wanted ?? null,
+    topics: requestedTopics ?? null,
   })
-  const isSpread = apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE
+  const isPerPartitionError =
+    apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE
   return {
     errorCode,
-    topics: isSpread
-      ? spread(request.topics ?? [], errorCode)
+    topics: isPerPartitionError
+      ? failAllPartitions(request.topics ?? [], errorCode)
       : topics.map(topic => ({
           name: topic.name,
           partitions: topic.partitions.map(partitionResponse),
@@ -79,43 +80,47 @@ function fetchOffsets(request: Request, context: HandlerContext): Response {
 
 function errorResponse({ topics, groups }: Request, errorCode: number): Response {
   return {
-    topics: spread(topics ?? [], errorCode),
+    topics: failAllPartitions(topics ?? [], errorCode),
     errorCode,
     groups: groups.map(({ groupId }) => ({ groupId, topics: [], errorCode })),
   }
 }
 
-function accessToTopics(
+function authorizeTopics(
   request: Request,
   { caller }: AdminContext,
 ): AccessResult<Request, Response> {
   if (request.topics !== null) {
-    return each(request, 'topics', 'topics', ({ name }) => caller.check('describe', 'topic', name))
+    return authorizeEach(request, 'topics', 'topics', ({ name }) =>
+      caller.check('describe', 'topic', name),
+    )
   }
   return filterResponse(request, response => ({
     ...response,
     topics: (response.topics ?? []).filter(({ name }) =>
-      caller.may('describe', 'topic', name ?? ''),
+      caller.isAllowed('describe', 'topic', name ?? ''),
     ),
   }))
 }
 
 /** The handler gets the allowed groups, and `fetchGroup` checks their topics. */
-const accessToGroups = (
+const authorizeGroups = (
   request: Request,
   { caller }: AdminContext,
 ): AccessResult<Request, Response> =>
-  each(request, 'groups', 'groups', ({ groupId }) => caller.check('describe', 'group', groupId))
+  authorizeEach(request, 'groups', 'groups', ({ groupId }) =>
+    caller.check('describe', 'group', groupId),
+  )
 
 function fetchGroup(group: RequestGroup, requireStable: boolean, context: HandlerContext) {
   const byId = context.header.apiVersion >= firstVersionWithTopicIds
   const image = context.image()
   const { caller } = context
-  const named = group.topics?.map(topic => {
+  const resolvedTopics = group.topics?.map(topic => {
     const name = byId ? image.topicsById.get(topic.topicId)?.name : topic.name
-    const refusal =
+    const topicError =
       name === undefined ? errorCodes.UNKNOWN_TOPIC_ID : caller.check('describe', 'topic', name)
-    return { ...topic, name: name ?? '', refusal }
+    return { ...topic, name: name ?? '', topicError }
   })
   const { errorCode, topics } = context.groups.fetchOffsets({
     groupId: group.groupId,
@@ -123,14 +128,16 @@ function fetchGroup(group: RequestGroup, requireStable: boolean, context: Handle
     memberEpoch: group.memberEpoch,
     requireStable,
     topics:
-      named?.flatMap(({ name, partitionIndexes, refusal }) =>
-        refusal === errorCodes.NONE ? [{ name, partitions: partitionIndexes }] : [],
+      resolvedTopics?.flatMap(({ name, partitionIndexes, topicError }) =>
+        topicError === errorCodes.NONE ? [{ name, partitions: partitionIndexes }] : [],
       ) ?? null,
   })
   const { groupId } = group
   if (errorCode !== errorCodes.NONE) return { groupId, errorCode, topics: [] }
-  const refused = (named ?? []).filter(topic => topic.refusal !== errorCodes.NONE)
-  const visible = topics.filter(({ name }) => caller.may('describe', 'topic', name))
+  const rejectedTopics = (resolvedTopics ?? []).filter(
+    topic => topic.topicError !== errorCodes.NONE,
+  )
+  const visible = topics.filter(({ name }) => caller.isAllowed('describe', 'topic', name))
   return {
     groupId,
     errorCode,
@@ -139,10 +146,10 @@ function fetchGroup(group: RequestGroup, requireStable: boolean, context: Handle
         ...topic,
         partitions: topic.partitions.map(partitionResponse),
       })),
-      ...refused.map(({ name, topicId, partitionIndexes, refusal }) => ({
+      ...rejectedTopics.map(({ name, topicId, partitionIndexes, topicError }) => ({
         name,
         topicId,
-        partitions: partitionIndexes.map(partition => noOffset(partition, refusal)),
+        partitions: partitionIndexes.map(partition => noOffset(partition, topicError)),
       })),
     ],
   }
@@ -166,7 +173,7 @@ const partitionResponse = (fetched: FetchedPartition) => ({
   errorCode: fetched.errorCode,
 })
 
-const spread = (topics: RequestTopics, errorCode: number) =>
+const failAllPartitions = (topics: RequestTopics, errorCode: number) =>
   topics.map(({ name, partitionIndexes }) => ({
     name,
     partitions: partitionIndexes.map(partition => noOffset(partition, errorCode)),

@@ -14,9 +14,9 @@
  * inter-node links.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { respondWith, each } from '../access/rules.ts'
+import { respondWith, authorizeEach } from '../access/rules.ts'
 import type { TopicToCreate } from '../config.ts'
-import { isAlive, nodeOf } from '../topics.ts'
+import { isAlive, brokerEndpoint } from '../topics.ts'
 import { changeOriginOf } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
@@ -44,10 +44,10 @@ export const findCoordinator = handler({
     if (header.apiVersion < firstVersionWithKeys) return check(request.key)
     // A request without keys has passed no authorization check, so it must not create the topic.
     if (request.coordinatorKeys.length === 0) return respondWith({ coordinators: [] })
-    return each(request, 'coordinatorKeys', 'coordinators', check)
+    return authorizeEach(request, 'coordinatorKeys', 'coordinators', check)
   },
   handle: (request, context) => {
-    const topic = placementOf(request.keyType, context)?.topic
+    const topic = coordinatorTopicFor(request.keyType, context)?.topic
     if (!topic || context.image().topicsByName.has(topic.name))
       return buildResponse(request, context)
     return context.topicCreator
@@ -55,20 +55,20 @@ export const findCoordinator = handler({
       .then(() => buildResponse(request, context))
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
-    ...none(errorCode, null),
-    coordinators: coordinatorKeys.map(key => ({ key, ...none(errorCode, null) })),
+    ...noCoordinator(errorCode, null),
+    coordinators: coordinatorKeys.map(key => ({ key, ...noCoordinator(errorCode, null) })),
   }),
 })
 
-interface Placement {
+interface CoordinatorTopic {
   readonly topic: TopicToCreate
   readonly keys: { partitionFor(key: string): number }
 }
 
-function placementOf(
+function coordinatorTopicFor(
   keyType: number,
   { config, groups, transactions }: HandlerContext,
-): Placement | null {
+): CoordinatorTopic | null {
   if (keyType === keyTypes.group) return { topic: config.consumerOffsetsTopic, keys: groups }
   if (keyType !== keyTypes.transaction) return null
   return { topic: config.transactionStateTopic, keys: transactions.coordinator }
@@ -90,22 +90,25 @@ function buildResponse(
 }
 
 function find(key: string, keyType: number, context: HandlerContext): Coordinator {
-  const placement = placementOf(keyType, context)
-  if (placement === null) {
-    return none(errorCodes.INVALID_REQUEST, `There are no coordinators of type ${keyType}.`)
+  const coordinatorTopic = coordinatorTopicFor(keyType, context)
+  if (coordinatorTopic === null) {
+    return noCoordinator(
+      errorCodes.INVALID_REQUEST,
+      `There are no coordinators of type ${keyType}.`,
+    )
   }
   const image = context.image()
-  const partitions = image.topicsByName.get(placement.topic.name)?.partitions
-  const leader = partitions?.[placement.keys.partitionFor(key)]?.leader ?? -1
-  const endpoint = nodeOf(image, leader, context.connection.listenerName)
+  const partitions = image.topicsByName.get(coordinatorTopic.topic.name)?.partitions
+  const leader = partitions?.[coordinatorTopic.keys.partitionFor(key)]?.leader ?? -1
+  const endpoint = brokerEndpoint(image, leader, context.connection.listenerName)
   if (endpoint === undefined || !isAlive(image, leader)) {
-    return none(errorCodes.COORDINATOR_NOT_AVAILABLE, null)
+    return noCoordinator(errorCodes.COORDINATOR_NOT_AVAILABLE, null)
   }
   const { host, port } = endpoint
   return { errorCode: errorCodes.NONE, errorMessage: null, nodeId: leader, host, port }
 }
 
-const none = (errorCode: number, errorMessage: string | null): Coordinator => ({
+const noCoordinator = (errorCode: number, errorMessage: string | null): Coordinator => ({
   errorCode,
   errorMessage,
   nodeId: -1,

@@ -9,7 +9,7 @@
  * In a consumer group (KIP-848), the response is immediate and there is no group leader.
  */
 import { apis } from '@trimaran/protocol'
-import { needsGroup } from '../access/rules.ts'
+import { requireGroupAccess } from '../access/rules.ts'
 import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
 
@@ -19,7 +19,7 @@ const firstVersionWithSkip = 9
 export const joinGroup = handler({
   api: apis.joinGroup,
   versions: { min: 0, max: 9 },
-  access: needsGroup('read'),
+  access: requireGroupAccess('read'),
   handle: async (request, context) => {
     const { apiVersion, clientId } = context.header
     const response = await context.groups.joinGroup({

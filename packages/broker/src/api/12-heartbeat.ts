@@ -6,13 +6,13 @@
  * error.
  */
 import { apis } from '@trimaran/protocol'
-import { needsGroup } from '../access/rules.ts'
+import { requireGroupAccess } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const heartbeat = handler({
   api: apis.heartbeat,
   versions: { min: 0, max: 4 },
-  access: needsGroup('read'),
+  access: requireGroupAccess('read'),
   handle: async (request, context) => {
     const { errorCode } = await context.groups.heartbeat(request)
     return { errorCode }

@@ -4,7 +4,7 @@
  * error.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { needsGroup } from '../access/rules.ts'
+import { requireGroupAccess } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithMembers = 3
@@ -12,7 +12,7 @@ const firstVersionWithMembers = 3
 export const leaveGroup = handler({
   api: apis.leaveGroup,
   versions: { min: 0, max: 5 },
-  access: needsGroup('read'),
+  access: requireGroupAccess('read'),
   handle: async (request, context) => {
     const isBatched = context.header.apiVersion >= firstVersionWithMembers
     const { errorCode, members } = await context.groups.leaveGroup({

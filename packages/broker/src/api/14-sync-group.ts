@@ -7,7 +7,7 @@
  */
 import { emptyBytes } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { needsGroup } from '../access/rules.ts'
+import { requireGroupAccess } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithProtocol = 5
@@ -15,11 +15,11 @@ const firstVersionWithProtocol = 5
 export const syncGroup = handler({
   api: apis.syncGroup,
   versions: { min: 0, max: 5 },
-  access: needsGroup('read'),
+  access: requireGroupAccess('read'),
   handle: async (request, context) => {
     const { protocolType, protocolName } = request
-    const mustName = context.header.apiVersion >= firstVersionWithProtocol
-    if (mustName && (protocolType === null || protocolName === null)) {
+    const requiresProtocol = context.header.apiVersion >= firstVersionWithProtocol
+    if (requiresProtocol && (protocolType === null || protocolName === null)) {
       return failed(request, errorCodes.INCONSISTENT_GROUP_PROTOCOL)
     }
     return { ...(await context.groups.syncGroup(request)) }

@@ -6,7 +6,7 @@
  * message (KIP-1043). Before v6, an unknown group is reported as Dead.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { handler } from './handler.ts'
 
@@ -16,7 +16,9 @@ export const describeGroups = handler({
   api: apis.describeGroups,
   versions: { min: 0, max: 6 },
   access: (request, { caller }) =>
-    each(request, 'groups', 'groups', groupId => caller.check('describe', 'group', groupId)),
+    authorizeEach(request, 'groups', 'groups', groupId =>
+      caller.check('describe', 'group', groupId),
+    ),
   handle: (request, context) => {
     const hidesNotFound = context.header.apiVersion < firstVersionWithNotFound
     return {

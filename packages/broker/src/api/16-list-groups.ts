@@ -11,11 +11,13 @@ export const listGroups = handler({
   api: apis.listGroups,
   versions: { min: 0, max: 5 },
   access: (request, { caller }) =>
-    caller.may('describe', 'cluster')
+    caller.isAllowed('describe', 'cluster')
       ? errorCodes.NONE
       : filterResponse(request, response => ({
           ...response,
-          groups: response.groups.filter(({ groupId }) => caller.may('describe', 'group', groupId)),
+          groups: response.groups.filter(({ groupId }) =>
+            caller.isAllowed('describe', 'group', groupId),
+          ),
         })),
   handle: (request, context) => ({ ...context.groups.listGroups(request) }),
   errorResponse: (_request, errorCode) => ({ errorCode, groups: [] }),

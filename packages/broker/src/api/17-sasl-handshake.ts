@@ -7,13 +7,13 @@
  * open.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { needsNothing } from '../access/rules.ts'
+import { allowAll } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 export const saslHandshake = handler({
   api: apis.saslHandshake,
   versions: { min: 0, max: 1 },
-  access: needsNothing,
+  access: allowAll,
   handle: ({ mechanism }, context: AdminContext) =>
     context.connection.sasl?.handshake(mechanism, context.header.apiVersion, context) ?? {
       errorCode: errorCodes.ILLEGAL_SASL_STATE,

@@ -21,14 +21,14 @@ import {
   ownSoftwareName,
   type ResponseOf,
 } from '@trimaran/protocol'
-import { needsNothing } from '../access/rules.ts'
+import { allowAll } from '../access/rules.ts'
 import { handler, type AdminContext, type Handler, type VersionRange } from './handler.ts'
 
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /** KIP-511 sets no limit. Longer values are treated as malformed. */
 const softwareLengthMax = 256
 
-const isSoftwareText = (text: string): boolean =>
+const isValidSoftwareField = (text: string): boolean =>
   text.length <= softwareLengthMax && softwarePattern.test(text)
 
 export interface AdvertisedApi {
@@ -42,7 +42,7 @@ export interface AdvertisedApi {
  */
 const advertisedFromZero: ReadonlySet<number> = new Set([apis.produce.key])
 
-export function advertised(
+export function listAdvertisedApis(
   handlers: Iterable<{ readonly api: { readonly key: number }; readonly versions: VersionRange }>,
 ): AdvertisedApi[] {
   return [...handlers]
@@ -59,12 +59,12 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
   handler({
     api: apis.apiVersions,
     versions: { min: 0, max: 4 },
-    access: needsNothing,
+    access: allowAll,
     handle: (request, context: AdminContext) => {
       const { apiVersion } = context.header
       if (apiVersion >= 3) {
         const { clientSoftwareName: name, clientSoftwareVersion: version } = request
-        if (!isSoftwareText(name) || !isSoftwareText(version)) {
+        if (!isValidSoftwareField(name) || !isValidSoftwareField(version)) {
           return failed(request, errorCodes.INVALID_REQUEST)
         }
         context.connection.clientSoftware = { name, version }

@@ -13,34 +13,34 @@
  */
 import { configSources, describeTopicConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
-import { type Forwarded, inParts } from '../forward.ts'
+import { authorizeEach } from '../access/rules.ts'
+import { type Forwarded, splitByPartitionCount } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
 import { clusterMetadataTopic } from '../topics.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createTopics>
 type TopicRequest = Request['topics'][number]
 type Failure = Extract<Forwarded<'createTopics'>, { kind: 'failed' }>
-type Answered = Extract<Forwarded<'createTopics'>, { kind: 'answered' }>
+type ControllerResponse = Extract<Forwarded<'createTopics'>, { kind: 'responded' }>
 type TopicResponse = ResponseOf<typeof apis.createTopics>['topics'][number]
 
 export const createTopics = handler({
   api: apis.createTopics,
   versions: { min: 2, max: 7 },
   access: (request, { caller }) =>
-    caller.may('create', 'cluster')
+    caller.isAllowed('create', 'cluster')
       ? errorCodes.NONE
-      : each(request, 'topics', 'topics', ({ name }) => {
+      : authorizeEach(request, 'topics', 'topics', ({ name }) => {
           const errorCode = caller.check('create', 'topic', name)
           return errorCode && failed(name, errorCode, 'Authorization failed.')
         }),
   handle: async (request, context: AdminContext) => {
-    const duplicates = duplicatesOf(request.topics.map(topic => topic.name))
+    const duplicates = findDuplicates(request.topics.map(topic => topic.name))
     const responses = new Map<string, TopicResponse>()
-    const wanted: TopicRequest[] = []
+    const validTopics: TopicRequest[] = []
     for (const topic of request.topics) {
       if (duplicates.has(topic.name)) {
         responses.set(
@@ -50,9 +50,9 @@ export const createTopics = handler({
       } else if (topic.name === clusterMetadataTopic) {
         const message = `Creation of internal topic ${clusterMetadataTopic} is prohibited.`
         responses.set(topic.name, failed(topic.name, errorCodes.INVALID_REQUEST, message))
-      } else wanted.push(topic)
+      } else validTopics.push(topic)
     }
-    if (wanted.length > 0) await create(wanted, request, responses, context)
+    if (validTopics.length > 0) await create(validTopics, request, responses, context)
     return { topics: [...responses.values()] }
   },
   errorResponse: ({ topics }, errorCode) => ({
@@ -61,7 +61,7 @@ export const createTopics = handler({
 })
 
 async function create(
-  wanted: readonly TopicRequest[],
+  validTopics: readonly TopicRequest[],
   request: Request,
   responses: Map<string, TopicResponse>,
   context: AdminContext,
@@ -70,10 +70,10 @@ async function create(
   const created: string[] = []
   let failure: Failure | null = null
   // Topics of one request are created independently of each other, as in Kafka.
-  for (const part of inParts(wanted, partitionCountOf)) {
+  for (const part of splitByPartitionCount(validTopics, partitionCountOf)) {
     const forwarded: Forwarded<'createTopics'> =
       failure ?? (await forwardPart(part, request, deadlineMs, context))
-    if (forwarded.kind === 'answered') {
+    if (forwarded.kind === 'responded') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
       collectResults(forwarded.response.topics, part, created, responses, context)
       continue
@@ -108,13 +108,13 @@ function forwardPart(
     })),
     configs: topic.configs,
   }))
-  const leftMs = deadlineMs - context.clock.monotonicMs()
+  const remainingMs = deadlineMs - context.clock.monotonicMs()
   const client = context.quota?.mutatingClient(6) ?? null
-  return forwardChange(context, 'createTopics', { validateOnly, topics, client }, leftMs)
+  return forwardChange(context, 'createTopics', { validateOnly, topics, client }, remainingMs)
 }
 
 function collectResults(
-  topics: Answered['response']['topics'],
+  topics: ControllerResponse['response']['topics'],
   part: readonly TopicRequest[],
   created: string[],
   responses: Map<string, TopicResponse>,
@@ -127,19 +127,19 @@ function collectResults(
       continue
     }
     created.push(topic.name)
-    const made = { ...failed(topic.name, errorCodes.NONE, null), topicId: topic.topicId }
-    if (!context.caller.may('describeConfigs', 'topic', topic.name)) {
+    const success = { ...failed(topic.name, errorCodes.NONE, null), topicId: topic.topicId }
+    if (!context.caller.isAllowed('describeConfigs', 'topic', topic.name)) {
       responses.set(topic.name, {
-        ...made,
+        ...success,
         topicConfigErrorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
       })
       continue
     }
     responses.set(topic.name, {
-      ...made,
+      ...success,
       numPartitions: topic.partitionCount,
       replicationFactor: topic.replicationFactor,
-      configs: configsOfNew(configsByName.get(topic.name) ?? [], context),
+      configs: newTopicConfigs(configsByName.get(topic.name) ?? [], context),
     })
   }
 }
@@ -154,15 +154,15 @@ const failed = (name: string, errorCode: number, errorMessage: string | null): T
 /**
  * Computes the configs from the request, because this node's metadata may not have the topic yet.
  */
-function configsOfNew(
+function newTopicConfigs(
   overrides: TopicRequest['configs'],
   context: AdminContext,
 ): NonNullable<TopicResponse['configs']> {
-  const own = new Map(overrides.map(({ name, value }) => [name, value]))
+  const overridesByName = new Map(overrides.map(({ name, value }) => [name, value]))
   const { config, nodeId } = context
   return describeTopicConfigs(context.image(), config.properties, '', nodeId).map(
     ({ name, value, readOnly, source, isSensitive }) => {
-      const override = own.get(name) ?? null
+      const override = overridesByName.get(name) ?? null
       return {
         name,
         value: override ?? value,

@@ -9,12 +9,12 @@
  */
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
-import { type Forwarded, inParts } from '../forward.ts'
+import { authorizeEach } from '../access/rules.ts'
+import { type Forwarded, splitByPartitionCount } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.deleteTopics>
 type TopicResponse = ResponseOf<typeof apis.deleteTopics>['responses'][number]
@@ -29,28 +29,30 @@ export const deleteTopics = handler({
   versions: { min: 1, max: 6 },
   access: (request, context) => {
     // As in Kafka, this allows the deletion of every topic.
-    if (context.caller.may('delete', 'cluster')) return errorCodes.NONE
+    if (context.caller.isAllowed('delete', 'cluster')) return errorCodes.NONE
     return context.header.apiVersion >= 6
-      ? each(request, 'topics', 'responses', topic => denialOf(topic, context))
-      : each(request, 'topicNames', 'responses', name => denialOf(byName(name), context))
+      ? authorizeEach(request, 'topics', 'responses', topic => authorizeDeletion(topic, context))
+      : authorizeEach(request, 'topicNames', 'responses', name =>
+          authorizeDeletion(byName(name), context),
+        )
   },
   handle: async (request, context: AdminContext) => {
     const requested =
       context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName)
-    const duplicates = duplicatesOf(requested.map(topic => resolvedId(topic, context)))
+    const duplicates = findDuplicates(requested.map(topic => resolvedId(topic, context)))
     const responses: TopicResponse[] = []
-    const wanted: RequestedTopic[] = []
-    const refused = new Set<string>()
+    const validTopics: RequestedTopic[] = []
+    const rejectedIds = new Set<string>()
     for (const topic of requested) {
       const id = resolvedId(topic, context)
-      const problem = duplicates.has(id) ? 'Duplicate topic name or id.' : problemOf(topic)
-      if (problem === null) wanted.push(topic)
-      else if (!refused.has(id)) {
-        refused.add(id)
+      const problem = duplicates.has(id) ? 'Duplicate topic name or id.' : validateTopic(topic)
+      if (problem === null) validTopics.push(topic)
+      else if (!rejectedIds.has(id)) {
+        rejectedIds.add(id)
         responses.push(failed(topic, errorCodes.INVALID_REQUEST, problem))
       }
     }
-    const removed = wanted.length === 0 ? [] : await remove(wanted, request, context)
+    const removed = validTopics.length === 0 ? [] : await remove(validTopics, request, context)
     return { responses: [...responses, ...removed] }
   },
   errorResponse: ({ topics, topicNames }, errorCode) => ({
@@ -64,9 +66,12 @@ const byName = (name: string): RequestedTopic => ({ name, topicId: zeroUuid })
  * An unknown id is rejected here, because the controller may know it and would delete the topic
  * without authorization.
  */
-function denialOf(requested: RequestedTopic, context: AdminContext): TopicResponse | number {
+function authorizeDeletion(
+  requested: RequestedTopic,
+  context: AdminContext,
+): TopicResponse | number {
   const { caller } = context
-  const problem = problemOf(requested)
+  const problem = validateTopic(requested)
   if (problem !== null) return failed(requested, errorCodes.INVALID_REQUEST, problem)
   const { topicsById, topicsByName } = context.image()
   const name = requested.name ?? topicsById.get(requested.topicId)?.name
@@ -75,7 +80,7 @@ function denialOf(requested: RequestedTopic, context: AdminContext): TopicRespon
   if (errorCode === errorCodes.NONE) return errorCode
   const denied = (reported: RequestedTopic) =>
     failed(reported, errorCode, 'Topic authorization failed.')
-  if (!caller.may('describe', 'topic', name)) return denied(requested)
+  if (!caller.isAllowed('describe', 'topic', name)) return denied(requested)
   if (!topicsByName.has(name)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   return denied({ ...requested, name })
 }
@@ -86,14 +91,14 @@ function resolvedId({ name, topicId }: RequestedTopic, context: AdminContext): s
   return context.image().topicsByName.get(name)?.id ?? `name ${name}`
 }
 
-function problemOf({ name, topicId }: RequestedTopic): string | null {
+function validateTopic({ name, topicId }: RequestedTopic): string | null {
   if (name !== null && topicId !== zeroUuid)
     return 'You may not specify both topic name and topic id.'
   return name === null && topicId === zeroUuid ? 'Neither topic name nor id were specified.' : null
 }
 
 async function remove(
-  wanted: readonly RequestedTopic[],
+  validTopics: readonly RequestedTopic[],
   { timeoutMs }: Request,
   context: AdminContext,
 ): Promise<TopicResponse[]> {
@@ -102,7 +107,9 @@ async function remove(
   const responses: TopicResponse[] = []
   const client = context.quota?.mutatingClient(5) ?? null
   let failure: Failure | null = null
-  for (const part of inParts(wanted, topic => partitionCountOf(topic, context))) {
+  for (const part of splitByPartitionCount(validTopics, topic =>
+    partitionCountOf(topic, context),
+  )) {
     const topics = part.map(({ name, topicId }) => ({
       name,
       topicId: name === null ? topicId : null,
@@ -115,10 +122,15 @@ async function remove(
         { topics, client },
         deadlineMs - clock.monotonicMs(),
       ))
-    if (forwarded.kind === 'answered') {
+    if (forwarded.kind === 'responded') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
       for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics)
-        responses.push({ name, topicId, errorCode: codeFor(errorCode, context), errorMessage })
+        responses.push({
+          name,
+          topicId,
+          errorCode: errorCodeForVersion(errorCode, context),
+          errorMessage,
+        })
       continue
     }
     // The controller is not responding. Fail the remaining parts instead of timing out on each.
@@ -129,14 +141,14 @@ async function remove(
   logChange(
     context,
     'topics deleted',
-    successesOf(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
+    successfulResults(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
   )
   if (failure === null) await context.propagation.wait()
   return responses
 }
 
 /** TOPIC_DELETION_DISABLED was added in version 3. */
-const codeFor = (errorCode: number, { header }: AdminContext): number =>
+const errorCodeForVersion = (errorCode: number, { header }: AdminContext): number =>
   errorCode === errorCodes.TOPIC_DELETION_DISABLED && header.apiVersion < 3
     ? errorCodes.INVALID_REQUEST
     : errorCode

@@ -8,12 +8,12 @@
  * key.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { eachTopic } from '../access/rules.ts'
+import { authorizeEachTopic } from '../access/rules.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, partitionOf } from '../topics.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 
 type PartitionRequest = RequestOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]
 type PartitionResponse = ResponseOf<
@@ -25,10 +25,10 @@ const timeoutMaxMs = 5 * 60_000
 export const deleteRecords = handler({
   api: apis.deleteRecords,
   versions: { min: 0, max: 2 },
-  access: (request, context) => eachTopic('delete', request, context),
+  access: (request, context) => authorizeEachTopic('delete', request, context),
   handle: async (request, context) => {
     const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs)
-    const duplicates = duplicatesOf(
+    const duplicates = findDuplicates(
       request.topics.flatMap(({ name, partitions }) =>
         partitions.map(p => `${name}-${p.partitionIndex}`),
       ),
@@ -49,7 +49,7 @@ export const deleteRecords = handler({
       context,
       'records deleted',
       topics.flatMap(({ name, partitions }) =>
-        successesOf(partitions).map(
+        successfulResults(partitions).map(
           ({ partitionIndex, lowWatermark }) => `${name}-${partitionIndex} below ${lowWatermark}`,
         ),
       ),

@@ -23,7 +23,8 @@ export const initProducerId = handler({
   versions: { min: 0, max: 5 },
   access: ({ transactionalId }, { caller }) => {
     if (transactionalId !== null) return caller.check('write', 'transactionalId', transactionalId)
-    const isAllowed = caller.may('idempotentWrite', 'cluster') || caller.mayOnAny('write', 'topic')
+    const isAllowed =
+      caller.isAllowed('idempotentWrite', 'cluster') || caller.isAllowedOnAny('write', 'topic')
     return isAllowed ? errorCodes.NONE : caller.check('idempotentWrite', 'cluster')
   },
   handle: async (request, { transactions, producerIds, connection, header }) => {

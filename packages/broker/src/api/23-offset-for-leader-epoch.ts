@@ -5,7 +5,7 @@
  * The replica id is ignored, because followers detect divergence through their fetches.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import { handler } from './handler.ts'
 
@@ -17,9 +17,11 @@ export const offsetForLeaderEpoch = handler({
   api: apis.offsetForLeaderEpoch,
   versions: { min: 2, max: 4 },
   access: (request, { caller }) =>
-    caller.may('clusterAction', 'cluster')
+    caller.isAllowed('clusterAction', 'cluster')
       ? errorCodes.NONE
-      : each(request, 'topics', 'topics', ({ topic }) => caller.check('describe', 'topic', topic)),
+      : authorizeEach(request, 'topics', 'topics', ({ topic }) =>
+          caller.check('describe', 'topic', topic),
+        ),
   handle: (request, context) => {
     const image = context.image()
     const topics = request.topics.map(({ topic: name, partitions }) => {

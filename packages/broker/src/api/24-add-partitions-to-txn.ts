@@ -16,7 +16,7 @@ import { fencedCodeFor } from './fenced-code.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 const firstVersionWithFenced = 2
-const firstVersionOfBrokers = 4
+const firstInterBrokerVersion = 4
 
 type Request = RequestOf<typeof apis.addPartitionsToTxn>
 type Response = ResponseOf<typeof apis.addPartitionsToTxn>
@@ -26,12 +26,12 @@ export const addPartitionsToTxn = handler({
   api: apis.addPartitionsToTxn,
   versions: { min: 0, max: 5 },
   access: (request, context) =>
-    context.header.apiVersion >= firstVersionOfBrokers
+    context.header.apiVersion >= firstInterBrokerVersion
       ? context.caller.check('clusterAction', 'cluster')
       : context.caller.check('write', 'transactionalId', request.v3AndBelowTransactionalId) ||
-        accessToTopics(request.v3AndBelowTopics, context),
+        authorizeTopics(request.v3AndBelowTopics, context),
   handle: async (request, context) => {
-    if (context.header.apiVersion >= firstVersionOfBrokers) {
+    if (context.header.apiVersion >= firstInterBrokerVersion) {
       const results = request.transactions.map(async transaction => ({
         transactionalId: transaction.transactionalId,
         topicResults: await add(transaction, context),
@@ -56,14 +56,14 @@ export const addPartitionsToTxn = handler({
   }),
 })
 
-function accessToTopics(
+function authorizeTopics(
   topics: Transaction['topics'],
   context: AdminContext,
 ): AccessResult<Request, Response> {
   const denials = topics.map(({ name }) => context.caller.check('write', 'topic', name))
   if (denials.every(denial => denial === errorCodes.NONE)) return errorCodes.NONE
   const codes = topics.flatMap(({ name: topic, partitions }, at) =>
-    partitions.map(partition => denials[at] || problemOf({ topic, partition }, context)),
+    partitions.map(partition => denials[at] || partitionError({ topic, partition }, context)),
   )
   const results = topicResults(topics, at => codes[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
   return respondWith({ resultsByTopicV3AndBelow: results })
@@ -75,14 +75,16 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
     each.partitions.map(partition => ({ topic: each.name, partition })),
   )
   const areKnown = () =>
-    partitions.every(each => problemOf(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    partitions.every(
+      each => partitionError(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+    )
   // The client may have discovered a new topic through a broker with newer metadata.
   if (!areKnown()) await context.imageWaiters.until(areKnown)
-  const problems = partitions.map(each => problemOf(each, context))
+  const problems = partitions.map(each => partitionError(each, context))
   if (problems.some(problem => problem !== undefined)) {
     return topicResults(topics, at => problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
   }
-  const transactionVersion = header.apiVersion >= firstVersionOfBrokers ? 2 : 0
+  const transactionVersion = header.apiVersion >= firstInterBrokerVersion ? 2 : 0
   const codes = await context.transactions.coordinator.addPartitions({
     ...transaction,
     partitions,
@@ -94,12 +96,12 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
   )
 }
 
-function problemOf(
+function partitionError(
   { topic, partition }: TransactionPartition,
   context: AdminContext,
 ): number | undefined {
   const isForOffsets =
-    topic === consumerOffsetsTopic && context.header.apiVersion >= firstVersionOfBrokers
+    topic === consumerOffsetsTopic && context.header.apiVersion >= firstInterBrokerVersion
   if (internalTopics.has(topic) && !isForOffsets) return errorCodes.TOPIC_AUTHORIZATION_FAILED
   const exists = partitionOf(context.image().topicsByName.get(topic), partition) !== undefined
   return exists ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION

@@ -22,10 +22,10 @@ export const addOffsetsToTxn = handler({
     caller.check('write', 'transactionalId', transactionalId) ||
     caller.check('read', 'group', groupId),
   handle: async ({ groupId, ...transaction }, context) => {
-    const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic)
-    if (!isThere())
+    const offsetsTopicExists = () => context.image().topicsByName.has(consumerOffsetsTopic)
+    if (!offsetsTopicExists())
       await context.topicCreator.create(consumerOffsetsTopic, changeOriginOf(context, true))
-    if (!isThere()) return { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
+    if (!offsetsTopicExists()) return { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
     const codes = await context.transactions.coordinator.addPartitions({
       ...transaction,
       partitions: [

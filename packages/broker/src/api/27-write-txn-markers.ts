@@ -29,10 +29,12 @@ export const writeTxnMarkers = handler({
   api: apis.writeTxnMarkers,
   versions: { min: 1, max: 2 },
   access: (_request, { caller }) =>
-    caller.may('clusterAction', 'cluster') ? errorCodes.NONE : caller.check('alter', 'cluster'),
+    caller.isAllowed('clusterAction', 'cluster')
+      ? errorCodes.NONE
+      : caller.check('alter', 'cluster'),
   handle: async (request, context) => {
     if (markerCountOf(request) > markersPerRequestMax) {
-      return responseTo(request, () => errorCodes.INVALID_REQUEST)
+      return buildResponse(request, () => errorCodes.INVALID_REQUEST)
     }
     const { clock, config } = context
     const timeout = Promise.withResolvers<number>()
@@ -47,9 +49,9 @@ export const writeTxnMarkers = handler({
     })
     const codes = await Promise.all(writes.map(code => Promise.race([code, timeout.promise])))
     cancel()
-    return responseTo(request, at => codes[at] as number)
+    return buildResponse(request, at => codes[at] as number)
   },
-  errorResponse: (request, errorCode) => responseTo(request, () => errorCode),
+  errorResponse: (request, errorCode) => buildResponse(request, () => errorCode),
 })
 
 const markerCountOf = ({ markers }: Request): number =>
@@ -85,7 +87,7 @@ async function write(
 }
 
 /** `codeAt` receives the partition's index in the flattened list of the request's partitions. */
-function responseTo({ markers }: Request, codeAt: (at: number) => number): Response {
+function buildResponse({ markers }: Request, codeAt: (at: number) => number): Response {
   let at = 0
   return {
     markers: markers.map(({ producerId, topics }) => ({

@@ -11,7 +11,7 @@
  */
 import { coordinatorError } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { eachTopic } from '../access/rules.ts'
+import { authorizeEachTopic } from '../access/rules.ts'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { VerificationResult } from '../transactions/verification.ts'
@@ -22,7 +22,7 @@ type Request = RequestOf<typeof apis.txnOffsetCommit>
 
 const firstVersionWithLoadInProgress = 2
 const firstVersionWithAbortable = 4
-const firstVersionThatAdds = 5
+const firstVersionWithImplicitAdd = 5
 
 export const txnOffsetCommit = handler({
   api: apis.txnOffsetCommit,
@@ -30,7 +30,7 @@ export const txnOffsetCommit = handler({
   access: (request, context) =>
     context.caller.check('write', 'transactionalId', request.transactionalId) ||
     context.caller.check('read', 'group', request.groupId) ||
-    eachTopic('read', request, context),
+    authorizeEachTopic('read', request, context),
   handle: (request, context) =>
     inConnectionOrder(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({
@@ -46,31 +46,31 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
   const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id
   // A request that the client has abandoned must not start a transaction.
   if (errorCode !== errorCodes.NONE || topicId === undefined || context.connection.closed) {
-    const rejection = refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
+    const rejection = rejectedResponse(request, errorCode || errorCodes.NOT_COORDINATOR, context)
     return { response: Promise.resolve(rejection) }
   }
   const { transactionalId, producerId, producerEpoch, groupId } = request
-  const verdicts = context.verification.verify({
+  const verifications = context.verification.verify({
     transactionalId,
     producerId,
     producerEpoch,
-    addsPartitions: context.header.apiVersion >= firstVersionThatAdds,
-    knowsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
+    addsPartitions: context.header.apiVersion >= firstVersionWithImplicitAdd,
+    supportsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
     partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
   })
-  const finish = ([verdict]: readonly VerificationResult[]) => ({
-    response: commit(request, verdict as VerificationResult, context),
+  const finish = ([verification]: readonly VerificationResult[]) => ({
+    response: commit(request, verification as VerificationResult, context),
   })
-  return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
+  return verifications instanceof Promise ? verifications.then(finish) : finish(verifications)
 }
 
-async function commit(request: Request, verdict: VerificationResult, context: HandlerContext) {
-  if (verdict.kind === 'refused')
-    return refused(request, coordinatorError(verdict.errorCode), context)
+async function commit(request: Request, verification: VerificationResult, context: HandlerContext) {
+  if (verification.kind === 'rejected')
+    return rejectedResponse(request, coordinatorError(verification.errorCode), context)
   const { topicsByName } = context.image()
   const committed = await context.groups.commitTransactionalOffsets({
     ...request,
-    guard: verdict.guard,
+    guard: verification.guard,
     requester: context.connection,
     topics: request.topics.map(topic => existingOffsets(topic, topicsByName.get(topic.name))),
   })
@@ -78,17 +78,17 @@ async function commit(request: Request, verdict: VerificationResult, context: Ha
     topics: request.topics.map((topic, at) => ({
       name: topic.name,
       partitions: partitionErrors(topic, topicsByName.get(topic.name), index =>
-        knownCode(committed.topics[at]?.partitions[index]?.errorCode, context),
+        errorCodeForVersion(committed.topics[at]?.partitions[index]?.errorCode, context),
       ),
     })),
   }
 }
 
-const refused = (request: Request, errorCode: number, context: HandlerContext) => ({
+const rejectedResponse = (request: Request, errorCode: number, context: HandlerContext) => ({
   topics: request.topics.map(topic => ({
     name: topic.name,
     partitions: partitionErrors(topic, context.image().topicsByName.get(topic.name), () =>
-      knownCode(errorCode, context),
+      errorCodeForVersion(errorCode, context),
     ),
   })),
 })
@@ -96,7 +96,7 @@ const refused = (request: Request, errorCode: number, context: HandlerContext) =
 /**
  * A Java producer that sends v0 or v1 may treat COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296).
  */
-const knownCode = (errorCode: number | undefined, { header }: HandlerContext) =>
+const errorCodeForVersion = (errorCode: number | undefined, { header }: HandlerContext) =>
   errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS &&
   header.apiVersion < firstVersionWithLoadInProgress
     ? errorCodes.COORDINATOR_NOT_AVAILABLE

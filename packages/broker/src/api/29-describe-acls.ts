@@ -4,7 +4,7 @@
  */
 import { matchesAcl } from '@trimaran/metadata'
 import { apis, errorCodes, type Acl } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { hasAuthorizer, requireFilterCodes } from './acl-requests.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -17,7 +17,7 @@ const failed = (errorCode: number, errorMessage: string | null) => ({
 export const describeAcls = handler({
   api: apis.describeAcls,
   versions: { min: 1, max: 3 },
-  access: needsCluster('describe'),
+  access: requireClusterAccess('describe'),
   handle: (filter, context: AdminContext) => {
     requireFilterCodes(filter)
     if (!hasAuthorizer(context)) {

@@ -5,7 +5,7 @@
  */
 import { canMatchHost, type CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { aclText, hasAuthorizer, requireCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
@@ -18,7 +18,7 @@ const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallO
 export const createAcls = handler({
   api: apis.createAcls,
   versions: { min: 1, max: 3 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const acls = request.creations.map(({ resourcePatternType: patternType, ...rest }) => ({
       ...rest,
@@ -32,10 +32,10 @@ export const createAcls = handler({
     const { results } = changed.response
     const created = acls.filter((_acl, at) => results[at]?.errorCode === errorCodes.NONE)
     logChange(context, 'ACLs created', created.map(aclText))
-    const idle = created.find(acl => !canMatchHost(acl))
-    if (idle !== undefined) {
+    const unmatchable = created.find(acl => !canMatchHost(acl))
+    if (unmatchable !== undefined) {
       context.logEvent('warn', 'ACL matches no client: its host is not an IP address', {
-        acl: aclText(idle),
+        acl: aclText(unmatchable),
       })
     }
     return { results }

@@ -4,7 +4,7 @@
  */
 import type { CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { aclText, hasAuthorizer, requireFilterCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
@@ -17,7 +17,7 @@ const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: CallOut
 export const deleteAcls = handler({
   api: apis.deleteAcls,
   versions: { min: 1, max: 3 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     for (const filter of request.filters) requireFilterCodes(filter)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)

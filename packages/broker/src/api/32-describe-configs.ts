@@ -15,9 +15,9 @@ import {
   type DescribedConfig,
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { topicNameProblem } from '../topics.ts'
-import { denialOf, resourceTypes } from './alter-configs.ts'
+import { authorizeConfigResource, resourceTypes } from './alter-configs.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeConfigs>
@@ -29,8 +29,8 @@ export const describeConfigs = handler({
   api: apis.describeConfigs,
   versions: { min: 1, max: 4 },
   access: (request, context) =>
-    each(request, 'resources', 'results', resource => {
-      const denial = denialOf('describeConfigs', resource, context)
+    authorizeEach(request, 'resources', 'results', resource => {
+      const denial = authorizeConfigResource('describeConfigs', resource, context)
       return denial && { ...denial, configs: [] }
     }),
   handle: (request, context: AdminContext) => {
@@ -50,13 +50,13 @@ export const describeConfigs = handler({
 
 function describe(resource: Resource, request: Request, context: AdminContext): ResourceResponse {
   const { resourceType, resourceName, configurationKeys } = resource
-  const found = configsOf(resource, context)
-  if (found.kind === 'refused') return failed(resource, found.errorCode, found.errorMessage)
+  const found = lookUpConfigs(resource, context)
+  if (found.kind === 'rejected') return failed(resource, found.errorCode, found.errorMessage)
   const keys =
     configurationKeys === null || configurationKeys.length === 0 ? null : new Set(configurationKeys)
   const configs = found.configs
     .filter(config => keys === null || keys.has(config.name))
-    .map(config => responseOf(config, request))
+    .map(config => toConfigResponse(config, request))
   return { errorCode: errorCodes.NONE, errorMessage: null, resourceType, resourceName, configs }
 }
 
@@ -66,24 +66,27 @@ const failed = (
   errorMessage: string | null,
 ): ResourceResponse => ({ errorCode, errorMessage, resourceType, resourceName, configs: [] })
 
-type Found =
+type ConfigLookup =
   | { readonly kind: 'found'; readonly configs: readonly DescribedConfig[] }
-  | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
+  | { readonly kind: 'rejected'; readonly errorCode: number; readonly errorMessage: string }
 
-const refused = (errorCode: number, errorMessage: string): Found => ({
-  kind: 'refused',
+const rejected = (errorCode: number, errorMessage: string): ConfigLookup => ({
+  kind: 'rejected',
   errorCode,
   errorMessage,
 })
 
-function configsOf({ resourceType, resourceName }: Resource, context: AdminContext): Found {
+function lookUpConfigs(
+  { resourceType, resourceName }: Resource,
+  context: AdminContext,
+): ConfigLookup {
   const image = context.image()
   const { properties } = context.config
   if (resourceType === resourceTypes.topic) {
     const problem = topicNameProblem(resourceName)
-    if (problem !== null) return refused(errorCodes.INVALID_TOPIC_EXCEPTION, problem)
+    if (problem !== null) return rejected(errorCodes.INVALID_TOPIC_EXCEPTION, problem)
     if (!image.topicsByName.has(resourceName)) {
-      return refused(
+      return rejected(
         errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
         `The topic '${resourceName}' does not exist.`,
       )
@@ -95,27 +98,27 @@ function configsOf({ resourceType, resourceName }: Resource, context: AdminConte
   }
   if (resourceType === resourceTypes.group) {
     if (resourceName === '')
-      return refused(errorCodes.INVALID_REQUEST, 'Group name must not be empty')
+      return rejected(errorCodes.INVALID_REQUEST, 'Group name must not be empty')
     return {
       kind: 'found',
       configs: describeGroupConfigs(image, properties, resourceName, context.nodeId),
     }
   }
   if (resourceType !== resourceTypes.broker) {
-    return refused(
+    return rejected(
       errorCodes.INVALID_REQUEST,
       `Configurations of resource type ${resourceType} are not supported.`,
     )
   }
   if (resourceName !== '' && resourceName !== String(context.nodeId)) {
     const message = `Unexpected broker id, expected ${context.nodeId} or empty string, but received ${resourceName}`
-    return refused(errorCodes.INVALID_REQUEST, message)
+    return rejected(errorCodes.INVALID_REQUEST, message)
   }
   const brokerId = resourceName === '' ? null : context.nodeId
   return { kind: 'found', configs: describeBrokerConfigs(image, properties, brokerId) }
 }
 
-const responseOf = (config: DescribedConfig, request: Request): ConfigResponse => ({
+const toConfigResponse = (config: DescribedConfig, request: Request): ConfigResponse => ({
   name: config.name,
   value: config.value,
   readOnly: config.readOnly,

@@ -28,7 +28,7 @@ export interface EventPage {
 /** Reads the node's journal. It never rejects. */
 export type ReadEvents = (query: EventQuery) => Promise<EventPage>
 
-const cursorForm = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/
+const cursorPattern = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/
 
 export const describeEvents = handler({
   api: privateApis.describeEvents,
@@ -36,7 +36,7 @@ export const describeEvents = handler({
   access: checkedByHandler,
   handle: async (request, context: AdminContext) => {
     const stream = streams.find(each => each === request.stream)
-    if (stream === undefined || !cursorForm.test(request.cursor ?? 'stored'))
+    if (stream === undefined || !cursorPattern.test(request.cursor ?? 'stored'))
       return failed(request, errorCodes.INVALID_REQUEST)
     const page = await context.readEvents({ ...request, stream })
     const lines = visibleEvents(page.events, context.caller).map(lineOf)

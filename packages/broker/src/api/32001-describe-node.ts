@@ -10,7 +10,7 @@ import { redactOverrideWarnings } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
-import { seesStall } from '../access/visible-events.ts'
+import { isStallVisible } from '../access/visible-events.ts'
 import type { HostedPartition } from '../replication/types.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -23,7 +23,7 @@ type Topic = Response['topics'][number]
  * many.
  */
 const replicasPerPage = 2000
-const sumsPerPage = 10_000
+const totalsPerPage = 10_000
 /**
  * A topic's totals and traffic count as this many partitions, which limits a page to 2,000 topics.
  */
@@ -40,33 +40,33 @@ export const describeNode = handler({
   access: checkedByHandler,
   handle: (request, context: AdminContext) => {
     const isFirst = request.cursor === null
-    const seesNode = isFirst && context.caller.may('describe', 'cluster')
+    const includesNodeDetails = isFirst && context.caller.isAllowed('describe', 'cluster')
     return {
       ...failed(request, errorCodes.NONE),
       nodeId: context.nodeId,
-      ...(seesNode && {
-        node: visibleFacts(context),
+      ...(includesNodeDetails && {
+        node: visibleNodeDetails(context),
         traffic: context.metrics.trafficOf(null, request.includeRates),
       }),
-      ...(seesNode && request.includeClients && clientsOf(context)),
-      ...(isFirst && { deletions: deletionsOf(context) }),
-      ...pageOf(request, context),
+      ...(includesNodeDetails && request.includeClients && describeClients(context)),
+      ...(isFirst && { deletions: pendingDeletions(context) }),
+      ...describeTopicPage(request, context),
     }
   },
   errorResponse: failed,
 })
 
-function visibleFacts(context: AdminContext): Response['node'] {
+function visibleNodeDetails(context: AdminContext): Response['node'] {
   const { replicaProblems = [], ...facts } = context.inspection.facts()
-  const isVisible = (topic: string): boolean => context.caller.may('describe', 'topic', topic)
+  const isVisible = (topic: string): boolean => context.caller.isAllowed('describe', 'topic', topic)
   const visible = replicaProblems.filter(({ topic }) => isVisible(topic))
   const hasHiddenTopics =
     visible.length < replicaProblems.length ||
     ![...context.image().topicsByName.keys()].every(isVisible)
   const stalls = [...(context.stalls?.active() ?? [])]
-  const hasHiddenStalls = !stalls.every(each => seesStall(each, context.caller))
-  const seesConfigs = context.caller.may('describeConfigs', 'cluster')
-  const warnings = seesConfigs ? facts.warnings : redactOverrideWarnings(facts.warnings)
+  const hasHiddenStalls = !stalls.every(each => isStallVisible(each, context.caller))
+  const canDescribeConfigs = context.caller.isAllowed('describeConfigs', 'cluster')
+  const warnings = canDescribeConfigs ? facts.warnings : redactOverrideWarnings(facts.warnings)
   return { ...facts, warnings, replicaProblems: visible, hasHiddenTopics, hasHiddenStalls }
 }
 
@@ -84,7 +84,10 @@ function failed(_request: Request, errorCode: number): Response {
   }
 }
 
-function pageOf(request: Request, context: AdminContext): Pick<Response, 'topics' | 'nextCursor'> {
+function describeTopicPage(
+  request: Request,
+  context: AdminContext,
+): Pick<Response, 'topics' | 'nextCursor'> {
   const { topicsByName } = context.image()
   const { topicName: firstName, partition: firstPartition } = request.cursor ?? {
     topicName: '',
@@ -95,22 +98,22 @@ function pageOf(request: Request, context: AdminContext): Pick<Response, 'topics
   )
   const { first, count } = request.range ?? { first: 0, count: Infinity }
   const topics: Topic[] = []
-  let remaining = request.includeReplicas ? replicasPerPage : sumsPerPage
+  let remaining = request.includeReplicas ? replicasPerPage : totalsPerPage
   for (const name of names.sort()) {
-    if (!context.caller.may('describe', 'topic', name)) continue
+    if (!context.caller.isAllowed('describe', 'topic', name)) continue
     const topic = topicsByName.get(name) as TopicImage
     const from = Math.max(0, first, name === firstName ? firstPartition : 0)
     const end = Math.min(topic.partitions.length, first + count)
     if (remaining <= 0) return { topics, nextCursor: { topicName: name, partition: from } }
     const to = Math.min(end, from + remaining)
-    topics.push(topicOf(topic, from, to, request, context))
+    topics.push(describeTopic(topic, from, to, request, context))
     if (to < end) return { topics, nextCursor: { topicName: name, partition: to } }
     remaining -= Math.max(0, to - from) + topicWeight
   }
   return { topics, nextCursor: null }
 }
 
-function topicOf(
+function describeTopic(
   { id, name }: TopicImage,
   from: number,
   to: number,
@@ -126,27 +129,32 @@ function topicOf(
     if (blocker !== undefined) electionBlockers.push({ partition, ...blocker })
   }
   const leaders = hosted.filter(({ role }) => role === 'leader')
-  const seesSizes = caller.may('describe', 'cluster')
-  const bytesOf = (replicas: readonly HostedPartition[]): number =>
-    seesSizes ? replicas.reduce((sum, each) => sum + each.sizeBytes, 0) : -1
-  const seesSettings = caller.may('describeConfigs', 'topic', name)
+  const canSeeSizes = caller.isAllowed('describe', 'cluster')
+  const totalBytes = (replicas: readonly HostedPartition[]): number =>
+    canSeeSizes ? replicas.reduce((sum, each) => sum + each.sizeBytes, 0) : -1
+  const canDescribeTopicConfigs = caller.isAllowed('describeConfigs', 'topic', name)
   return {
     name,
     topicId: id,
-    minInSyncReplicas: seesSettings ? (hosted[0]?.effectiveMinIsr ?? -1) : -1,
+    minInSyncReplicas: canDescribeTopicConfigs ? (hosted[0]?.effectiveMinIsr ?? -1) : -1,
     underMinIsr: leaders
       .filter(each => each.isr.length < each.effectiveMinIsr)
       .map(each => each.partition),
-    sizeBytes: bytesOf(hosted),
-    leaderBytes: bytesOf(leaders),
+    sizeBytes: totalBytes(hosted),
+    leaderBytes: totalBytes(leaders),
     leaderRecords: leaders.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
     traffic: metrics.trafficOf(name, request.includeRates),
     electionBlockers,
-    replicas: request.includeReplicas ? hosted.map(each => replicaOf(each, bytesOf([each]))) : [],
+    replicas: request.includeReplicas
+      ? hosted.map(each => describeReplica(each, totalBytes([each])))
+      : [],
   }
 }
 
-const replicaOf = (hosted: HostedPartition, sizeBytes: number): Topic['replicas'][number] => ({
+const describeReplica = (
+  hosted: HostedPartition,
+  sizeBytes: number,
+): Topic['replicas'][number] => ({
   partition: hosted.partition,
   role: hosted.role,
   leaderId: hosted.leader,
@@ -163,12 +171,13 @@ const replicaOf = (hosted: HostedPartition, sizeBytes: number): Topic['replicas'
     .map(({ brokerId, logEndOffset }) => ({ nodeId: brokerId, logEndOffset })),
 })
 
-function deletionsOf(context: AdminContext): Response['deletions'] {
+function pendingDeletions(context: AdminContext): Response['deletions'] {
   const { deletions } = context.image()
   return [...deletions.values()]
     .filter(
       each =>
-        each.state !== 'successful' && context.caller.may('describe', 'topic', each.topicName),
+        each.state !== 'successful' &&
+        context.caller.isAllowed('describe', 'topic', each.topicName),
     )
     .slice(0, deletionsMax)
     .map(({ topicName, brokerId, partitions }) => ({
@@ -180,7 +189,7 @@ function deletionsOf(context: AdminContext): Response['deletions'] {
 
 type Client = { -readonly [K in keyof Response['clients'][number]]: Response['clients'][number][K] }
 
-function clientsOf({
+function describeClients({
   inspection,
   clock,
 }: AdminContext): Pick<Response, 'clients' | 'omittedClientCount'> {

@@ -8,17 +8,17 @@
  */
 import { configKey } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import {
   alterResources,
-  denialOf,
+  authorizeConfigResource,
   failedResources,
-  kindOf,
+  configResourceType,
   rejectedPlan,
   type RequestedResource,
   type ConfigChange,
 } from './alter-configs.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Resource = RequestOf<typeof apis.alterConfigs>['resources'][number]
@@ -27,13 +27,13 @@ export const alterConfigs = handler({
   api: apis.alterConfigs,
   versions: { min: 0, max: 2 },
   access: (request, context) =>
-    each(request, 'resources', 'responses', resource =>
-      denialOf('alterConfigs', resource, context),
+    authorizeEach(request, 'resources', 'responses', resource =>
+      authorizeConfigResource('alterConfigs', resource, context),
     ),
   handle: async (request, context: AdminContext) => {
     const requested = request.resources.map(resource => ({
       ...resource,
-      plan: planOf(resource, context),
+      plan: planChanges(resource, context),
     }))
     const responses = await alterResources(requested, request.validateOnly, context)
     return { responses }
@@ -41,24 +41,24 @@ export const alterConfigs = handler({
   errorResponse: failedResources,
 })
 
-function planOf(
+function planChanges(
   { resourceType, resourceName, configs }: Resource,
   context: AdminContext,
 ): RequestedResource['plan'] {
-  const twice = duplicatesOf(configs.map(config => config.name))
-  if (twice.size > 0)
-    return rejectedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
+  const duplicateKeys = findDuplicates(configs.map(config => config.name))
+  if (duplicateKeys.size > 0)
+    return rejectedPlan(`Error due to duplicate config keys: ${[...duplicateKeys].join(', ')}`)
   const changes: ConfigChange[] = []
   for (const { name, value } of configs) {
     if (value === null) return rejectedPlan(`Null value not supported for ${name}`)
     changes.push({ name, operation: 'set', value })
   }
-  const kept = new Set(configs.map(config => config.name))
-  const kind = kindOf(resourceType)
+  const requestedKeys = new Set(configs.map(config => config.name))
+  const kind = configResourceType(resourceType)
   const overrides =
     kind === null ? undefined : context.image().configs.get(configKey(kind, resourceName))
   for (const name of overrides?.keys() ?? []) {
-    if (!kept.has(name)) changes.push({ name, operation: 'delete', value: null })
+    if (!requestedKeys.has(name)) changes.push({ name, operation: 'delete', value: null })
   }
   return { kind: 'changes', changes }
 }

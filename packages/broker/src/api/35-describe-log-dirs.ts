@@ -23,13 +23,13 @@ export const describeLogDirs = handler({
   },
   handle: async (request, context) => {
     const directory = await context.replicas.describeLogDirs()
-    const isRequested = filterOf(request)
+    const isRequested = partitionFilter(request)
     const replicas = directory.replicas.filter(each => isRequested(each.topicName, each.partition))
     const topics = Array.from(
       Map.groupBy(replicas, each => each.topicName),
-      ([name, ofTopic]) => ({
+      ([name, topicItems]) => ({
         name,
-        partitions: ofTopic.map(({ partition, sizeBytes, offsetLag }) => ({
+        partitions: topicItems.map(({ partition, sizeBytes, offsetLag }) => ({
           partitionIndex: partition,
           partitionSize: sizeBytes,
           offsetLag,
@@ -57,7 +57,7 @@ export const describeLogDirs = handler({
   }),
 })
 
-function filterOf({ topics }: Request): (topic: string, partition: number) => boolean {
+function partitionFilter({ topics }: Request): (topic: string, partition: number) => boolean {
   if (topics === null) return () => true
   const requested = partitionsByTopic(topics.map(({ topic, partitions }) => [topic, partitions]))
   return (topic, partition) => requested.get(topic)?.has(partition) ?? false

@@ -5,14 +5,14 @@
  * Not supported: GSSAPI.
  */
 import { apis } from '@trimaran/protocol'
-import { needsNothing } from '../access/rules.ts'
+import { allowAll } from '../access/rules.ts'
 import { illegalSaslState } from '../sasl/session.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 export const saslAuthenticate = handler({
   api: apis.saslAuthenticate,
   versions: { min: 0, max: 2 },
-  access: needsNothing,
+  access: allowAll,
   handle: ({ authBytes }, context: AdminContext) =>
     context.connection.sasl?.authenticate(authBytes, context) ?? illegalSaslState(),
   errorResponse: (_request, errorCode) => ({

@@ -8,11 +8,11 @@
  *   throttled (KIP-599).
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createPartitions>
 type TopicRequest = Request['topics'][number]
@@ -22,29 +22,30 @@ export const createPartitions = handler({
   api: apis.createPartitions,
   versions: { min: 0, max: 3 },
   access: (request, { caller }) =>
-    each(request, 'topics', 'results', ({ name }) => caller.check('alter', 'topic', name)),
+    authorizeEach(request, 'topics', 'results', ({ name }) => caller.check('alter', 'topic', name)),
   handle: async (request, context: AdminContext) => {
-    const duplicates = duplicatesOf(request.topics.map(topic => topic.name))
-    const wanted = request.topics.filter(topic => !duplicates.has(topic.name))
-    const refused = [...duplicates].map(name => ({
+    const duplicates = findDuplicates(request.topics.map(topic => topic.name))
+    const validTopics = request.topics.filter(topic => !duplicates.has(topic.name))
+    const rejected = [...duplicates].map(name => ({
       name,
       errorCode: errorCodes.INVALID_REQUEST,
       errorMessage: 'Duplicate topic in request.',
     }))
-    const results = wanted.length === 0 ? [] : await grow(wanted, request, context)
-    return { results: [...refused, ...results] }
+    const results =
+      validTopics.length === 0 ? [] : await addPartitions(validTopics, request, context)
+    return { results: [...rejected, ...results] }
   },
   errorResponse: ({ topics }, errorCode) => ({
     results: topics.map(({ name }) => ({ name, errorCode, errorMessage: null })),
   }),
 })
 
-async function grow(
-  wanted: readonly TopicRequest[],
+async function addPartitions(
+  validTopics: readonly TopicRequest[],
   { timeoutMs, validateOnly }: Request,
   context: AdminContext,
 ): Promise<readonly TopicResponse[]> {
-  const topics = wanted.map(({ name, count, assignments }) => ({
+  const topics = validTopics.map(({ name, count, assignments }) => ({
     name,
     count,
     assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null,
@@ -57,17 +58,17 @@ async function grow(
   )
   if (forwarded.kind === 'failed') {
     const { errorCode, errorMessage } = forwarded
-    return wanted.map(({ name }) => ({ name, errorCode, errorMessage }))
+    return validTopics.map(({ name }) => ({ name, errorCode, errorMessage }))
   }
   context.quota?.throttle(forwarded.response.throttleTimeMs)
   const results = forwarded.response.topics
   if (!validateOnly) {
-    const done = new Set(successesOf(results).map(({ name }) => name))
-    const grown = topics.filter(({ name }) => done.has(name))
+    const done = new Set(successfulResults(results).map(({ name }) => name))
+    const expanded = topics.filter(({ name }) => done.has(name))
     logChange(
       context,
       'partitions added',
-      grown.map(({ name, count }) => `${name} to ${count}`),
+      expanded.map(({ name, count }) => `${name} to ${count}`),
     )
     await context.propagation.wait()
   }

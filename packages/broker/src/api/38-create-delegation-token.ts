@@ -10,7 +10,7 @@ import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 import {
-  boundedMs,
+  capToConfig,
   hmacOf,
   allowsTokenRequests,
   noTimestamp,
@@ -66,8 +66,8 @@ export const createDelegationToken = handler({
       owner,
       requester,
       renewers: request.renewers.map(principalFrom),
-      lifetimeMs: boundedMs(context, 'delegation.token.max.lifetime.ms', request.maxLifetimeMs),
-      periodMs: boundedMs(context, 'delegation.token.expiry.time.ms', -1),
+      lifetimeMs: capToConfig(context, 'delegation.token.max.lifetime.ms', request.maxLifetimeMs),
+      periodMs: capToConfig(context, 'delegation.token.expiry.time.ms', -1),
     })
     if ('failure' in changed) return withoutToken(request, requester, changed.failure.errorCode)
     logChange(context, 'delegation token created', [tokenId], { owner })

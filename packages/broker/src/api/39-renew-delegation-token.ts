@@ -3,16 +3,16 @@
  * lifetime.
  */
 import { apis } from '@trimaran/protocol'
-import { needsNothing } from '../access/rules.ts'
+import { allowAll } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { boundedMs, changeExpiry, expiryResponse } from './token-requests.ts'
+import { capToConfig, changeExpiry, expiryResponse } from './token-requests.ts'
 
 export const renewDelegationToken = handler({
   api: apis.renewDelegationToken,
   versions: { min: 1, max: 2 },
-  access: needsNothing,
+  access: allowAll,
   handle: ({ hmac, renewPeriodMs }, context: AdminContext) => {
-    const periodMs = boundedMs(context, 'delegation.token.expiry.time.ms', renewPeriodMs)
+    const periodMs = capToConfig(context, 'delegation.token.expiry.time.ms', renewPeriodMs)
     return changeExpiry(context, 'renewDelegationToken', hmac, periodMs)
   },
   errorResponse: (_request, errorCode) => expiryResponse(errorCode),

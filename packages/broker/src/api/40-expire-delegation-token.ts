@@ -3,14 +3,14 @@
  * period removes it immediately.
  */
 import { apis } from '@trimaran/protocol'
-import { needsNothing } from '../access/rules.ts'
+import { allowAll } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { changeExpiry, expiryResponse } from './token-requests.ts'
 
 export const expireDelegationToken = handler({
   api: apis.expireDelegationToken,
   versions: { min: 1, max: 2 },
-  access: needsNothing,
+  access: allowAll,
   handle: ({ hmac, expiryTimePeriodMs }, context: AdminContext) =>
     changeExpiry(context, 'expireDelegationToken', hmac, expiryTimePeriodMs),
   errorResponse: (_request, errorCode) => expiryResponse(errorCode),

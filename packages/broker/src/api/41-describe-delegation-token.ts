@@ -11,13 +11,13 @@ import { handler, type AdminContext } from './handler.ts'
 import {
   cachedHmacOf,
   ownerFields,
-  partsOf,
+  splitPrincipal,
   principalFrom,
   requesterOf,
   tokenRequestError,
 } from './token-requests.ts'
 
-const partiesOf = (token: DelegationToken): Principal[] => [
+const tokenPrincipals = (token: DelegationToken): Principal[] => [
   token.owner,
   token.requester,
   ...token.renewers,
@@ -34,13 +34,13 @@ export const describeDelegationToken = handler({
     if (rejection !== errorCodes.NONE) return failed(rejection)
     const requested = owners && new Set(owners.map(principalFrom))
     const isVisible = (token: DelegationToken): boolean =>
-      partiesOf(token).includes(requesterOf(context)) ||
-      context.caller.may('describe', 'delegationToken', token.tokenId) ||
-      context.caller.may('describeTokens', 'user', token.owner)
+      tokenPrincipals(token).includes(requesterOf(context)) ||
+      context.caller.isAllowed('describe', 'delegationToken', token.tokenId) ||
+      context.caller.isAllowed('describeTokens', 'user', token.owner)
     const tokens = [...context.image().delegationTokens.values()]
       .filter(
         token =>
-          (requested === null || partiesOf(token).some(each => requested.has(each))) &&
+          (requested === null || tokenPrincipals(token).some(each => requested.has(each))) &&
           isVisible(token),
       )
       .map(token => ({
@@ -50,7 +50,7 @@ export const describeDelegationToken = handler({
         maxTimestamp: token.maxTimestampMs,
         tokenId: token.tokenId,
         hmac: cachedHmacOf(context, token),
-        renewers: token.renewers.map(partsOf),
+        renewers: token.renewers.map(splitPrincipal),
       }))
     return { errorCode: errorCodes.NONE, tokens }
   },

@@ -3,15 +3,17 @@
  * GROUP_ID_NOT_FOUND. Duplicate names are handled once.
  */
 import { apis } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { handler } from './handler.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 
 export const deleteGroups = handler({
   api: apis.deleteGroups,
   versions: { min: 0, max: 2 },
   access: (request, { caller }) =>
-    each(request, 'groupsNames', 'results', groupId => caller.check('delete', 'group', groupId)),
+    authorizeEach(request, 'groupsNames', 'results', groupId =>
+      caller.check('delete', 'group', groupId),
+    ),
   handle: async (request, context) => {
     const groupIds = [...new Set(request.groupsNames)]
     const results = await Promise.all(
@@ -20,7 +22,7 @@ export const deleteGroups = handler({
     logChange(
       context,
       'groups deleted',
-      successesOf(results).map(({ groupId }) => groupId),
+      successfulResults(results).map(({ groupId }) => groupId),
     )
     return { results }
   },

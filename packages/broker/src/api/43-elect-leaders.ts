@@ -7,10 +7,10 @@
  * carries it.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.electLeaders>
 type Response = ResponseOf<typeof apis.electLeaders>
@@ -26,7 +26,7 @@ const electionKinds = ['preferred', 'unclean'] as const
 export const electLeaders = handler({
   api: apis.electLeaders,
   versions: { min: 0, max: 2 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const kind = electionKinds[request.electionType]
     const partitions = partitionsOf(request)
@@ -50,7 +50,7 @@ export const electLeaders = handler({
     logChange(
       context,
       'leaders elected',
-      successesOf(results).map(({ topic, partition }) => `${topic}-${partition}`),
+      successfulResults(results).map(({ topic, partition }) => `${topic}-${partition}`),
       { electionType: kind },
     )
     await context.propagation.wait()
@@ -83,9 +83,9 @@ const failed = (
 
 function byTopic(results: readonly Result[]): Response['replicaElectionResults'] {
   const topics = Map.groupBy(results, ({ topic }) => topic)
-  return Array.from(topics, ([topic, ofTopic]) => ({
+  return Array.from(topics, ([topic, topicItems]) => ({
     topic,
-    partitionResult: ofTopic.map(({ partition, errorCode, errorMessage }) => ({
+    partitionResult: topicItems.map(({ partition, errorCode, errorMessage }) => ({
       partitionId: partition,
       errorCode,
       errorMessage,

@@ -8,16 +8,16 @@
  * Not supported: broker logger and client metrics resources (INVALID_REQUEST).
  */
 import { apis, type RequestOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import {
   alterResources,
-  denialOf,
+  authorizeConfigResource,
   failedResources,
   rejectedPlan,
   type RequestedResource,
   type ConfigChange,
 } from './alter-configs.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Resource = RequestOf<typeof apis.incrementalAlterConfigs>['resources'][number]
@@ -28,21 +28,24 @@ export const incrementalAlterConfigs = handler({
   api: apis.incrementalAlterConfigs,
   versions: { min: 0, max: 1 },
   access: (request, context) =>
-    each(request, 'resources', 'responses', resource =>
-      denialOf('alterConfigs', resource, context),
+    authorizeEach(request, 'resources', 'responses', resource =>
+      authorizeConfigResource('alterConfigs', resource, context),
     ),
   handle: async (request, context: AdminContext) => {
-    const requested = request.resources.map(resource => ({ ...resource, plan: planOf(resource) }))
+    const requested = request.resources.map(resource => ({
+      ...resource,
+      plan: planChanges(resource),
+    }))
     const responses = await alterResources(requested, request.validateOnly, context)
     return { responses }
   },
   errorResponse: failedResources,
 })
 
-function planOf({ configs }: Resource): RequestedResource['plan'] {
-  const twice = duplicatesOf(configs.map(config => config.name))
-  if (twice.size > 0)
-    return rejectedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
+function planChanges({ configs }: Resource): RequestedResource['plan'] {
+  const duplicateKeys = findDuplicates(configs.map(config => config.name))
+  if (duplicateKeys.size > 0)
+    return rejectedPlan(`Error due to duplicate config keys: ${[...duplicateKeys].join(', ')}`)
   const changes: ConfigChange[] = []
   for (const { name, configOperation, value } of configs) {
     const operation = operations[configOperation]

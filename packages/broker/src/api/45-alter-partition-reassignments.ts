@@ -10,12 +10,12 @@
  *   whole request fails.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
-import { type Forwarded, inParts } from '../forward.ts'
+import { requireClusterAccess } from '../access/rules.ts'
+import { type Forwarded, splitByPartitionCount } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.alterPartitionReassignments>
 type TopicResponse = ResponseOf<typeof apis.alterPartitionReassignments>['responses'][number]
@@ -36,13 +36,13 @@ interface PartitionResponse {
 export const alterPartitionReassignments = handler({
   api: apis.alterPartitionReassignments,
   versions: { min: 0, max: 1 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { allowReplicationFactorChange } = request
     const requested = reassignmentsOf(request)
-    const duplicates = duplicatesOf(requested.map(keyOf))
-    const wanted = requested.filter(each => !duplicates.has(keyOf(each)))
-    const { responses, failure } = await reassign(wanted, request, context)
+    const duplicates = findDuplicates(requested.map(keyOf))
+    const validReassignments = requested.filter(each => !duplicates.has(keyOf(each)))
+    const { responses, failure } = await reassign(validReassignments, request, context)
     for (const each of requested) {
       const errorMessage = `${each.topic}-${each.partition} appears more than once in the request.`
       if (duplicates.has(keyOf(each)))
@@ -80,7 +80,7 @@ const keyOf = ({ topic, partition }: Pick<Reassignment, 'topic' | 'partition'>):
 
 /** `failure` is the top-level error, set if the controller responded to no part of the request. */
 async function reassign(
-  wanted: readonly Reassignment[],
+  validReassignments: readonly Reassignment[],
   { timeoutMs, allowReplicationFactorChange }: Request,
   context: AdminContext,
 ): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
@@ -88,7 +88,7 @@ async function reassign(
   const deadlineMs = clock.monotonicMs() + timeoutMs
   const responses: PartitionResponse[] = []
   let failure: Failure | null = null
-  for (const partitions of inParts(wanted, () => 1)) {
+  for (const partitions of splitByPartitionCount(validReassignments, () => 1)) {
     const forwarded: Forwarded<'alterPartitionReassignments'> =
       failure ??
       (await forwardChange(
@@ -97,7 +97,7 @@ async function reassign(
         { allowReplicationFactorChange, partitions },
         deadlineMs - clock.monotonicMs(),
       ))
-    if (forwarded.kind === 'answered') {
+    if (forwarded.kind === 'responded') {
       responses.push(...forwarded.response.partitions)
       continue
     }
@@ -107,12 +107,12 @@ async function reassign(
     const { errorCode, errorMessage } = forwarded
     for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
   }
-  const done = new Set(successesOf(responses).map(keyOf))
-  const begun = wanted.filter(each => done.has(keyOf(each)))
+  const done = new Set(successfulResults(responses).map(keyOf))
+  const applied = validReassignments.filter(each => done.has(keyOf(each)))
   logChange(
     context,
     'partitions reassigned',
-    begun.map(({ topic, partition, replicas }) =>
+    applied.map(({ topic, partition, replicas }) =>
       replicas === null
         ? `${topic}-${partition} cancelled`
         : `${topic}-${partition} to ${replicas.join(',')}`,

@@ -7,7 +7,7 @@
  */
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -16,18 +16,18 @@ type TopicResponse = ResponseOf<typeof apis.listPartitionReassignments>['topics'
 export const listPartitionReassignments = handler({
   api: apis.listPartitionReassignments,
   versions: { min: 0, max: 0 },
-  access: needsCluster('describe'),
+  access: requireClusterAccess('describe'),
   handle: (request, context: AdminContext) => {
     const image = context.image()
     const topics: TopicResponse[] = []
     if (request.topics === null) {
-      for (const topic of image.topicsByName.values()) push(topics, topic, () => true)
+      for (const topic of image.topicsByName.values()) addReassignments(topics, topic, () => true)
     } else {
       const requested = partitionsByTopic(
         request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]),
       )
       for (const [name, partitions] of requested)
-        push(topics, image.topicsByName.get(name), p => partitions.has(p))
+        addReassignments(topics, image.topicsByName.get(name), p => partitions.has(p))
     }
     return { errorCode: errorCodes.NONE, errorMessage: null, topics }
   },
@@ -38,7 +38,7 @@ export const listPartitionReassignments = handler({
   }),
 })
 
-function push(
+function addReassignments(
   topics: TopicResponse[],
   topic: TopicImage | undefined,
   isRequested: (partition: number) => boolean,

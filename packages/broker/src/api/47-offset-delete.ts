@@ -5,7 +5,7 @@
  * missing offset succeeds.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const offsetDelete = handler({
@@ -13,7 +13,7 @@ export const offsetDelete = handler({
   versions: { min: 0, max: 0 },
   access: (request, { caller }) =>
     caller.check('delete', 'group', request.groupId) ||
-    each(request, 'topics', 'topics', ({ name, partitions }) => {
+    authorizeEach(request, 'topics', 'topics', ({ name, partitions }) => {
       const errorCode = caller.check('read', 'topic', name)
       return (
         errorCode && {
@@ -26,27 +26,31 @@ export const offsetDelete = handler({
     const image = context.image()
     const requested = request.topics.map(({ name, partitions }) => {
       const partitionCount = image.topicsByName.get(name)?.partitions.length ?? 0
-      const isThere = (index: number) => index >= 0 && index < partitionCount
-      return { name, indexes: partitions.map(each => each.partitionIndex), isThere }
+      const partitionExists = (index: number) => index >= 0 && index < partitionCount
+      return {
+        name,
+        indexes: partitions.map(each => each.partitionIndex),
+        partitionExists: partitionExists,
+      }
     })
     const deleted = await context.groups.deleteOffsets({
       groupId: request.groupId,
-      topics: requested.map(({ name, indexes, isThere }) => ({
+      topics: requested.map(({ name, indexes, partitionExists }) => ({
         name,
-        partitions: indexes.filter(isThere),
+        partitions: indexes.filter(partitionExists),
       })),
     })
     const { errorCode } = deleted
     if (errorCode !== errorCodes.NONE) return failed(request, errorCode)
     return {
       errorCode,
-      topics: requested.map(({ name, indexes, isThere }, at) => {
+      topics: requested.map(({ name, indexes, partitionExists }, at) => {
         const results = deleted.topics[at]?.partitions.values()
         return {
           name,
           partitions: indexes.map(partitionIndex => ({
             partitionIndex,
-            errorCode: isThere(partitionIndex)
+            errorCode: partitionExists(partitionIndex)
               ? (results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
               : errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
           })),

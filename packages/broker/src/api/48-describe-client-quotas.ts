@@ -6,8 +6,8 @@ import {
   type CallOutcome,
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { requireClusterAccess } from '../access/rules.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Component = RequestOf<typeof apis.describeClientQuotas>['components'][number]
@@ -19,17 +19,17 @@ const failed = (outcome: CallOutcome) => ({ ...outcome, entries: null })
 export const describeClientQuotas = handler({
   api: apis.describeClientQuotas,
   versions: { min: 0, max: 1 },
-  access: needsCluster('describeConfigs'),
+  access: requireClusterAccess('describeConfigs'),
   handle: ({ components, strict }, context: AdminContext) => {
-    const problem = problemOf(components)
+    const problem = validateFilter(components)
     if (problem !== null) return failed(problem)
     const entries = [...context.image().clientQuotas.values()].flatMap(quota => {
       const entity = inResponseOrder(quotaComponentsOf(quota.entity))
       const isMatched = ({ entityType, matchType, match }: Component): boolean =>
         entity.some(
-          own =>
-            own.entityType === entityType &&
-            (matchTypes[matchType] === 'SPECIFIED' || own.entityName === match),
+          component =>
+            component.entityType === entityType &&
+            (matchTypes[matchType] === 'SPECIFIED' || component.entityName === match),
         )
       if (!components.every(isMatched) || (strict && entity.length > components.length)) return []
       return [{ entity, values: [...quota.values].map(([key, value]) => ({ key, value })) }]
@@ -44,7 +44,7 @@ const invalid = (errorMessage: string): CallOutcome => ({
   errorMessage,
 })
 
-function problemOf(components: readonly Component[]): CallOutcome | null {
+function validateFilter(components: readonly Component[]): CallOutcome | null {
   for (const { entityType, matchType, match } of components) {
     if (entityType === '') return invalid('Invalid empty entity type.')
     if (!quotaEntityFields.has(entityType)) {
@@ -54,12 +54,12 @@ function problemOf(components: readonly Component[]): CallOutcome | null {
     const type = matchTypes[matchType]
     if (type === undefined) return invalid(`Unknown match type ${matchType}`)
     if ((type === 'EXACT') === (match === null)) {
-      const but = match === null ? 'set match string to null' : 'also specified a match string'
-      return invalid(`Request specified MATCH_TYPE_${type}, but ${but}.`)
+      const mismatch = match === null ? 'set match string to null' : 'also specified a match string'
+      return invalid(`Request specified MATCH_TYPE_${type}, but ${mismatch}.`)
     }
   }
   const types = components.map(({ entityType }) => entityType)
-  const [twice] = duplicatesOf(types)
+  const [twice] = findDuplicates(types)
   if (twice !== undefined)
     return invalid(`Entity type ${twice} cannot appear more than once in the filter.`)
   if (types.length === 1 || !types.includes('ip')) return null

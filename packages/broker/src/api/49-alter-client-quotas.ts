@@ -6,8 +6,8 @@
  */
 import type { CallOutcome } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { requireClusterAccess } from '../access/rules.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -18,7 +18,7 @@ const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: 
 export const alterClientQuotas = handler({
   api: apis.alterClientQuotas,
   versions: { min: 0, max: 1 },
-  access: needsCluster('alterConfigs'),
+  access: requireClusterAccess('alterConfigs'),
   handle: async (request, context: AdminContext) => {
     const { validateOnly } = request
     const entries = request.entries.map(({ entity, ops }) => ({
@@ -28,7 +28,7 @@ export const alterClientQuotas = handler({
     const changed = await changeSecurity(context, 'alterClientQuotas', { validateOnly, entries })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
-    const names = successesOf(results).map(({ entity }) =>
+    const names = successfulResults(results).map(({ entity }) =>
       entity.map(each => `${each.entityType}=${each.entityName ?? '<default>'}`).join(),
     )
     if (!validateOnly) logChange(context, 'quotas changed', names)

@@ -4,30 +4,30 @@
  */
 import { securityNameLengthMax } from '@trimaran/metadata'
 import { apis, errorCodes, scramMechanisms } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { requireClusterAccess } from '../access/rules.ts'
+import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
-const refused = (user: string, errorCode: number, why: string) => ({
+const failedResult = (user: string, errorCode: number, reason: string) => ({
   user,
   errorCode,
-  errorMessage: `${why}: ${user.slice(0, securityNameLengthMax)}`,
+  errorMessage: `${reason}: ${user.slice(0, securityNameLengthMax)}`,
   credentialInfos: [],
 })
 
 export const describeUserScramCredentials = handler({
   api: apis.describeUserScramCredentials,
   versions: { min: 0, max: 0 },
-  access: needsCluster('describe'),
+  access: requireClusterAccess('describe'),
   handle: ({ users }, context: AdminContext) => {
     const { scramCredentials } = context.image()
     const requested = users?.map(({ name }) => name) ?? []
-    const twice = duplicatesOf(requested)
+    const duplicates = findDuplicates(requested)
     const names =
       requested.length === 0 ? [...scramCredentials.keys()].toSorted() : [...new Set(requested)]
     const results = names.map(user => {
-      if (twice.has(user)) {
-        return refused(
+      if (duplicates.has(user)) {
+        return failedResult(
           user,
           errorCodes.DUPLICATE_RESOURCE,
           'Cannot describe SCRAM credentials for the same user twice in a single request',
@@ -35,7 +35,7 @@ export const describeUserScramCredentials = handler({
       }
       const credentials = scramCredentials.get(user)
       if (credentials === undefined) {
-        return refused(
+        return failedResult(
           user,
           errorCodes.RESOURCE_NOT_FOUND,
           'Attempt to describe a user credential that does not exist',

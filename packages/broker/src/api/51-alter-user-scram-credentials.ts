@@ -6,8 +6,8 @@
 import { emptyBytes, type Hashing } from '@trimaran/common'
 import type { CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, scramKeysOf, scramMechanismOf, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { requireClusterAccess } from '../access/rules.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -44,7 +44,7 @@ function withKeys(
 export const alterUserScramCredentials = handler({
   api: apis.alterUserScramCredentials,
   versions: { min: 0, max: 0 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     if (request.upsertions.length > upsertionsMax) return failed(request, tooMany)
     const { deletions } = request
@@ -55,7 +55,7 @@ export const alterUserScramCredentials = handler({
     })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
-    const done = successesOf(results).map(({ user }) => user)
+    const done = successfulResults(results).map(({ user }) => user)
     const deleted = new Set(deletions.map(({ name }) => name))
     logChange(
       context,

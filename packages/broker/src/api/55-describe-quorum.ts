@@ -7,7 +7,7 @@
  */
 import type { QuorumReplica } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
@@ -23,7 +23,7 @@ export const controllerListener = 'CONTROLLER'
 export const describeQuorum = handler({
   api: apis.describeQuorum,
   versions: { min: 0, max: 2 },
-  access: needsCluster('describe'),
+  access: requireClusterAccess('describe'),
   handle: async (request, context: AdminContext) => {
     const forwarded = await forward(
       context.controller,
@@ -55,7 +55,9 @@ export const describeQuorum = handler({
     const topics = [...requested].map(([topicName, partitions]): TopicResponse => ({
       topicName,
       partitions: [...partitions].map(partition =>
-        topicName === clusterMetadataTopic && partition === 0 ? described : unknown(partition),
+        topicName === clusterMetadataTopic && partition === 0
+          ? described
+          : unknownPartition(partition),
       ),
     }))
     // Include observers with a known address, because AddRaftVoter needs it to promote them.
@@ -86,7 +88,7 @@ const replicaState = (replica: QuorumReplica): PartitionResponse['currentVoters'
   lastCaughtUpTimestamp: replica.lastCaughtUpTimestampMs,
 })
 
-const unknown = (partitionIndex: number): PartitionResponse => ({
+const unknownPartition = (partitionIndex: number): PartitionResponse => ({
   partitionIndex,
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: null,

@@ -7,9 +7,9 @@
  */
 import { groupsFormatVersion, type CallOutcome, untilAllAreUpgraded } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { logChange } from './audit-log.ts'
-import { reachesFormat } from './cluster-format.ts'
+import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
 import { type AdminContext, handler } from './handler.ts'
 
@@ -20,7 +20,7 @@ const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 }
 export const updateFeatures = handler({
   api: apis.updateFeatures,
   versions: { min: 0, max: 2 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { errorCode, errorMessage } = await update(request, context)
     const done = errorCode === errorCodes.NONE ? request.featureUpdates : []
@@ -40,12 +40,12 @@ async function update(
   { featureUpdates, validateOnly, timeoutMs }: Request,
   context: AdminContext,
 ): Promise<CallOutcome> {
-  const odd = featureUpdates.find(
+  const unknownUpdate = featureUpdates.find(
     ({ upgradeType }) => !Object.values(upgradeTypes).includes(upgradeType),
   )
-  if (odd !== undefined)
-    return invalid(`Unknown upgrade type ${odd.upgradeType}; expected 1, 2 or 3.`)
-  if (!(await reachesFormat(context, groupsFormatVersion))) {
+  if (unknownUpdate !== undefined)
+    return invalid(`Unknown upgrade type ${unknownUpdate.upgradeType}; expected 1, 2 or 3.`)
+  if (!(await awaitFormatVersion(context, groupsFormatVersion))) {
     return invalid(`No feature can be changed ${untilAllAreUpgraded}.`)
   }
   const updates = featureUpdates.map(each => ({

@@ -9,9 +9,9 @@
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { BrokerImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { needsCluster, needsNothing } from '../access/rules.ts'
+import { requireClusterAccess, allowAll } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
-import { clusterView, nodeOf } from '../topics.ts'
+import { clusterView, brokerEndpoint } from '../topics.ts'
 import { handler } from './handler.ts'
 import type { AdminContext, AdminServices, HandlerContext, RequestOrigin } from './handler.ts'
 
@@ -33,14 +33,14 @@ export interface ControllerServices extends AdminServices {
 export const describeCluster = handler({
   api: apis.describeCluster,
   versions: { min: 0, max: 2 },
-  access: needsNothing,
+  access: allowAll,
   handle: (request, context) => {
-    const rejection = endpointErrorOf(request, 'broker', context)
+    const rejection = checkEndpointType(request, 'broker', context)
     if (rejection !== null) return rejection
     const { brokers, controllerId } = clusterView(context)
     const live = brokers.map(node => ({ ...node, brokerId: node.nodeId, isFenced: false }))
     const all = request.includeFencedBrokers ? [...live, ...fencedBrokers(context)] : live
-    return described(request, context, { controllerId, brokers: all })
+    return buildResponse(request, context, { controllerId, brokers: all })
   },
   errorResponse: failed,
 })
@@ -49,9 +49,9 @@ export const describeControllers = handler({
   api: apis.describeCluster,
   versions: { min: 0, max: 2 },
   // Kafka also requires ALTER on the controller listener.
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: (request, context: ControllerServices & RequestOrigin) => {
-    const rejection = endpointErrorOf(request, 'controller', context)
+    const rejection = checkEndpointType(request, 'controller', context)
     if (rejection !== null) return rejection
     const { leaderId, voters } = context.quorum()
     const brokers = voters.map(({ nodeId, host, port }) => ({
@@ -61,12 +61,12 @@ export const describeControllers = handler({
       rack: null,
       isFenced: false,
     }))
-    return described(request, context, { controllerId: leaderId ?? -1, brokers })
+    return buildResponse(request, context, { controllerId: leaderId ?? -1, brokers })
   },
   errorResponse: failed,
 })
 
-const described = (
+const buildResponse = (
   { endpointType, includeClusterAuthorizedOperations }: Request,
   { clusterId, caller }: AdminContext,
   nodes: Pick<Response, 'controllerId' | 'brokers'>,
@@ -82,21 +82,21 @@ const described = (
 })
 
 /** Returns null if the request is for this endpoint type. */
-function endpointErrorOf(
+function checkEndpointType(
   request: Request,
-  own: EndpointKind,
+  localKind: EndpointKind,
   { clusterId, header }: AdminContext,
 ): Response | null {
   const { endpointType } = request
-  if (endpointType === endpointTypes[own]) return null
-  const other = own === 'broker' ? 'controller' : 'broker'
+  if (endpointType === endpointTypes[localKind]) return null
+  const other = localKind === 'broker' ? 'controller' : 'broker'
   const isOther = endpointType === endpointTypes[other]
   const mismatch =
     header.apiVersion === 0 ? errorCodes.INVALID_REQUEST : errorCodes.MISMATCHED_ENDPOINT_TYPE
   return {
     ...failed(request, isOther ? mismatch : errorCodes.UNSUPPORTED_ENDPOINT_TYPE),
     errorMessage: isOther
-      ? `The request was sent to a ${own} endpoint, but it requires a ${other} endpoint.`
+      ? `The request was sent to a ${localKind} endpoint, but it requires a ${other} endpoint.`
       : `Unsupported endpoint type ${endpointType}`,
     endpointType: endpointTypes.broker,
     clusterId,
@@ -123,7 +123,7 @@ function fencedBrokers(
     .filter((broker: BrokerImage) => broker.fenced)
     .sort((a, b) => a.id - b.id)
     .flatMap(broker => {
-      const node = nodeOf(context.image(), broker.id, listenerName)
+      const node = brokerEndpoint(context.image(), broker.id, listenerName)
       if (node === undefined) return []
       const { host, port, rack } = node
       return [{ brokerId: broker.id, host, port, rack, isFenced: true }]

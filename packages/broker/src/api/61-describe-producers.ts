@@ -4,7 +4,7 @@
  * have tens of thousands of producers.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { eachTopic } from '../access/rules.ts'
+import { authorizeEachTopic } from '../access/rules.ts'
 import { partitionOf, topicNameProblem } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
@@ -12,7 +12,7 @@ import { handler } from './handler.ts'
 export const describeProducers = handler({
   api: apis.describeProducers,
   versions: { min: 0, max: 0 },
-  access: (request, context) => eachTopic('read', request, context),
+  access: (request, context) => authorizeEachTopic('read', request, context),
   handle: (request, context) => {
     const requested = partitionsByTopic(
       request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]),
@@ -28,8 +28,8 @@ export const describeProducers = handler({
       return {
         name,
         partitions: Array.from(partitions, partitionIndex => {
-          const isThere = topic !== undefined && partitionOf(topic, partitionIndex) !== undefined
-          const { errorCode, producers } = isThere
+          const exists = topic !== undefined && partitionOf(topic, partitionIndex) !== undefined
+          const { errorCode, producers } = exists
             ? context.replicas.reads.producers(topic.id, partitionIndex)
             : { errorCode: missing, producers: [] }
           const activeProducers = Array.from(producers, producer => ({

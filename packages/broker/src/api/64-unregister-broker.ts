@@ -3,7 +3,7 @@
  * the controller.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
@@ -11,7 +11,7 @@ import { logChange } from './audit-log.ts'
 export const unregisterBroker = handler({
   api: apis.unregisterBroker,
   versions: { min: 0, max: 0 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { brokerId } = request
     const forwarded = await forwardChange(

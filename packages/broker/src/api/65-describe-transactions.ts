@@ -9,20 +9,22 @@
  */
 import { describeTransactionError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const describeTransactions = handler({
   api: apis.describeTransactions,
   versions: { min: 0, max: 0 },
   access: (request, { caller }) =>
-    each(request, 'transactionalIds', 'transactionStates', id =>
+    authorizeEach(request, 'transactionalIds', 'transactionStates', id =>
       caller.check('describe', 'transactionalId', id),
     ),
   handle: ({ transactionalIds }, { transactions, caller }) => ({
     transactionStates: Array.from(new Set(transactionalIds), id => {
       const described = transactions.coordinator.describe(id)
-      const topics = described.topics.filter(({ topic }) => caller.may('describe', 'topic', topic))
+      const topics = described.topics.filter(({ topic }) =>
+        caller.isAllowed('describe', 'topic', topic),
+      )
       return { ...described, topics }
     }),
   }),

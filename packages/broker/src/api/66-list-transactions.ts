@@ -18,7 +18,7 @@ export const listTransactions = handler({
     filterResponse(request, response => ({
       ...response,
       transactionStates: response.transactionStates.filter(({ transactionalId }) =>
-        caller.may('describe', 'transactionalId', transactionalId),
+        caller.isAllowed('describe', 'transactionalId', transactionalId),
       ),
     })),
   handle: async (request, context) => ({

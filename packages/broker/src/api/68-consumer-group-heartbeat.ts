@@ -6,7 +6,7 @@
  */
 import { consumerHeartbeat, consumerHeartbeatError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
-import { needsGroupAndSubscription } from '../access/rules.ts'
+import { requireGroupAndSubscriptionAccess } from '../access/rules.ts'
 import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
 
@@ -15,7 +15,7 @@ const firstVersionWithOwnId = 1
 export const consumerGroupHeartbeat = handler({
   api: apis.consumerGroupHeartbeat,
   versions: { min: 0, max: 1 },
-  access: needsGroupAndSubscription,
+  access: requireGroupAndSubscriptionAccess,
   handle: (request, { groups, header, connection, caller }) =>
     consumerHeartbeat(groups, {
       ...request,
@@ -23,7 +23,7 @@ export const consumerGroupHeartbeat = handler({
       clientHost: clientHost(connection.remoteAddress),
       clientSoftware: Object.values(connection.clientSoftware ?? {}).join(' '),
       choosesMemberId: header.apiVersion >= firstVersionWithOwnId,
-      mayDescribe: topic => caller.may('describe', 'topic', topic),
+      mayDescribe: topic => caller.isAllowed('describe', 'topic', topic),
     }),
   errorResponse: (_request, errorCode) => consumerHeartbeatError(errorCode),
 })

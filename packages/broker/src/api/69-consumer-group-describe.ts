@@ -9,8 +9,8 @@
 import { consumerGroupError, describeConsumerGroup } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
-import { each } from '../access/rules.ts'
-import { describedGroups } from './described-groups.ts'
+import { authorizeEach } from '../access/rules.ts'
+import { describeAuthorizedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 const failed = (...error: Parameters<typeof consumerGroupError>) => ({
@@ -22,9 +22,16 @@ export const consumerGroupDescribe = handler({
   api: apis.consumerGroupDescribe,
   versions: { min: 0, max: 1 },
   access: (request, { caller }) =>
-    each(request, 'groupIds', 'groups', groupId => caller.check('describe', 'group', groupId)),
+    authorizeEach(request, 'groupIds', 'groups', groupId =>
+      caller.check('describe', 'group', groupId),
+    ),
   handle: (request, { groups, caller }) =>
-    describedGroups(request, caller, groupId => describeConsumerGroup(groups, groupId), failed),
+    describeAuthorizedGroups(
+      request,
+      caller,
+      groupId => describeConsumerGroup(groups, groupId),
+      failed,
+    ),
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map(groupId => failed(groupId, errorCode)),
   }),

@@ -8,7 +8,7 @@
  */
 import { groupsWithSettings } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { resourceTypes } from './alter-configs.ts'
 import { handler } from './handler.ts'
 
@@ -19,7 +19,7 @@ const known: readonly number[] = Object.values(resourceTypes)
 export const listConfigResources = handler({
   api: apis.listConfigResources,
   versions: { min: 0, max: 1 },
-  access: needsCluster('describeConfigs'),
+  access: requireClusterAccess('describeConfigs'),
   handle: (request, context) => {
     if (context.header.apiVersion === 0) return empty(request, errorCodes.NONE)
     const requested = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes)

@@ -30,22 +30,25 @@ export const describeTopicPartitions = handler({
   handle: (request, context) => {
     const image = context.image()
     const { cursor } = request
-    const named = new Set(request.topics.map(topic => topic.name))
-    const cursorFits = cursor === null || named.size === 0 || named.has(cursor.topicName)
-    if (!cursorFits || (cursor !== null && cursor.partitionIndex < 0)) {
-      const topics = [...named].map(name => failedTopic(errorCodes.INVALID_REQUEST, name, zeroUuid))
+    const requestedNames = new Set(request.topics.map(topic => topic.name))
+    const isCursorValid =
+      cursor === null || requestedNames.size === 0 || requestedNames.has(cursor.topicName)
+    if (!isCursorValid || (cursor !== null && cursor.partitionIndex < 0)) {
+      const topics = [...requestedNames].map(name =>
+        failedTopic(errorCodes.INVALID_REQUEST, name, zeroUuid),
+      )
       return { topics, nextCursor: null }
     }
     const from = cursor?.topicName ?? ''
     const { caller } = context
     const denied: TopicResponse[] = []
     const isAllowed = (name: string): boolean => {
-      if (named.size === 0) return caller.may('describe', 'topic', name)
+      if (requestedNames.size === 0) return caller.isAllowed('describe', 'topic', name)
       const denial = caller.check('describe', 'topic', name)
       if (denial !== errorCodes.NONE) denied.push(failedTopic(denial, name, zeroUuid))
       return denial === errorCodes.NONE
     }
-    const names = [...(named.size === 0 ? image.topicsByName.keys() : named)]
+    const names = [...(requestedNames.size === 0 ? image.topicsByName.keys() : requestedNames)]
       .filter(name => name >= from && isAllowed(name))
       .sort()
     const response = page(names, request, image, context)
@@ -63,18 +66,18 @@ function page(
   image: Image,
   context: HandlerContext,
 ): Response {
-  let left = Math.max(
+  let remaining = Math.max(
     1,
     Math.min(responsePartitionLimit, context.config.maxRequestPartitionSizeLimit),
   )
   const views = new PartitionViews(image, context.connection.listenerName)
   const topics: TopicResponse[] = []
-  const upTo = (nextCursor: Response['nextCursor']): Response => ({
+  const pageEndingAt = (nextCursor: Response['nextCursor']): Response => ({
     topics,
     nextCursor,
   })
   for (const name of names) {
-    if (left === 0) return upTo({ topicName: name, partitionIndex: 0 })
+    if (remaining === 0) return pageEndingAt({ topicName: name, partitionIndex: 0 })
     const topic = image.topicsByName.get(name)
     if (topic === undefined) {
       const code =
@@ -85,12 +88,12 @@ function page(
       continue
     }
     const first = name === cursor?.topicName ? cursor.partitionIndex : 0
-    const end = Math.min(topic.partitions.length, first + left)
+    const end = Math.min(topic.partitions.length, first + remaining)
     topics.push(describe(topic, topic.partitions.slice(first, end), views, context))
-    left -= Math.max(0, end - first)
-    if (end < topic.partitions.length) return upTo({ topicName: name, partitionIndex: end })
+    remaining -= Math.max(0, end - first)
+    if (end < topic.partitions.length) return pageEndingAt({ topicName: name, partitionIndex: end })
   }
-  return upTo(null)
+  return pageEndingAt(null)
 }
 
 function describe(

@@ -6,14 +6,14 @@
  * its assignment in the join response, one heartbeat earlier than with Kafka.
  */
 import { apis } from '@trimaran/protocol'
-import { needsGroupAndSubscription } from '../access/rules.ts'
+import { requireGroupAndSubscriptionAccess } from '../access/rules.ts'
 import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
 
 export const shareGroupHeartbeat = handler({
   api: apis.shareGroupHeartbeat,
   versions: { min: 1, max: 1 },
-  access: needsGroupAndSubscription,
+  access: requireGroupAndSubscriptionAccess,
   handle: (request, { shareGroups, header, connection }) =>
     shareGroups.heartbeat({
       ...request,

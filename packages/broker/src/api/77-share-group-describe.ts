@@ -8,17 +8,19 @@
  */
 import { apis } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
-import { each } from '../access/rules.ts'
-import { describedGroups } from './described-groups.ts'
+import { authorizeEach } from '../access/rules.ts'
+import { describeAuthorizedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 export const shareGroupDescribe = handler({
   api: apis.shareGroupDescribe,
   versions: { min: 1, max: 1 },
   access: (request, { caller }) =>
-    each(request, 'groupIds', 'groups', groupId => caller.check('describe', 'group', groupId)),
+    authorizeEach(request, 'groupIds', 'groups', groupId =>
+      caller.check('describe', 'group', groupId),
+    ),
   handle: (request, { shareGroups, caller }) =>
-    describedGroups(request, caller, groupId => shareGroups.describe(groupId), failed),
+    describeAuthorizedGroups(request, caller, groupId => shareGroups.describe(groupId), failed),
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map(groupId => failed(groupId, errorCode, null)),
   }),

@@ -15,9 +15,13 @@
 import { ByPartition } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { PartitionName } from '../replication/types.ts'
-import { type Delivery, nothingDelivered, type ShareFetchLimits } from '../share/share-fetch.ts'
+import {
+  type Delivery,
+  deliveryWithoutRecords,
+  type ShareFetchLimits,
+} from '../share/share-fetch.ts'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
-import { noState, refusal } from '../share/share-partition.ts'
+import { noState, errorResult } from '../share/share-partition.ts'
 import type { SessionPartition, ShareSession } from '../share/share-session.ts'
 import { type ShareResult, success } from '../share/window.ts'
 import { topicConfig } from '../topic-configs.ts'
@@ -30,11 +34,11 @@ import {
   byTopic,
   currentLeaderOf,
   failedRequest,
-  type NamedPartition,
-  namedPartitions,
+  type RequestedPartition,
+  requestedPartitions,
   hasMemberId,
-  needsShareGroup,
-  noMember,
+  requireShareGroupAccess,
+  missingMemberResponse,
   partitionError,
 } from './share-requests.ts'
 import { tryRenewLease } from './stale-reads.ts'
@@ -49,48 +53,51 @@ interface PartitionResult extends PartitionName {
   readonly acknowledged: ShareResult
 }
 
-interface Plan {
+interface ShareFetchPlan {
   readonly served: readonly SessionPartition[]
-  readonly refused: readonly PartitionResult[]
+  readonly rejected: readonly PartitionResult[]
   readonly deadlineMs: number
 }
 
 export const shareFetch = handler({
   api: apis.shareFetch,
   versions: { min: 1, max: 2 },
-  access: needsShareGroup,
+  access: requireShareGroupAccess,
   handle: async (request, context) => {
     const { shares, connection, clock } = context
-    if (!hasMemberId(request)) return noMember
-    const named = namedPartitions(request)
+    if (!hasMemberId(request)) return missingMemberResponse
+    const named = requestedPartitions(request)
     const acknowledging = named.filter(({ batches }) => batches.length > 0)
-    const problem = problemOf(request, acknowledging)
+    const problem = validateRequest(request, acknowledging)
     if (problem !== null) return failedRequest(errorCodes.INVALID_REQUEST, problem)
     const deadlineMs = clock.monotonicMs() + Math.min(request.maxWaitMs, waitMaxMs)
-    const session = shares.enter(request, connection)
+    const session = shares.openOrContinueSession(request, connection)
     if (session === errorCodes.SHARE_SESSION_LIMIT_REACHED)
       return sessionLimitReached(deadlineMs, context)
     if (typeof session === 'number') return failedRequest(session)
     const isClosing = request.shareSessionEpoch === closingEpoch
-    if (!isClosing && !shares.update(session, named, forgottenIn(request)))
+    if (!isClosing && !shares.update(session, named, forgottenPartitions(request)))
       return sessionLimitReached(deadlineMs, context)
     const { generation } = session
-    const storing = acknowledge(session, acknowledging, request.isRenewAck, context)
+    const pendingAcks = acknowledge(session, acknowledging, request.isRenewAck, context)
     if (isClosing) shares.close(session)
-    const plan = planOf(request, session, deadlineMs, context)
+    const plan = planFetch(request, session, deadlineMs, context)
     const joining = session.join(plan.served)
-    session.tidy()
-    const [acknowledged] = await Promise.all([storing, joining])
+    session.leaveForgottenPartitions()
+    const [acknowledged] = await Promise.all([pendingAcks, joining])
     if (!context.lease.isValid()) await tryRenewLease(context)
     // The session may have closed, or a newer request may have superseded this one.
     const fetched =
       session.generation === generation ? await fetch(request, session, plan, context) : []
-    return buildResponse(session, [...plan.refused, ...fetched], acknowledged, context)
+    return buildResponse(session, [...plan.rejected, ...fetched], acknowledged, context)
   },
   errorResponse: (_request, errorCode) => failedRequest(errorCode),
 })
 
-function problemOf(request: Request, acknowledging: readonly NamedPartition[]): string | null {
+function validateRequest(
+  request: Request,
+  acknowledging: readonly RequestedPartition[],
+): string | null {
   const { shareSessionEpoch, shareAcquireMode, isRenewAck } = request
   if (shareSessionEpoch === openingEpoch && acknowledging.length > 0)
     return 'The request that opens a session cannot acknowledge records.'
@@ -101,11 +108,13 @@ function problemOf(request: Request, acknowledging: readonly NamedPartition[]): 
     return `shareAcquireMode is ${shareAcquireMode}, and must be 0 (whole batches) or 1 (record limit).`
   if (!isRenewAck) return null
   const limits = ['maxBytes', 'minBytes', 'maxRecords', 'maxWaitMs'] as const
-  const given = limits.filter(name => request[name] !== 0)
-  return given.length === 0 ? null : `With isRenewAck, ${given.join(', ')} must be 0.`
+  const nonZeroLimits = limits.filter(name => request[name] !== 0)
+  return nonZeroLimits.length === 0
+    ? null
+    : `With isRenewAck, ${nonZeroLimits.join(', ')} must be 0.`
 }
 
-const forgottenIn = ({ forgottenTopicsData }: Request): PartitionName[] =>
+const forgottenPartitions = ({ forgottenTopicsData }: Request): PartitionName[] =>
   forgottenTopicsData.flatMap(({ topicId, partitions }) =>
     partitions.map(partition => ({ topicId, partition })),
   )
@@ -122,55 +131,59 @@ function sessionLimitReached(
     .then(() => failedRequest(errorCodes.SHARE_SESSION_LIMIT_REACHED, message))
 }
 
-const resultOf = ({ topicId, partition }: PartitionName, delivery: Delivery): PartitionResult => ({
+const partitionResult = (
+  { topicId, partition }: PartitionName,
+  delivery: Delivery,
+): PartitionResult => ({
   topicId,
   partition,
   delivery,
   acknowledged: success,
 })
 
-function planOf(
+function planFetch(
   { isRenewAck }: Request,
   { groupId, partitions }: ShareSession,
   deadlineMs: number,
   context: HandlerContext,
-): Plan {
+): ShareFetchPlan {
   const served: SessionPartition[] = []
-  const refused: PartitionResult[] = []
-  let hasMoved = false
+  const rejected: PartitionResult[] = []
+  let hasLeaderChanged = false
   for (const each of isRenewAck ? [] : partitions) {
     const errorCode = partitionError(each, context)
     if (errorCode !== errorCodes.NONE)
-      refused.push(resultOf(each, nothingDelivered(refusal(errorCode))))
-    else if (groupId === '') refused.push(resultOf(each, nothingDelivered(noState)))
+      rejected.push(partitionResult(each, deliveryWithoutRecords(errorResult(errorCode))))
+    else if (groupId === '') rejected.push(partitionResult(each, deliveryWithoutRecords(noState)))
     else served.push(each)
-    hasMoved ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
+    hasLeaderChanged ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
   // Other errors persist until a heartbeat or an administrator resolves them, so they do not end
   // the wait early.
-  return { served, refused, deadlineMs: hasMoved ? -Infinity : deadlineMs }
+  return { served, rejected, deadlineMs: hasLeaderChanged ? -Infinity : deadlineMs }
 }
 
 async function fetch(
   request: Request,
   session: ShareSession,
-  plan: Plan,
+  plan: ShareFetchPlan,
   context: HandlerContext,
 ): Promise<PartitionResult[]> {
-  const limits = limitsOf(request, session, plan, context)
+  const limits = fetchLimits(request, session, plan, context)
   const deliveries = limits && (await session.fetch(plan.served, limits, context.connection))
-  const otherwise = request.shareSessionEpoch === openingEpoch ? nothingDelivered(success) : null
+  const emptyDelivery =
+    request.shareSessionEpoch === openingEpoch ? deliveryWithoutRecords(success) : null
   return plan.served.flatMap((each, at) => {
-    const delivery = deliveries?.[at] ?? otherwise
-    return delivery === null ? [] : resultOf(each, delivery)
+    const delivery = deliveries?.[at] ?? emptyDelivery
+    return delivery === null ? [] : partitionResult(each, delivery)
   })
 }
 
 /** Returns null if the response can have no records. */
-function limitsOf(
+function fetchLimits(
   request: Request,
   { groupId }: ShareSession,
-  { served: partitions, deadlineMs }: Plan,
+  { served: partitions, deadlineMs }: ShareFetchPlan,
   { image, config, nodeId, quota, shares }: HandlerContext,
 ): ShareFetchLimits | null {
   const { maxRecords, batchSize } = request
@@ -216,7 +229,7 @@ function buildResponse(
     countFetched(image.topicsById.get(each.topicId)?.name ?? null, each.delivery, context)
   }
   for (const { topicId, partition, outcome } of acknowledged) {
-    const delivery = results.get(topicId, partition)?.delivery ?? nothingDelivered(success)
+    const delivery = results.get(topicId, partition)?.delivery ?? deliveryWithoutRecords(success)
     results.set(topicId, partition, { topicId, partition, delivery, acknowledged: outcome })
   }
   const hints = new LeaderHints(image, context.connection.listenerName)

@@ -16,29 +16,29 @@ import {
   byTopic,
   currentLeaderOf,
   failedRequest,
-  namedPartitions,
+  requestedPartitions,
   hasMemberId,
-  needsShareGroup,
-  noMember,
+  requireShareGroupAccess,
+  missingMemberResponse,
 } from './share-requests.ts'
 
 export const shareAcknowledge = handler({
   api: apis.shareAcknowledge,
   versions: { min: 1, max: 2 },
-  access: needsShareGroup,
+  access: requireShareGroupAccess,
   handle: async (request, context) => {
     const { shares, connection } = context
-    if (!hasMemberId(request)) return noMember
+    if (!hasMemberId(request)) return missingMemberResponse
     if (request.shareSessionEpoch === openingEpoch)
       return failedRequest(
         errorCodes.INVALID_SHARE_SESSION_EPOCH,
         'Only ShareFetch opens a session.',
       )
-    const session = shares.enter(request, connection)
+    const session = shares.openOrContinueSession(request, connection)
     if (typeof session === 'number') return failedRequest(session)
-    const storing = acknowledge(session, namedPartitions(request), request.isRenewAck, context)
+    const storing = acknowledge(session, requestedPartitions(request), request.isRenewAck, context)
     if (request.shareSessionEpoch === closingEpoch) shares.close(session)
-    else session.tidy()
+    else session.leaveForgottenPartitions()
     const acknowledged = await storing
     const hints = new LeaderHints(context.image(), connection.listenerName)
     const responses = byTopic(acknowledged, each => ({

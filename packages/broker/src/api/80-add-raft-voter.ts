@@ -8,7 +8,7 @@
 import { pause } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import type { Forwarded } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
 import { controllerListener } from './55-describe-quorum.ts'
@@ -25,7 +25,7 @@ const readyWaitMaxMs = 5_000
 export const addRaftVoter = handler({
   api: apis.addRaftVoter,
   versions: { min: 0, max: 1 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { clusterId, voterId, voterDirectoryId, listeners, timeoutMs, ackWhenCommitted } = request
     const listener = listeners.find(({ name }) => name === controllerListener) ?? listeners[0]
@@ -62,7 +62,8 @@ async function addOnceReady(
   for (;;) {
     const forwarded = await forwardChange(context, 'addRaftVoter', request, timeoutMs)
     const isNotReady =
-      forwarded.kind === 'answered' && forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT
+      forwarded.kind === 'responded' &&
+      forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT
     if (!isNotReady || clock.monotonicMs() + retryIntervalMs > deadlineMs) return forwarded
     await pause(clock, retryIntervalMs)
   }

@@ -4,7 +4,7 @@
  * sent once the new voter set is committed.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { needsCluster } from '../access/rules.ts'
+import { requireClusterAccess } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
@@ -12,7 +12,7 @@ import { logChange } from './audit-log.ts'
 export const removeRaftVoter = handler({
   api: apis.removeRaftVoter,
   versions: { min: 0, max: 0 },
-  access: needsCluster('alter'),
+  access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { clusterId, voterId, voterDirectoryId } = request
     const forwarded = await forwardChange(

@@ -10,7 +10,7 @@
 import { zeroUuid } from '@trimaran/common'
 import type { DescribeShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
+import { authorizeEach } from '../access/rules.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 const firstVersionWithLag = 1
@@ -19,7 +19,9 @@ export const describeShareGroupOffsets = handler({
   api: apis.describeShareGroupOffsets,
   versions: { min: 0, max: 1 },
   access: (request, { caller }) =>
-    each(request, 'groups', 'groups', ({ groupId }) => caller.check('describe', 'group', groupId)),
+    authorizeEach(request, 'groups', 'groups', ({ groupId }) =>
+      caller.check('describe', 'group', groupId),
+    ),
   handle: async ({ groups }, context) => {
     const distinct = new Map(groups.map(group => [group.groupId, group]))
     return {
@@ -42,9 +44,9 @@ async function describe(
   const described = await shareGroups.describeOffsets({ groupId, topics: named && allowed })
   if (described.errorCode !== errorCodes.NONE) return { ...described, groupId, topics: [] }
   const visible = described.topics.filter(({ topicName }) =>
-    caller.may('describe', 'topic', topicName),
+    caller.isAllowed('describe', 'topic', topicName),
   )
-  const started = visible.flatMap(({ topicId, partitions }) =>
+  const initializedPartitions = visible.flatMap(({ topicId, partitions }) =>
     partitions
       .filter(({ startOffset }) => startOffset >= 0 && header.apiVersion >= firstVersionWithLag)
       .map(offset => ({
@@ -54,8 +56,8 @@ async function describe(
         offset,
       })),
   )
-  const ends = await shareState.logEndsOf(started)
-  const measured = started.map(async ({ topicId, partition, offset }, at) => {
+  const ends = await shareState.logEndsOf(initializedPartitions)
+  const lagLookups = initializedPartitions.map(async ({ topicId, partition, offset }, at) => {
     const { offset: end = -1, truncation } = ends[at] ?? {}
     // After a log truncation, the stored state is rewound only when a member fetches. The group may
     // have no members, so compute the rewound state here.
@@ -68,13 +70,13 @@ async function describe(
     return [offset, { startOffset, lag }] as const
   })
   const positions = new Map<object, { startOffset: number; lag: number } | null>(
-    await Promise.all(measured),
+    await Promise.all(lagLookups),
   )
   const topics = visible.map(topic => ({
     ...topic,
     partitions: topic.partitions.map(offset => ({ ...offset, lag: -1, ...positions.get(offset) })),
   }))
-  const refused = denied.map(({ topicName, partitions }) => ({
+  const deniedTopics = denied.map(({ topicName, partitions }) => ({
     topicName,
     topicId: zeroUuid,
     partitions: partitions.map(partitionIndex => ({
@@ -86,5 +88,5 @@ async function describe(
       errorMessage: null,
     })),
   }))
-  return { ...described, groupId, topics: [...topics, ...refused] }
+  return { ...described, groupId, topics: [...topics, ...deniedTopics] }
 }

@@ -9,8 +9,8 @@
 import { zeroUuid } from '@trimaran/common'
 import type { AlterShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { authorizeEach } from '../access/rules.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 export const alterShareGroupOffsets = handler({
@@ -18,7 +18,7 @@ export const alterShareGroupOffsets = handler({
   versions: { min: 0, max: 0 },
   access: (request, { caller }) =>
     caller.check('read', 'group', request.groupId) ||
-    each(request, 'topics', 'responses', ({ topicName, partitions }) => {
+    authorizeEach(request, 'topics', 'responses', ({ topicName, partitions }) => {
       const errorCode = caller.check('read', 'topic', topicName)
       const denied = partitions.map(({ partitionIndex }) => ({
         partitionIndex,
@@ -32,7 +32,7 @@ export const alterShareGroupOffsets = handler({
   handle: async (request, context) => {
     const response = await context.shareGroups.alterOffsets(await withCheckpoints(request, context))
     const altered = response.responses.filter(
-      ({ partitions }) => successesOf(partitions).length > 0,
+      ({ partitions }) => successfulResults(partitions).length > 0,
     )
     logChange(
       context,

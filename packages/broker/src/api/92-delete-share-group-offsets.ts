@@ -4,8 +4,8 @@
  */
 import { zeroUuid } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import { each } from '../access/rules.ts'
-import { successesOf, logChange } from './audit-log.ts'
+import { authorizeEach } from '../access/rules.ts'
+import { successfulResults, logChange } from './audit-log.ts'
 import { handler } from './handler.ts'
 
 export const deleteShareGroupOffsets = handler({
@@ -13,13 +13,13 @@ export const deleteShareGroupOffsets = handler({
   versions: { min: 0, max: 0 },
   access: (request, { caller }) =>
     caller.check('delete', 'group', request.groupId) ||
-    each(request, 'topics', 'responses', ({ topicName }) => {
+    authorizeEach(request, 'topics', 'responses', ({ topicName }) => {
       const errorCode = caller.check('read', 'topic', topicName)
       return errorCode && { topicName, topicId: zeroUuid, errorCode, errorMessage: null }
     }),
   handle: async (request, context) => {
     const response = await context.shareGroups.deleteOffsets(request)
-    const deleted = successesOf(response.responses)
+    const deleted = successfulResults(response.responses)
     logChange(
       context,
       'share offsets deleted',

@@ -9,12 +9,12 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { reachesFormat } from './cluster-format.ts'
+import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
-import { duplicatesOf } from './duplicates.ts'
+import { findDuplicates } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
 import { logConfigChange } from './audit-log.ts'
-import { changesStores, storeProblemOf } from './store-changes.ts'
+import { changesTlsStores, validateTlsStores } from './store-changes.ts'
 
 export const resourceTypes = {
   topic: 2,
@@ -32,7 +32,7 @@ export interface RequestedResource {
   readonly resourceName: string
   readonly plan:
     | { readonly kind: 'changes'; readonly changes: readonly ConfigChange[] }
-    | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
+    | { readonly kind: 'rejected'; readonly errorCode: number; readonly errorMessage: string }
 }
 export interface ResourceResponse {
   readonly errorCode: number
@@ -45,7 +45,7 @@ export const rejectedPlan = (
   errorMessage: string,
   errorCode: number = errorCodes.INVALID_REQUEST,
 ): RequestedResource['plan'] => ({
-  kind: 'refused',
+  kind: 'rejected',
   errorCode,
   errorMessage,
 })
@@ -54,7 +54,7 @@ export const rejectedPlan = (
  * Returns NONE or the denial response. Broker, broker logger and client metrics resources are
  * authorized against the cluster.
  */
-export function denialOf(
+export function authorizeConfigResource(
   operation: 'describeConfigs' | 'alterConfigs',
   { resourceType, resourceName }: Omit<RequestedResource, 'plan'>,
   { caller }: AdminContext,
@@ -80,12 +80,12 @@ export async function alterResources(
   validateOnly: boolean,
   context: AdminContext,
 ): Promise<ResourceResponse[]> {
-  const duplicates = duplicatesOf(requested.map(keyOf))
+  const duplicates = findDuplicates(requested.map(keyOf))
   const responses = new Map<string, ResourceResponse>()
   const resources: ResourceChange[] = []
   const areGroupsUnsupported =
     requested.some(({ resourceType }) => resourceType === resourceTypes.group) &&
-    !(await reachesFormat(context, groupsFormatVersion))
+    !(await awaitFormatVersion(context, groupsFormatVersion))
   for (const resource of requested) {
     const { resourceType, resourceName } = resource
     const plan = duplicates.has(keyOf(resource))
@@ -96,8 +96,8 @@ export async function alterResources(
             errorCodes.UNSUPPORTED_VERSION,
           )
         : resource.plan
-    const kind = kindOf(resourceType)
-    if (plan.kind === 'refused')
+    const kind = configResourceType(resourceType)
+    if (plan.kind === 'rejected')
       responses.set(keyOf(resource), { ...plan, resourceType, resourceName })
     else if (kind === null) {
       const errorMessage = `Configurations of resource type ${resourceType} are not supported.`
@@ -109,7 +109,9 @@ export async function alterResources(
       })
     } else {
       const change = { resourceType: kind, resourceName, changes: plan.changes }
-      const errorMessage = changesStores(change) ? await storeProblemOf(change, context) : null
+      const errorMessage = changesTlsStores(change)
+        ? await validateTlsStores(change, context)
+        : null
       const errorCode = errorCodes.INVALID_REQUEST
       if (errorMessage === null) resources.push(change)
       else responses.set(keyOf(resource), { errorCode, errorMessage, resourceType, resourceName })
@@ -136,7 +138,7 @@ async function send(
     requestTimeoutMs,
   )
   const outcomes =
-    forwarded.kind === 'answered'
+    forwarded.kind === 'responded'
       ? forwarded.response.resources
       : resources.map(resource => ({
           ...resource,
@@ -148,7 +150,7 @@ async function send(
     if (errorCode !== errorCodes.NONE || validateOnly || resource === undefined) continue
     logConfigChange(context, before, resource)
   }
-  if (forwarded.kind === 'answered' && !validateOnly) await context.propagation.wait()
+  if (forwarded.kind === 'responded' && !validateOnly) await context.propagation.wait()
   return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
     errorCode,
     errorMessage,
@@ -160,7 +162,7 @@ async function send(
 const kinds: readonly ConfigResourceType[] = ['topic', 'broker', 'group']
 
 /** Returns null for an unsupported resource type. */
-export const kindOf = (resourceType: number): ConfigResourceType | null =>
+export const configResourceType = (resourceType: number): ConfigResourceType | null =>
   kinds.find(kind => resourceTypes[kind] === resourceType) ?? null
 
 export const failedResources = (

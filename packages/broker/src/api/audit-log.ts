@@ -12,12 +12,12 @@ const namesMax = 100
  */
 export function logChange(
   { logEvent, header, connection }: AdminContext,
-  phrase: string,
+  message: string,
   names: readonly string[],
   fields: Readonly<Record<string, unknown>> = {},
 ): void {
   if (names.length === 0) return
-  logEvent('info', phrase, {
+  logEvent('info', message, {
     names: names.slice(0, namesMax),
     ...(names.length > namesMax ? { count: names.length } : {}),
     ...fields,
@@ -28,7 +28,7 @@ export function logChange(
 }
 
 /** Returns the successful results of a request that can partially fail. */
-export const successesOf = <T extends { readonly errorCode: number }>(
+export const successfulResults = <T extends { readonly errorCode: number }>(
   responses: readonly T[],
 ): T[] => responses.filter(({ errorCode }) => errorCode === errorCodes.NONE)
 

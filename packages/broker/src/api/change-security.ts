@@ -1,7 +1,7 @@
 import { securityFormatVersion, securityNotInFormat } from '@trimaran/metadata'
 import type { ControllerRequests, CallOutcome, SecurityCall } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { reachesFormat } from './cluster-format.ts'
+import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
 import type { AdminContext } from './handler.ts'
 
@@ -19,7 +19,7 @@ export async function changeSecurity<K extends SecurityCall>(
   request: ControllerRequests[K]['request'],
 ): Promise<Changed<K>> {
   const isReadable = context.image().formatVersion >= securityFormatVersion
-  if (!isReadable && !(await reachesFormat(context, securityFormatVersion))) {
+  if (!isReadable && !(await awaitFormatVersion(context, securityFormatVersion))) {
     return {
       failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityNotInFormat },
     }

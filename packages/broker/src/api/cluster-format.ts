@@ -5,7 +5,7 @@ import type { AdminContext } from './handler.ts'
  * introduced with the format, because an older controller never responds to them. Waits briefly,
  * since a newly started cluster may still be raising its format.
  */
-export async function reachesFormat(context: AdminContext, version: number): Promise<boolean> {
+export async function awaitFormatVersion(context: AdminContext, version: number): Promise<boolean> {
   await context.imageWaiters.until(({ formatVersion }) => formatVersion >= version)
   return context.image().formatVersion >= version
 }

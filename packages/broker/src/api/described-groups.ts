@@ -18,13 +18,13 @@ interface Described {
  * Describes each group once. A group fails if it is assigned a topic that the caller may not
  * describe.
  */
-export async function describedGroups<Group extends Described, Failed>(
+export async function describeAuthorizedGroups<Group extends Described, Failed>(
   request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
   caller: Caller,
   describe: (groupId: string) => Promise<Group>,
   failed: (groupId: string, errorCode: number, errorMessage: string) => Failed,
 ): Promise<{ groups: (Failed | (Group & { authorizedOperations: number }))[] }> {
-  const visible = async (groupId: string) => {
+  const describeIfAuthorized = async (groupId: string) => {
     const group = await describe(groupId)
     const topics = group.members.flatMap(({ assignment, targetAssignment }) => [
       ...assignment.topicPartitions,
@@ -45,5 +45,5 @@ export async function describedGroups<Group extends Described, Failed>(
         : operationsNotRequested,
     }
   }
-  return { groups: await Promise.all([...new Set(request.groupIds)].map(visible)) }
+  return { groups: await Promise.all([...new Set(request.groupIds)].map(describeIfAuthorized)) }
 }

@@ -2,11 +2,11 @@
  * Returns the items that occur more than once. Kafka rejects these and serves the rest of the
  * request.
  */
-export function duplicatesOf<T>(items: Iterable<T>): ReadonlySet<T> {
+export function findDuplicates<T>(items: Iterable<T>): ReadonlySet<T> {
   const seen = new Set<T>()
-  const twice = new Set<T>()
-  for (const item of items) (seen.has(item) ? twice : seen).add(item)
-  return twice
+  const duplicates = new Set<T>()
+  for (const item of items) (seen.has(item) ? duplicates : seen).add(item)
+  return duplicates
 }
 
 /** Groups a request's partitions by topic, removing duplicates. */
@@ -15,9 +15,9 @@ export function partitionsByTopic(
 ): ReadonlyMap<string, ReadonlySet<number>> {
   const requested = new Map<string, Set<number>>()
   for (const [name, partitions] of topics) {
-    const ofTopic = requested.get(name) ?? new Set()
-    requested.set(name, ofTopic)
-    for (const partition of partitions) ofTopic.add(partition)
+    const topicItems = requested.get(name) ?? new Set()
+    requested.set(name, topicItems)
+    for (const partition of partitions) topicItems.add(partition)
   }
   return requested
 }

@@ -23,35 +23,40 @@ const shareApis = [
   apis.deleteShareGroupOffsets,
 ]
 
-function whyOff(image: Image, feature: SwitchedFeature, what: string): string | null {
+function featureDisabledReason(
+  image: Image,
+  feature: SwitchedFeature,
+  subject: string,
+): string | null {
   if (featureLevelOf(image, feature) > 0) return null
   return image.formatVersion < groupsFormatVersion
-    ? `${what} is disabled ${untilAllAreUpgraded}.`
-    : `${what} is disabled. Enable it with kafka-features upgrade --feature ${feature}=1.`
+    ? `${subject} is disabled ${untilAllAreUpgraded}.`
+    : `${subject} is disabled. Enable it with kafka-features upgrade --feature ${feature}=1.`
 }
 
-function whyNoConsumers(context: HandlerContext): string | null {
-  const what = 'The consumer protocol'
-  if (context.config.servesConsumerProtocol) return whyOff(context.image(), 'group.version', what)
-  return `${what} is not listed in group.coordinator.rebalance.protocols on broker ${context.nodeId}.`
+function consumerProtocolDisabledReason(context: HandlerContext): string | null {
+  const subject = 'The consumer protocol'
+  if (context.config.servesConsumerProtocol)
+    return featureDisabledReason(context.image(), 'group.version', subject)
+  return `${subject} is not listed in group.coordinator.rebalance.protocols on broker ${context.nodeId}.`
 }
 
-const whyNoShares = (context: HandlerContext): string | null =>
-  whyOff(context.image(), 'share.version', 'The share protocol')
+const shareProtocolDisabledReason = (context: HandlerContext): string | null =>
+  featureDisabledReason(context.image(), 'share.version', 'The share protocol')
 
 /** Returns the handler unchanged if its API does not depend on a feature. */
 export function withFeatureGate(handler: Handler): Handler {
-  const isOwn = ({ key }: { readonly key: number }): boolean => key === handler.api.key
-  const whyNot = consumerApis.some(isOwn)
-    ? whyNoConsumers
-    : shareApis.some(isOwn)
-      ? whyNoShares
+  const isHandlerApi = ({ key }: { readonly key: number }): boolean => key === handler.api.key
+  const disabledReason = consumerApis.some(isHandlerApi)
+    ? consumerProtocolDisabledReason
+    : shareApis.some(isHandlerApi)
+      ? shareProtocolDisabledReason
       : null
-  if (whyNot === null) return handler
+  if (disabledReason === null) return handler
   return {
     ...handler,
     handle: (request, context) => {
-      const errorMessage = whyNot(context)
+      const errorMessage = disabledReason(context)
       if (errorMessage === null) return handler.handle(request, context)
       const { UNSUPPORTED_VERSION } = errorCodes
       const response = handler.errorResponse(request as never, UNSUPPORTED_VERSION, context.image())

@@ -20,7 +20,7 @@ import type { ConsumerSessions } from '../consumer-sessions.ts'
 import type { EarlyBatches } from '../early-batches.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { Inspection } from '../inspection.ts'
-import type { Stalls } from '../stalls.ts'
+import type { StallDetector } from '../stalls.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
@@ -56,7 +56,7 @@ export interface AdminServices {
   readonly readEvents: ReadEvents
   readonly inspection: Inspection
   /** Absent on a controller's listeners. */
-  readonly stalls?: Pick<Stalls, 'active'>
+  readonly stalls?: Pick<StallDetector, 'active'>
 }
 
 /** The services available to all handlers of a broker. There is one instance per broker. */

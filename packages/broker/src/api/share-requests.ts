@@ -2,9 +2,9 @@
 import { ByPartition, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '../replication/types.ts'
-import { type AcknowledgementBatch, acknowledgementsOf } from '../share/acknowledgements.ts'
+import { type AcknowledgementBatch, parseAcknowledgements } from '../share/acknowledgements.ts'
 import type { SessionRequest } from '../share/share-leader.ts'
-import { noLocks, refusal } from '../share/share-partition.ts'
+import { noLocks, errorResult } from '../share/share-partition.ts'
 import type { ShareSession } from '../share/share-session.ts'
 import { type ShareResult, success } from '../share/window.ts'
 import { type LeaderHints, partitionOf } from '../topics.ts'
@@ -19,7 +19,7 @@ const memberIdLengthMax = 36
  * The handlers check READ on each topic themselves, since a session includes topics that the
  * request omits.
  */
-export const needsShareGroup = ({ groupId }: Request, { caller }: AdminContext): number =>
+export const requireShareGroupAccess = ({ groupId }: Request, { caller }: AdminContext): number =>
   groupId === null ? errorCodes.INVALID_REQUEST : caller.check('read', 'group', groupId)
 
 export const hasMemberId = <R extends Request>(request: R): request is R & SessionRequest =>
@@ -36,26 +36,26 @@ export const failedRequest = (errorCode: number, errorMessage: string | null = n
   nodeEndpoints: [],
 })
 
-export const noMember = failedRequest(
+export const missingMemberResponse = failedRequest(
   errorCodes.INVALID_REQUEST,
   `The request needs a group id, and a member id of 1 to ${memberIdLengthMax} characters.`,
 )
 
-export interface NamedPartition extends PartitionName {
+export interface RequestedPartition extends PartitionName {
   readonly batches: AcknowledgementBatch[]
 }
 
 /** Lists the request's partitions, merging duplicates. */
-export function namedPartitions({ topics }: Request): NamedPartition[] {
-  const named = new ByPartition<NamedPartition>()
+export function requestedPartitions({ topics }: Request): RequestedPartition[] {
+  const requested = new ByPartition<RequestedPartition>()
   for (const { topicId, partitions } of topics) {
     for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
-      const known = named.get(topicId, partition) ?? { topicId, partition, batches: [] }
-      named.set(topicId, partition, known)
+      const known = requested.get(topicId, partition) ?? { topicId, partition, batches: [] }
+      requested.set(topicId, partition, known)
       for (const batch of acknowledgementBatches) known.batches.push(batch)
     }
   }
-  return [...named.values()]
+  return [...requested.values()]
 }
 
 /** Returns NONE if this broker can serve the partition to the caller, or else the error code. */
@@ -79,20 +79,22 @@ export interface Acknowledged extends PartitionName {
 /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
 export function acknowledge(
   { groupId, memberId }: ShareSession,
-  named: readonly NamedPartition[],
+  requested: readonly RequestedPartition[],
   isRenewAck: boolean,
   context: HandlerContext,
 ): Promise<Acknowledged[]> {
-  const outcomeOf = (each: NamedPartition): ShareResult | Promise<ShareResult> => {
+  const applyAcknowledgements = (each: RequestedPartition): ShareResult | Promise<ShareResult> => {
     const errorCode = partitionError(each, context)
-    if (errorCode !== errorCodes.NONE) return refusal(errorCode)
-    const ranges = acknowledgementsOf(each.batches, isRenewAck)
+    if (errorCode !== errorCodes.NONE) return errorResult(errorCode)
+    const ranges = parseAcknowledgements(each.batches, isRenewAck)
     if (typeof ranges === 'string')
       return { errorCode: errorCodes.INVALID_REQUEST, errorMessage: ranges }
     if (ranges.length === 0) return success
     return context.shares.partition(groupId, each)?.acknowledge(memberId, ranges) ?? noLocks
   }
-  return Promise.all(named.map(async each => ({ ...each, outcome: await outcomeOf(each) })))
+  return Promise.all(
+    requested.map(async each => ({ ...each, outcome: await applyAcknowledgements(each) })),
+  )
 }
 
 /** Kafka fills this field with zeros unless the error redirects the client. */
@@ -112,8 +114,8 @@ export function byTopic<Item extends PartitionName, Response>(
   toResponse: (item: Item) => Response,
 ): { topicId: TopicId; partitions: Response[] }[] {
   const topics = Map.groupBy(items, ({ topicId }) => topicId)
-  return Array.from(topics, ([topicId, ofTopic]) => ({
+  return Array.from(topics, ([topicId, topicItems]) => ({
     topicId,
-    partitions: ofTopic.map(toResponse),
+    partitions: topicItems.map(toResponse),
   }))
 }

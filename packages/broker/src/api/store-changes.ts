@@ -13,18 +13,22 @@ export type CheckStores = (
   listenerNames: ReadonlySet<string>,
 ) => Promise<string | null>
 
-export const changesStores = ({ resourceType, resourceName, changes }: ResourceChange): boolean =>
+export const changesTlsStores = ({
+  resourceType,
+  resourceName,
+  changes,
+}: ResourceChange): boolean =>
   resourceType === 'broker' &&
   resourceName !== '' &&
   changes.some(({ name }) => listenerOfStoreKey(name) !== null)
 
 /** Resolves with the reason to reject the change, or null. */
-export function storeProblemOf(
+export function validateTlsStores(
   { resourceName, changes }: ResourceChange,
   context: AdminContext,
 ): Promise<string | null> {
   const { nodeId, checkStores } = context
-  const isSetting = changes.some(
+  const setsStoreKey = changes.some(
     ({ name, value }) => value !== null && listenerOfStoreKey(name) !== null,
   )
   // An invalid value must be removable even while its broker is down.
@@ -33,7 +37,7 @@ export function storeProblemOf(
       resourceName === String(nodeId)
         ? `Broker ${nodeId} has no TLS listener.`
         : `Unexpected broker id, expected ${nodeId}, but received ${resourceName}: only that broker can open its stores.`
-    return Promise.resolve(isSetting ? problem : null)
+    return Promise.resolve(setsStoreKey ? problem : null)
   }
   const dynamic = new Map(context.image().configs.get(configKey('broker', resourceName)))
   for (const { name, value } of changes) {

@@ -16,16 +16,16 @@ export interface PrincipalParts {
 export const principalFrom = (parts: PrincipalParts): Principal =>
   `${parts.principalType}:${parts.principalName}`
 
-export function partsOf(principal: Principal): PrincipalParts {
+export function splitPrincipal(principal: Principal): PrincipalParts {
   const colon = principal.indexOf(':')
   return { principalType: principal.slice(0, colon), principalName: principal.slice(colon + 1) }
 }
 
 /** Returns the fields that name the owner and the requester of a token in responses. */
 export function ownerFields(owner: Principal, requester: Principal) {
-  const { principalType, principalName } = partsOf(requester)
+  const { principalType, principalName } = splitPrincipal(requester)
   return {
-    ...partsOf(owner),
+    ...splitPrincipal(owner),
     tokenRequesterPrincipalType: principalType,
     tokenRequesterPrincipalName: principalName,
   }
@@ -74,7 +74,7 @@ export function cachedHmacOf(context: AdminContext, token: DelegationToken): Uin
 /**
  * Caps the requested period at the configured value. A period below 1 selects the configured value.
  */
-export function boundedMs({ config }: AdminContext, key: string, requestedMs: number): number {
+export function capToConfig({ config }: AdminContext, key: string, requestedMs: number): number {
   const maxMs = new Settings(config.properties).number(key)
   return requestedMs > 0 ? Math.min(requestedMs, maxMs) : maxMs
 }

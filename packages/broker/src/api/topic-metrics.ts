@@ -5,5 +5,5 @@ import type { HandlerContext } from './handler.ts'
 export function topicMetricsOf(topicName: string | null, context: HandlerContext): TopicMetrics[] {
   const { metrics } = context
   const exists = topicName !== null && context.image().topicsByName.has(topicName)
-  return exists ? [metrics.allTopics, metrics.ofTopic(topicName)] : [metrics.allTopics]
+  return exists ? [metrics.allTopics, metrics.forTopic(topicName)] : [metrics.allTopics]
 }

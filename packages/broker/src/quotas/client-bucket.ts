@@ -7,7 +7,7 @@ const averageMs = 10_000
 export class ClientBucket extends TokenBucket {
   /** The quota's `bucketKey`, or null for the shared overflow bucket. */
   readonly key: string | null
-  usedMs = -Infinity
+  lastUsedMs = -Infinity
   #amount = 0
   #throttleMs = 0
   #requestCount = 0
@@ -18,15 +18,15 @@ export class ClientBucket extends TokenBucket {
   }
 
   recordUsage(amount: number, throttleMs: number, nowMs: number): void {
-    const kept = this.#kept(nowMs)
-    this.#amount = this.#amount * kept + amount
-    this.#throttleMs = this.#throttleMs * kept + throttleMs
-    this.#requestCount = this.#requestCount * kept + 1
-    this.usedMs = nowMs
+    const decay = this.#decayFactor(nowMs)
+    this.#amount = this.#amount * decay + amount
+    this.#throttleMs = this.#throttleMs * decay + throttleMs
+    this.#requestCount = this.#requestCount * decay + 1
+    this.lastUsedMs = nowMs
   }
 
   amountPerSecond(nowMs: number): number {
-    return (this.#amount * this.#kept(nowMs) * 1000) / averageMs
+    return (this.#amount * this.#decayFactor(nowMs) * 1000) / averageMs
   }
 
   /** The average throttle time per request. */
@@ -34,7 +34,7 @@ export class ClientBucket extends TokenBucket {
     return this.#requestCount === 0 ? 0 : this.#throttleMs / this.#requestCount
   }
 
-  #kept(nowMs: number): number {
-    return Math.exp((this.usedMs - nowMs) / averageMs)
+  #decayFactor(nowMs: number): number {
+    return Math.exp((this.lastUsedMs - nowMs) / averageMs)
   }
 }

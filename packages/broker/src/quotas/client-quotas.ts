@@ -68,8 +68,8 @@ export class ClientQuotas {
     const image = this.services.image()
     if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
     const client = this.#clientOf(connection, header.clientId ?? '', image)
-    const isFree = (client.produce ?? client.fetch ?? client.request) === null
-    return isFree && !client.hasMutationQuota
+    const isUnlimited = (client.produce ?? client.fetch ?? client.request) === null
+    return isUnlimited && !client.hasMutationQuota
       ? null
       : new RequestQuota(this, connection, client, header)
   }
@@ -78,9 +78,9 @@ export class ClientQuotas {
   bucket(kind: QuotaKind, quota: QuotaInForce, nowMs: number): ClientBucket {
     const perSecond = kind === 'request' ? quota.value * percentMs : quota.value
     const burst = perSecond * this.spanSeconds
-    const make = (isShared: boolean): ClientBucket =>
+    const createBucket = (isShared: boolean): ClientBucket =>
       new ClientBucket(isShared ? null : quota.bucketKey, perSecond, burst, nowMs)
-    const bucket = this.buckets[kind].get(quota.bucketKey, quota.entityKey, nowMs, make)
+    const bucket = this.buckets[kind].get(quota.bucketKey, quota.entityKey, nowMs, createBucket)
     if (bucket.perSecond !== perSecond) bucket.setRate(perSecond, burst, nowMs)
     return bucket
   }
@@ -161,21 +161,21 @@ export class RequestQuota {
   }
 
   /** Called when the handler, started at `startMs`, has returned or reached its first `await`. */
-  handled(requestBytes: number, startMs: number): void {
-    if (this.#header.apiKey === apis.produce.key) this.#count('produce', requestBytes)
-    this.#count('request', this.#nowMs - startMs + unmeasuredMs)
+  chargeRequest(requestBytes: number, startMs: number): void {
+    if (this.#header.apiKey === apis.produce.key) this.#charge('produce', requestBytes)
+    this.#charge('request', this.#nowMs - startMs + unmeasuredMs)
   }
 
   /** Charges the time that a worker thread spent on the request. */
-  ranInThread(elapsedMs: number): void {
-    this.#count('request', elapsedMs)
+  chargeWorkerTime(elapsedMs: number): void {
+    this.#charge('request', elapsedMs)
   }
 
   /** Encodes the response with its throttle time. */
   respond<T>(body: unknown, encode: (body: unknown) => T): T {
     const { apiKey } = this.#header
     if (apiKey === apis.fetch.key || apiKey === apis.shareFetch.key)
-      this.#count('fetch', recordBytesOf(body as FetchResponse))
+      this.#charge('fetch', recordBytesOf(body as FetchResponse))
     const startMs = this.#nowMs
     const throttleTimeMs = Math.min(Math.ceil(this.#client.mutedUntilMs - startMs), int32Max)
     const response = encode(throttleTimeMs > 0 ? { ...(body as object), throttleTimeMs } : body)
@@ -197,7 +197,7 @@ export class RequestQuota {
       image().clientQuotas === client.quotas ? client.mutedUntilMs - clock.monotonicMs() : 0
   }
 
-  #count(kind: QuotaKind, amount: number): void {
+  #charge(kind: QuotaKind, amount: number): void {
     const quota = this.#client[kind]
     if (quota === null) return
     const { spanSeconds: span, requestWaitMaxMs } = this.#quotas

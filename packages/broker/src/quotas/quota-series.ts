@@ -16,7 +16,7 @@ const usages: readonly (readonly [kind: QuotaKind, name: string, help: string, s
 ]
 
 /** Returns the Prometheus text for the usage and throttle times of clients with a quota. */
-export function quotasText({ buckets, services }: ClientQuotas): string {
+export function quotaMetricsText({ buckets, services }: ClientQuotas): string {
   const nowMs = services.clock.monotonicMs()
   const texts = usages.map(([kind, name, help, scale]) =>
     itemsText<ClientBucket>(
@@ -33,7 +33,9 @@ export function quotasText({ buckets, services }: ClientQuotas): string {
           hasSum: false,
         },
       ],
-      distinct(buckets[kind].values().filter(({ usedMs }) => nowMs - usedMs < idleMs)),
+      newestPerClient(
+        buckets[kind].values().filter(({ lastUsedMs }) => nowMs - lastUsedMs < idleMs),
+      ),
       labelsOf,
     ),
   )
@@ -43,8 +45,8 @@ export function quotasText({ buckets, services }: ClientQuotas): string {
 /**
  * A client briefly has two buckets after its quota moves to another entity. Report the newer one.
  */
-function distinct(buckets: readonly ClientBucket[]): ClientBucket[] {
-  const byAge = buckets.toSorted((a, b) => a.usedMs - b.usedMs)
+function newestPerClient(buckets: readonly ClientBucket[]): ClientBucket[] {
+  const byAge = buckets.toSorted((a, b) => a.lastUsedMs - b.lastUsedMs)
   return [...new Map(byAge.map(bucket => [labelsOf(bucket), bucket])).values()]
 }
 

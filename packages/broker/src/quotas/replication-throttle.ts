@@ -24,7 +24,11 @@ const lagCheckMs = 30_000
  * True if this broker's replica is listed in the topic's leader or follower
  * `replication.throttled.replicas`.
  */
-export function isListed(partition: Partition, side: ThrottleSide, brokerId: BrokerId): boolean {
+export function isThrottledReplica(
+  partition: Partition,
+  side: ThrottleSide,
+  brokerId: BrokerId,
+): boolean {
   const listed = partition.config.throttledReplicas?.[side]
   return (
     listed !== undefined && (listed.has('*') || listed.has(`${partition.partition}:${brokerId}`))
@@ -79,7 +83,9 @@ export class ReplicationThrottle {
   }
 
   appliesTo(partition: Partition): boolean {
-    return this.#bucket !== null && isListed(partition, this.#side, this.#context.brokerId)
+    return (
+      this.#bucket !== null && isThrottledReplica(partition, this.#side, this.#context.brokerId)
+    )
   }
 
   /**
@@ -96,7 +102,7 @@ export class ReplicationThrottle {
   }
 
   /** Ends the grant of `requester`, if it has one. */
-  used(requester: object, bytes: number): void {
+  recordUsage(requester: object, bytes: number): void {
     const granted = this.#granted.get(requester)
     if (granted === undefined) return
     this.#granted.delete(requester)
@@ -116,7 +122,7 @@ export class ReplicationThrottle {
     const bytes = Math.max(1, Math.min(replica.maxBytes, this.#fetchBytes))
     this.#bucket?.take(bytes, nowMs)
     this.#granted.set(requester, bytes)
-    this.#watchLag(requester, replica, nowMs)
+    this.#warnIfNotCatchingUp(requester, replica, nowMs)
     return bytes
   }
 
@@ -129,16 +135,16 @@ export class ReplicationThrottle {
   }
 
   #serve(): void {
-    for (const [asker, copy] of this.#waiting) {
+    for (const [requester, replica] of this.#waiting) {
       if (this.#waitMs() > 0) break
-      this.#waiting.delete(asker)
-      this.#grant(asker, copy)
-      if (!copy.wake()) this.used(asker, 0)
+      this.#waiting.delete(requester)
+      this.#grant(requester, replica)
+      if (!replica.wake()) this.recordUsage(requester, 0)
     }
     this.#schedule()
   }
 
-  #watchLag(requester: object, { partition, lag }: LaggingReplica, nowMs: number): void {
+  #warnIfNotCatchingUp(requester: object, { partition, lag }: LaggingReplica, nowMs: number): void {
     const before = this.#lags.get(requester)
     if (lag === 0 || (before !== undefined && nowMs - before.atMs < lagCheckMs)) return
     this.#lags.set(requester, { atMs: nowMs, lag })

@@ -45,9 +45,9 @@ export function endOffsetAtLeader(
 export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
   // The log has no records in epochs above its latest, so the latest epoch ends at the log end
   // offset.
-  const own = log.endOffsetForEpoch(Math.min(leader.epoch, log.latestEpoch))
-  if (own.endOffset < 0) return -1
-  const toOffset = Math.min(leader.endOffset, own.endOffset, log.logEndOffset)
+  const followerEnd = log.endOffsetForEpoch(Math.min(leader.epoch, log.latestEpoch))
+  if (followerEnd.endOffset < 0) return -1
+  const toOffset = Math.min(leader.endOffset, followerEnd.endOffset, log.logEndOffset)
   return toOffset < log.logStartOffset ? -1 : toOffset
 }
 

@@ -53,7 +53,7 @@ export class FileFetch {
   }
 
   /** Returns false if the log was truncated, compacted or replaced since the read started. */
-  isOf(log: PartitionLog): boolean {
+  isValidFor(log: PartitionLog): boolean {
     return log === this.#log && log.version === this.#version
   }
 

@@ -21,19 +21,19 @@ interface DiskFullError {
  * only if enough others remain to continue without it.
  */
 export class FullDisks {
-  readonly own: DiskCapacity
-  readonly #me: BrokerId
+  readonly local: DiskCapacity
+  readonly #brokerId: BrokerId
   readonly #storageErrors: StorageErrors
   readonly #followers = new Map<BrokerId, DiskState>()
 
-  constructor(me: BrokerId, own: DiskCapacity, storageErrors: StorageErrors) {
+  constructor(brokerId: BrokerId, local: DiskCapacity, storageErrors: StorageErrors) {
     this.#storageErrors = storageErrors
-    this.#me = me
-    this.own = own
+    this.#brokerId = brokerId
+    this.local = local
   }
 
   get isAnyFull(): boolean {
-    return this.own.state !== 'hasRoom' || this.#followers.size > 0
+    return this.local.state !== 'hasRoom' || this.#followers.size > 0
   }
 
   setFollowerState(follower: BrokerId, state: DiskState): void {
@@ -42,38 +42,42 @@ export class FullDisks {
   }
 
   /** `usesReserve` is true for coordinator writes, which may use the reserved space. */
-  lacksSpace(brokerId: BrokerId, usesReserve: boolean): boolean {
-    const state = brokerId === this.#me ? this.own.state : this.#followers.get(brokerId)
+  isFull(brokerId: BrokerId, usesReserve: boolean): boolean {
+    const state = brokerId === this.#brokerId ? this.local.state : this.#followers.get(brokerId)
     return state === 'exhausted' || (state === 'full' && !usesReserve)
   }
 
   /** Returns null if the leader may append the batch. */
-  rejectionOf(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
-    const isTooLarge = batch.length > this.own.spareBytes('replication')
+  checkAppend(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
+    const isTooLarge = batch.length > this.local.spareBytes('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
-    const full = [this.#me, ...partition.isr].find(
-      id => this.lacksSpace(id, usesReserve) || (id === this.#me && isTooLarge && !usesReserve),
+    const full = [this.#brokerId, ...partition.isr].find(
+      id => this.isFull(id, usesReserve) || (id === this.#brokerId && isTooLarge && !usesReserve),
     )
     if (full === undefined) return null
     return {
       brokerId: full,
       // A coordinator treats KAFKA_STORAGE_ERROR as a loss of leadership.
-      errorCode: usesReserve ? errorCodes.NOT_ENOUGH_REPLICAS : this.#storageErrors.ofFullDisk(),
+      errorCode: usesReserve
+        ? errorCodes.NOT_ENOUGH_REPLICAS
+        : this.#storageErrors.codeForFullDisk(),
       errorMessage:
-        full === this.#me ? this.own.refusal : `The disk of node ${full}, a replica, is full.`,
+        full === this.#brokerId
+          ? this.local.refusal
+          : `The disk of node ${full}, a replica, is full.`,
     }
   }
 
   /** True if this broker may append what its leader has sent. */
   mayReplicate(partition: Partition, records: Uint8Array): boolean {
-    const { state } = this.own
+    const { state } = this.local
     if (state === 'exhausted') return false
     if (internalTopics.has(partition.topicName)) return true
-    const fits = records.length <= this.own.spareBytes('replication')
+    const fits = records.length <= this.local.spareBytes('replication')
     if (state === 'hasRoom' && fits) return true
     const { image, effectiveMinIsr } = partition
-    const isNeeded = isInIsrOrElr(image, this.#me) || image.isr.length < effectiveMinIsr
+    const isNeeded = isInIsrOrElr(image, this.#brokerId) || image.isr.length < effectiveMinIsr
     return isNeeded && (fits || isMarker(records))
   }
 }

@@ -5,7 +5,7 @@ import type { IncompleteReplica, LogDirDescription } from './types.ts'
 /** Lists the replicas for DescribeLogDirs. Missing records are reported as offset lag. */
 export function logDirReplicas(
   hosted: Iterable<Partition>,
-  lacking: readonly IncompleteReplica[],
+  incomplete: readonly IncompleteReplica[],
 ): LogDirDescription['replicas'] {
   const byKey = new Map<string, LogDirDescription['replicas'][number]>()
   const add = (replica: Partition | IncompleteReplica, offsetLag: number): void => {
@@ -14,6 +14,6 @@ export function logDirReplicas(
     byKey.set(partitionKey(topicId, partition), described)
   }
   for (const replica of hosted) add(replica, replica.lag)
-  for (const replica of lacking) add(replica, replica.missingCount)
+  for (const replica of incomplete) add(replica, replica.missingCount)
   return [...byKey.values()]
 }

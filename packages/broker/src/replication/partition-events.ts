@@ -11,7 +11,7 @@ interface Name {
  * Events logged individually per event loop iteration. At about 20 µs per line, thousands would
  * block the loop.
  */
-export const partitionEventsPerTurn = 20
+export const partitionEventsPerIteration = 20
 
 /**
  * Logs per-partition events at info level. If many occur in one event loop iteration, the first few
@@ -19,38 +19,38 @@ export const partitionEventsPerTurn = 20
  */
 export class PartitionEvents {
   readonly #logEvent: LogEvent
-  readonly #endOfTurn: EndOfTurn
+  readonly #endOfIteration: EndOfTurn
   readonly #summarized = new Map<string, Map<string, number[]>>()
   #loggedCount = 0
 
   constructor(clock: Clock, logEvent: LogEvent) {
     this.#logEvent = logEvent
-    this.#endOfTurn = new EndOfTurn(clock, () => this.#logSummary())
+    this.#endOfIteration = new EndOfTurn(clock, () => this.#logSummary())
   }
 
-  log(phrase: string, { topicName: topic, partition }: Name, fields: () => Fields): void {
-    this.#endOfTurn.request()
-    if (this.#loggedCount < partitionEventsPerTurn) {
+  log(message: string, { topicName: topic, partition }: Name, fields: () => Fields): void {
+    this.#endOfIteration.request()
+    if (this.#loggedCount < partitionEventsPerIteration) {
       this.#loggedCount++
-      this.#logEvent('info', phrase, { topic, partition, ...fields() })
+      this.#logEvent('info', message, { topic, partition, ...fields() })
       return
     }
-    const topics = this.#summarized.get(phrase) ?? new Map<string, number[]>()
-    this.#summarized.set(phrase, topics)
+    const topics = this.#summarized.get(message) ?? new Map<string, number[]>()
+    this.#summarized.set(message, topics)
     const partitions = topics.get(topic)
     if (partitions === undefined) topics.set(topic, [partition])
     else partitions.push(partition)
   }
 
   stop(): void {
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
     this.#logSummary()
   }
 
   #logSummary(): void {
     for (const [event, topics] of this.#summarized) {
       const count = [...topics.values()].reduce((sum, { length }) => sum + length, 0)
-      const partitions = [...topics].map(([topic, numbers]) => `${topic} ${rangesOf(numbers)}`)
+      const partitions = [...topics].map(([topic, numbers]) => `${topic} ${formatRanges(numbers)}`)
       this.#logEvent('info', 'more partitions had the same event', {
         event,
         count,
@@ -63,7 +63,7 @@ export class PartitionEvents {
 }
 
 /** Formats the numbers like `0-3,7`. */
-function rangesOf(numbers: number[]): string {
+function formatRanges(numbers: number[]): string {
   const ranges: { readonly first: number; last: number }[] = []
   for (const number of numbers.toSorted((a, b) => a - b)) {
     const range = ranges.at(-1)

@@ -11,7 +11,7 @@ import type { CurrentLeader } from './types.ts'
 export class PartitionTable {
   readonly #partitions = new ByPartition<Partition>()
   /** Partitions assigned to this broker that are not served because their log is corrupt. */
-  readonly damaged = new Set<string>()
+  readonly corrupt = new Set<string>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
   readonly checkpointDue = new Set<Partition>()
   /** Partitions whose topic sets flush.ms or flush.messages. By default there are none. */
@@ -60,7 +60,7 @@ export class PartitionTable {
    */
   count() {
     let leaderCount = 0
-    let offlineReplicaCount = this.damaged.size
+    let offlineReplicaCount = this.corrupt.size
     let underReplicatedPartitions = 0
     let underMinIsrPartitionCount = 0
     let atMinIsrPartitionCount = 0
@@ -87,7 +87,7 @@ export class PartitionTable {
   }
 
   /** Returns the error for a request about a partition that is not hosted here. */
-  errorOfMissing(topicId: TopicId, partition: number): number {
+  notHostedError(topicId: TopicId, partition: number): number {
     const topic = this.image.topicsById.get(topicId)
     if (!topic) return errorCodes.UNKNOWN_TOPIC_ID
     return topic.partitions[partition] === undefined

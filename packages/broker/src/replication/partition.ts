@@ -34,7 +34,7 @@ export class Partition implements HostedPartition {
    * A leader without its oldest segments may have to transfer leadership (deleted-prefixes.ts). On
    * `standby` it serves only followers. While `draining` it rejects writes with acks=0 and acks=1.
    */
-  service: 'full' | 'standby' | 'draining' = 'full'
+  servingMode: 'full' | 'standby' | 'draining' = 'full'
   failure: ClusterError | null = null
   /**
    * The followers' positions, one per fetch session with this partition. A new array replaces it at
@@ -103,7 +103,7 @@ export class Partition implements HostedPartition {
   }
 
   get role(): 'leader' | 'follower' | 'offline' {
-    if (this.service === 'standby') return 'follower'
+    if (this.servingMode === 'standby') return 'follower'
     return this.leading ? 'leader' : this.following ? 'follower' : 'offline'
   }
   get leader(): BrokerId {
@@ -161,17 +161,17 @@ export class Partition implements HostedPartition {
    * leader, or by fetching past them as a follower. These records are written to disk, or fsynced
    * with flush.messages=1.
    */
-  get claimableEndOffset(): Offset {
+  get durableEndOffset(): Offset {
     const { recoveryPoint, writtenEndOffset } = this.log
     return this.fsyncsBeforeAck ? Math.min(recoveryPoint, writtenEndOffset) : writtenEndOffset
   }
-  get mayClaimAll(): boolean {
-    return this.claimableEndOffset >= this.log.logEndOffset
+  get isFullyDurable(): boolean {
+    return this.durableEndOffset >= this.log.logEndOffset
   }
   /**
    * True if new records count as stored only after the flusher has seen them written or fsynced.
    */
-  get claimsLater(): boolean {
+  get needsFlushBeforeAck(): boolean {
     return this.fsyncsBeforeAck || this.log.unwritten !== null
   }
 
@@ -217,7 +217,7 @@ export class Partition implements HostedPartition {
     assert(offset > this.#highWatermark, 'the high watermark never falls within an epoch')
     this.#highWatermark = offset
     this.#checkpointDue.add(this)
-    this.checkOrder()
+    this.assertOffsetOrder()
     return true
   }
 
@@ -226,10 +226,10 @@ export class Partition implements HostedPartition {
     const { logStartOffset, logEndOffset } = this.log
     this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, logEndOffset))
     this.#checkpointDue.add(this)
-    this.checkOrder()
+    this.assertOffsetOrder()
   }
 
-  checkOrder(): void {
+  assertOffsetOrder(): void {
     const { logStartOffset, logEndOffset } = this.log
     const lastStableOffset = this.log.lastStableOffset(this.#highWatermark)
     assert(logStartOffset <= lastStableOffset, 'log start ≤ last stable offset')

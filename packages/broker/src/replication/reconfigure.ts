@@ -19,7 +19,7 @@ export function* reconfigureReplicas(
     partition.log.config = partition.config.log
     table.updateFlushSchedule(partition)
     // A follower may be waiting for an fsync that the new config no longer requires.
-    followerSide.renew(partition)
+    followerSide.refetch(partition)
     yield leaderSide.onConfigChange(partition)
   }
 }

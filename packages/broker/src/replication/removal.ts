@@ -8,7 +8,7 @@ import type { Partition } from './partition.ts'
  * It may be the last copy, so it is deleted only if its topic was deleted or the other replicas are
  * known to have its records. `replica` is absent if the log has not been used since startup.
  */
-export function fateOfRemoved(
+export function removalAction(
   { image, brokerId }: { readonly image: Image; readonly brokerId: BrokerId },
   topicId: TopicId,
   replica?: Partition,
@@ -21,10 +21,10 @@ export function fateOfRemoved(
   if (hasLastCopyOfPrefix(replica, topic.partitions[replica.partition]?.replicas ?? []))
     return 'moved'
   const { isr, addingReplicas } = replica.image
-  const isCopy =
-    replica.following?.agreesWithLeader ??
+  const isRedundant =
+    replica.following?.matchesLeaderLog ??
     (isr.includes(brokerId) || addingReplicas.includes(brokerId))
-  return isCopy || replica.sizeBytes === 0 ? 'delete' : 'moved'
+  return isRedundant || replica.sizeBytes === 0 ? 'delete' : 'moved'
 }
 
 export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {

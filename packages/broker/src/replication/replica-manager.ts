@@ -45,7 +45,7 @@ import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
 import { aboutReplica, replicaOffline } from './replica-events.ts'
-import { fateOfRemoved } from './removal.ts'
+import { removalAction } from './removal.ts'
 import { StorageErrors } from './storage-errors.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { StepRunner } from './step-runner.ts'
@@ -60,7 +60,7 @@ import type {
 } from './types.ts'
 import { DeletedTopics } from './maintenance/deleted-topics.ts'
 import { Housekeeping } from './maintenance/housekeeping.ts'
-import { compactNow, expiredBelow } from './maintenance/on-demand.ts'
+import { compactNow, retentionStartOffset } from './maintenance/on-demand.ts'
 
 export interface ReplicaDelta {
   readonly changedBrokers: ReadonlySet<BrokerId>
@@ -157,8 +157,8 @@ export class ReplicaManager {
     this.#housekeeping = new Housekeeping({ context, logs, leaderSide: this.#leaderSide, flusher })
     this.#work = new StepRunner({
       clock,
-      stepsPerTurn: options.replicasPerTurn ?? replicasPerTurn,
-      onTurnEnd: () => this.#followerSide.send(),
+      stepsPerIteration: options.replicasPerTurn ?? replicasPerTurn,
+      onIterationEnd: () => this.#followerSide.send(),
     })
     this.#deletedTopics = new DeletedTopics(context)
     this.#lost = new LostReplicas(context)
@@ -166,8 +166,8 @@ export class ReplicaManager {
     this.#corruption = new CorruptReplicas(context, this.#lost, this.#followerSide, partition => {
       // The log start offset may have moved.
       this.#leaderSide.wakeReaders(partition)
-      this.#followerSide.renew(partition)
-      this.#applyAgain(partition.topicId, partition.topicName, partition.partition)
+      this.#followerSide.refetch(partition)
+      this.#reapplyPartition(partition.topicId, partition.topicName, partition.partition)
     })
     this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
       this.#corruption.has(topicId, partition),
@@ -197,7 +197,7 @@ export class ReplicaManager {
     this.#followerSide.unfollow(partition)
     // Defer, because the fetcher is in the middle of applying a response.
     const { clock } = this.#context
-    clock.wakeAt(clock.monotonicMs(), () => this.#applyAgain(topicId, topicName, number))
+    clock.wakeAt(clock.monotonicMs(), () => this.#reapplyPartition(topicId, topicName, number))
     return true
   }
 
@@ -243,7 +243,9 @@ export class ReplicaManager {
       hosted.add(partitionKey(topicId, partition.partition))
     }
     const { logs } = this.#options
-    this.#missing.forgetOthers((topicId, partition) => hosted.has(partitionKey(topicId, partition)))
+    this.#missing.forgetUnassigned((topicId, partition) =>
+      hosted.has(partitionKey(topicId, partition)),
+    )
     for (const { topicId, partition } of [...logs.logs(), ...logs.damaged()]) {
       if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
     }
@@ -343,16 +345,17 @@ export class ReplicaManager {
     partition.image = image
     this.#missing.onFollow(partition)
     if (this.#corruption.unreadable.dropDeletedPrefix(partition))
-      this.#followerSide.renew(partition)
+      this.#followerSide.refetch(partition)
     if (partition.failure) return this.#lost.leaveIsr(topicId, image.partition)
-    if (this.#corruption.mustLeave(topicId, image))
+    if (this.#corruption.mustLeaveIsr(topicId, image))
       return this.#corruption.leaveIsrIfNeeded(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
     if (isSame) {
       // The leader readmits this replica only after a fetch sent since it left the ISR, so fetch
       // again.
-      const isOut = !image.isr.includes(this.#context.brokerId)
-      if (isOut && image.partitionEpoch > partitionEpoch) this.#followerSide.renew(partition)
+      const isOutOfSync = !image.isr.includes(this.#context.brokerId)
+      if (isOutOfSync && image.partitionEpoch > partitionEpoch)
+        this.#followerSide.refetch(partition)
       return
     }
     this.#followerSide.unfollow(partition)
@@ -397,21 +400,21 @@ export class ReplicaManager {
   #mustStayOffline(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
     const { logs, brokerId } = this.#options
     const key = partitionKey(topicId, image.partition)
-    const damaged = logs.corruptLog(topicId, image.partition)
-    this.#table.damaged.delete(key)
-    if (!damaged) return false
-    if (this.#missing.maySalvage(damaged, image)) {
-      this.#table.damaged.add(key)
+    const corruptLog = logs.corruptLog(topicId, image.partition)
+    this.#table.corrupt.delete(key)
+    if (!corruptLog) return false
+    if (this.#missing.maySalvage(corruptLog, image)) {
+      this.#table.corrupt.add(key)
       this.#salvage(topicId, topicName, image)
       return true
     }
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
-      this.#table.damaged.add(key)
-      this.#context.emit(replicaOffline(brokerId, { ...image, topicName }, damaged.error))
+      this.#table.corrupt.add(key)
+      this.#context.emit(replicaOffline(brokerId, { ...image, topicName }, corruptLog.error))
       this.#lost.leaveIsr(topicId, image.partition)
       return true
     }
-    this.#quarantineAndRebuild(topicId, topicName, image.partition, damaged.error)
+    this.#quarantineAndRebuild(topicId, topicName, image.partition, corruptLog.error)
     return false
   }
 
@@ -420,17 +423,17 @@ export class ReplicaManager {
     this.#missing.salvage(topicId, image, () => {
       const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
       this.#context.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
-      this.#applyAgain(topicId, topicName, image.partition)
+      this.#reapplyPartition(topicId, topicName, image.partition)
     })
   }
 
-  #applyAgain(topicId: TopicId, topicName: string, number: number): void {
-    const now = partitionOf(this.#table.image, topicId, number)
+  #reapplyPartition(topicId: TopicId, topicName: string, number: number): void {
+    const current = partitionOf(this.#table.image, topicId, number)
     const { brokerId } = this.#context
-    if (now?.replicas.includes(brokerId) !== true) return
+    if (current?.replicas.includes(brokerId) !== true) return
     // Queued behind the deltas that led to the current metadata.
-    const local = [{ topicId, topicName, image: now }]
-    const [leaders, followers] = now.leader === brokerId ? [local, []] : [[], local]
+    const local = [{ topicId, topicName, image: current }]
+    const [leaders, followers] = current.leader === brokerId ? [local, []] : [[], local]
     this.#work.run(
       this.#apply({ leaders, followers, deletes: [], deletions: [] }, new Set(), false),
     )
@@ -461,13 +464,13 @@ export class ReplicaManager {
 
   #delete(topicId: TopicId, number: number): void {
     const known = { image: this.#table.image, brokerId: this.#context.brokerId }
-    const fate = fateOfRemoved(known, topicId, this.#table.get(topicId, number))
-    this.#table.damaged.delete(partitionKey(topicId, number))
+    const action = removalAction(known, topicId, this.#table.get(topicId, number))
+    this.#table.corrupt.delete(partitionKey(topicId, number))
     this.#leaderless.forget(topicId, number)
     this.#corruption.forget(topicId, number)
     this.#unhost(topicId, number)
     const { logs } = this.#options
-    if (fate !== 'delete') logs.setAside(topicId, number, fate)
+    if (action !== 'delete') logs.setAside(topicId, number, action)
     else if (logs.log(topicId, number)) logs.delete(topicId, number)
     else logs.setAside(topicId, number)
   }
@@ -489,7 +492,7 @@ export class ReplicaManager {
     partition.failure = error
     this.#context.emit(replicaOffline(this.#context.brokerId, partition, error))
     this.#followerSide.unfollow(partition)
-    this.#resign(partition, this.#context.storageErrors.ofOffline(partition))
+    this.#resign(partition, this.#context.storageErrors.codeForOffline(partition))
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
     this.#lost.leaveIsr(partition.topicId, partition.partition)
@@ -533,7 +536,9 @@ export class ReplicaManager {
    */
   async expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     const partition = this.#table.get(topicId, number)
-    const offset = partition ? await expiredBelow(partition, this.#context.clock.wallMs()) : 0
+    const offset = partition
+      ? await retentionStartOffset(partition, this.#context.clock.wallMs())
+      : 0
     return this.recordDeletions.delete({ topicId, partition: number, offset, timeoutMs })
   }
 
@@ -550,7 +555,9 @@ export class ReplicaManager {
     const volume = await this.#options.logs.volume()
     const replicas = logDirReplicas(this.#table, this.lacking())
     const { failed } = this.#options.logs
-    const errorCode = failed ? this.#context.storageErrors.ofDirectory(failed) : errorCodes.NONE
+    const errorCode = failed
+      ? this.#context.storageErrors.codeForFailedDirectory(failed)
+      : errorCodes.NONE
     return { errorCode, replicas, volume }
   }
 

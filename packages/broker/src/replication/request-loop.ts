@@ -1,14 +1,14 @@
 import { backoffMs, type Clock, ClusterError, EndOfTurn } from '@trimaran/common'
 
 /**
- * When to send the next request. 'afterPause' means that the controller did not accept all of the
+ * When to send the next request. 'afterBackoff' means that the controller did not accept all of the
  * last one.
  */
-export type NextRequest = 'now' | 'endOfTurn' | 'whenScheduled' | 'afterPause'
+export type NextRequest = 'now' | 'endOfIteration' | 'whenScheduled' | 'afterBackoff'
 
 /**
  * Sends what is pending, or returns null if nothing is. A rejection with a `ClusterError` counts as
- * 'afterPause'.
+ * 'afterBackoff'.
  */
 type Send = () => Promise<NextRequest> | null
 
@@ -19,18 +19,18 @@ type Send = () => Promise<NextRequest> | null
 export class RequestLoop {
   readonly #clock: Clock
   readonly #send: Send
-  readonly #pause: { readonly firstMs: number; readonly limitMs: number }
-  readonly #endOfTurn: EndOfTurn
+  readonly #backoff: { readonly firstMs: number; readonly limitMs: number }
+  readonly #endOfIteration: EndOfTurn
   #isInFlight = false
   #failures = 0
   #cancelRetry: (() => void) | null = null
   #isStopped = false
 
-  constructor(clock: Clock, send: Send, pause = { firstMs: 100, limitMs: 5_000 }) {
+  constructor(clock: Clock, send: Send, backoff = { firstMs: 100, limitMs: 5_000 }) {
     this.#clock = clock
     this.#send = send
-    this.#pause = pause
-    this.#endOfTurn = new EndOfTurn(clock, () => this.#run())
+    this.#backoff = backoff
+    this.#endOfIteration = new EndOfTurn(clock, () => this.#run())
   }
 
   get isStopped(): boolean {
@@ -39,7 +39,7 @@ export class RequestLoop {
 
   /** Sends pending work at the end of this event loop iteration, or after the current backoff. */
   schedule(): void {
-    if (!this.#cancelRetry) this.#endOfTurn.request()
+    if (!this.#cancelRetry) this.#endOfIteration.request()
   }
 
   /** Cancels the current backoff, if any. */
@@ -47,17 +47,17 @@ export class RequestLoop {
     if (!this.#cancelRetry) return
     this.#cancelRetry()
     this.#cancelRetry = null
-    this.#endOfTurn.request()
+    this.#endOfIteration.request()
   }
 
   /** Resets the backoff to its minimum. */
-  forgetFailures(): void {
+  resetBackoff(): void {
     this.#failures = 0
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
     this.#cancelRetry?.()
   }
 
@@ -70,7 +70,7 @@ export class RequestLoop {
       when => this.#continue(when),
       (error: unknown) => {
         if (!(error instanceof ClusterError)) throw error
-        this.#continue('afterPause')
+        this.#continue('afterBackoff')
       },
     )
   }
@@ -78,16 +78,16 @@ export class RequestLoop {
   #continue(next: NextRequest): void {
     this.#isInFlight = false
     if (this.#isStopped) return
-    if (next === 'afterPause') return this.#retryLater()
-    this.forgetFailures()
+    if (next === 'afterBackoff') return this.#retryLater()
+    this.resetBackoff()
     if (next === 'now') this.#run()
-    else if (next === 'endOfTurn') this.#endOfTurn.request()
+    else if (next === 'endOfIteration') this.#endOfIteration.request()
   }
 
   #retryLater(): void {
-    const pauseMs = backoffMs(this.#pause.firstMs, this.#failures++, this.#pause.limitMs)
+    const delayMs = backoffMs(this.#backoff.firstMs, this.#failures++, this.#backoff.limitMs)
     this.#cancelRetry?.()
-    this.#cancelRetry = this.#clock.wakeAt(this.#clock.monotonicMs() + pauseMs, () => {
+    this.#cancelRetry = this.#clock.wakeAt(this.#clock.monotonicMs() + delayMs, () => {
       this.#cancelRetry = null
       this.#run()
     })

@@ -6,24 +6,24 @@ import type { Clock } from '@trimaran/common'
  */
 export class StepRunner {
   readonly #clock: Clock
-  readonly #stepsPerTurn: number
-  readonly #onTurnEnd: () => void
+  readonly #stepsPerIteration: number
+  readonly #onIterationEnd: () => void
   readonly #waiting: Iterator<void>[] = []
   #stepsLeft: number
   #cancel: (() => void) | null = null
   #isRunning = false
   #isStopped = false
 
-  /** `onTurnEnd` is called after each group of steps, in `run` and in later iterations. */
+  /** `onIterationEnd` is called after each group of steps, in `run` and in later iterations. */
   constructor(options: {
     readonly clock: Clock
-    readonly stepsPerTurn: number
-    readonly onTurnEnd: () => void
+    readonly stepsPerIteration: number
+    readonly onIterationEnd: () => void
   }) {
     this.#clock = options.clock
-    this.#stepsPerTurn = options.stepsPerTurn
-    this.#stepsLeft = options.stepsPerTurn
-    this.#onTurnEnd = options.onTurnEnd
+    this.#stepsPerIteration = options.stepsPerIteration
+    this.#stepsLeft = options.stepsPerIteration
+    this.#onIterationEnd = options.onIterationEnd
   }
 
   get isIdle(): boolean {
@@ -55,11 +55,11 @@ export class StepRunner {
     } finally {
       this.#isRunning = false
     }
-    this.#onTurnEnd()
-    if (this.#stepsLeft === this.#stepsPerTurn) return
+    this.#onIterationEnd()
+    if (this.#stepsLeft === this.#stepsPerIteration) return
     this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
       this.#cancel = null
-      this.#stepsLeft = this.#stepsPerTurn
+      this.#stepsLeft = this.#stepsPerIteration
       if (this.#waiting.length > 0) this.#runSteps()
     })
   }

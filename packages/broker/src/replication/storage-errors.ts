@@ -31,33 +31,33 @@ export class StorageErrors {
     this.#report(replica, 'read', error)
   }
 
-  ofRead(replica: Replica, error: ClusterError): number {
+  codeForReadError(replica: Replica, error: ClusterError): number {
     const isCorrupt = error.code === 'CORRUPT'
     if (!(error instanceof ReadError)) this.#report(replica, isCorrupt ? 'corrupt' : 'read', error)
     return isCorrupt ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR
   }
 
-  ofOffline(replica: Replica & { readonly failure: ClusterError | null }): number {
+  codeForOffline(replica: Replica & { readonly failure: ClusterError | null }): number {
     this.#report(replica, 'offline', replica.failure)
     return errorCodes.KAFKA_STORAGE_ERROR
   }
 
   /** Returns the code for a partition without an open log, which may be due to corruption. */
-  ofMissing(topicId: TopicId, partition: number): number {
+  codeForNotHosted(topicId: TopicId, partition: number): number {
     const { table } = this.#context
-    if (!table.damaged.has(partitionKey(topicId, partition)))
-      return table.errorOfMissing(topicId, partition)
+    if (!table.corrupt.has(partitionKey(topicId, partition)))
+      return table.notHostedError(topicId, partition)
     const topicName = table.image.topicsById.get(topicId)?.name ?? topicId
-    return this.ofOffline({ topicName, partition, failure: null })
+    return this.codeForOffline({ topicName, partition, failure: null })
   }
 
-  ofDirectory(failure: ClusterError): number {
+  codeForFailedDirectory(failure: ClusterError): number {
     this.#report(null, 'offline', failure)
     return errorCodes.KAFKA_STORAGE_ERROR
   }
 
   /** A full disk has its own event, `writes.refused`. */
-  ofFullDisk(): number {
+  codeForFullDisk(): number {
     this.#context.metrics.storageErrors.add(1)
     return errorCodes.KAFKA_STORAGE_ERROR
   }

@@ -205,7 +205,7 @@ export interface AppendPartition extends PartitionName {
   /**
    * Set if verification failed. The batch is rejected with this error instead of being appended.
    */
-  readonly refusal?: { readonly errorCode: number; readonly errorMessage: string }
+  readonly rejection?: { readonly errorCode: number; readonly errorMessage: string }
   /** The transaction version, set if the batch is a transaction marker. */
   readonly markerVersion?: number
 }

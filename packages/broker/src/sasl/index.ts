@@ -2,5 +2,5 @@ export type { Exchange, SaltPassword, SaslMechanism, TokenVerifier } from './mec
 export { oauthBearerExchange } from './oauth-bearer.ts'
 export { plainExchange } from './plain.ts'
 export { DelegationTokens, userAccount as scramUserAccount } from './scram-accounts.ts'
-export { isProved as isScramProofValid, scramExchange } from './scram.ts'
+export { isProofValid as isScramProofValid, scramExchange } from './scram.ts'
 export { type SaslEvent, type SaslListener, SaslSession } from './session.ts'

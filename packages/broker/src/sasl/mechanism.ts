@@ -19,7 +19,7 @@ export interface Accepted {
 }
 
 export interface Rejected {
-  readonly kind: 'refused'
+  readonly kind: 'rejected'
   /**
    * Shown to the operator. It never quotes client input, which could be a password in the wrong
    * field.
@@ -62,4 +62,4 @@ export type SaltPassword = (
   iterations: number,
 ) => Promise<Uint8Array>
 
-export const refused = (reason: string): Rejected => ({ kind: 'refused', reason })
+export const rejectedStep = (reason: string): Rejected => ({ kind: 'rejected', reason })

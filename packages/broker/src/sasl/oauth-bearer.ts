@@ -1,6 +1,6 @@
 import { userPrincipal } from '@trimaran/common'
-import { textOf, unescapedName, utf8 } from './encodings.ts'
-import { type Exchange, refused, type TokenVerifier } from './mechanism.ts'
+import { decodeUtf8, unescapeName, utf8 } from './encodings.ts'
+import { type Exchange, rejectedStep, type TokenVerifier } from './mechanism.ts'
 
 /** kafkajs writes a stray quote before `a=`. */
 const gs2Header = /^n,(?:"?a=([^,]*))?,$/
@@ -14,7 +14,7 @@ const invalidToken = '{"status":"invalid_token"}'
 export const oauthBearerExchange =
   (verify: TokenVerifier): Exchange =>
   async message => {
-    const text = textOf(message) ?? ''
+    const text = decodeUtf8(message) ?? ''
     const [first = '', ...pairs] = text.split('\x01')
     const header = gs2Header.exec(first)
     const [auth = '', second] = pairs.filter(pair => pair.startsWith('auth='))
@@ -25,14 +25,18 @@ export const oauthBearerExchange =
       second !== undefined ||
       !text.endsWith('\x01\x01')
     )
-      return refused('malformed OAUTHBEARER message')
-    const verdict = await verify(token)
-    if ('reason' in verdict)
-      return { ...refused(verdict.reason), message: invalidToken, challenge: utf8(invalidToken) }
-    const { user, expiresAtMs } = verdict
+      return rejectedStep('malformed OAUTHBEARER message')
+    const verification = await verify(token)
+    if ('reason' in verification)
+      return {
+        ...rejectedStep(verification.reason),
+        message: invalidToken,
+        challenge: utf8(invalidToken),
+      }
+    const { user, expiresAtMs } = verification
     const [, authzid = ''] = header
-    if (authzid !== '' && unescapedName(authzid) !== user)
-      return refused(`${user} requested the authorization id of another user`)
+    if (authzid !== '' && unescapeName(authzid) !== user)
+      return rejectedStep(`${user} requested the authorization id of another user`)
     return {
       kind: 'accepted',
       principal: userPrincipal(user),

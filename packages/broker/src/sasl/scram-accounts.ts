@@ -6,7 +6,7 @@
 import { userPrincipal } from '@trimaran/common'
 import type { DelegationToken, Image, ScramCredential, ScramMechanism } from '@trimaran/metadata'
 import { delegationTokenHmac, scramAlgorithms, scramKeysOf } from '@trimaran/protocol'
-import { base64, hex, textOf, utf8 } from './encodings.ts'
+import { base64, hex, decodeUtf8, utf8 } from './encodings.ts'
 import type { Accepted, SaltPassword, SaslServices } from './mechanism.ts'
 
 export type ScramKeys = Pick<ScramCredential, 'storedKey' | 'serverKey'>
@@ -18,23 +18,23 @@ export interface ScramAccount {
    * Called on the client's final message, since the credential may have been deleted in the
    * meantime.
    */
-  open(): Opened | Promise<Opened>
+  open(): ResolvedAccount | Promise<ResolvedAccount>
 }
 
-interface Opened {
+interface ResolvedAccount {
   readonly keys: ScramKeys
   /** Null for a decoy. */
-  readonly login: Omit<Accepted, 'kind' | 'bytes'> | null
+  readonly identity: Omit<Accepted, 'kind' | 'bytes'> | null
   /** The reason to log if the proof is invalid. */
-  readonly wrongProof: string
+  readonly failureReason: string
 }
 
 const defaultIterations = 4096
 
-const decoy = (wrongProof: string): Opened => ({
+const decoy = (failureReason: string): ResolvedAccount => ({
   keys: { storedKey: new Uint8Array(32), serverKey: new Uint8Array(32) },
-  login: null,
-  wrongProof,
+  identity: null,
+  failureReason,
 })
 
 export function userAccount(
@@ -44,13 +44,13 @@ export function userAccount(
 ): ScramAccount {
   const credential = (): ScramCredential | undefined =>
     services.image().scramCredentials.get(user)?.get(mechanism)
-  const invented = decoySalt(user, mechanism, services)
-  const { salt, iterations } = credential() ?? invented
-  const open = (): Opened => {
+  const decoyParameters = decoySalt(user, mechanism, services)
+  const { salt, iterations } = credential() ?? decoyParameters
+  const open = (): ResolvedAccount => {
     const keys = credential()
     if (keys === undefined) return decoy(`the user has no credential for ${mechanism}`)
-    const login = { principal: userPrincipal(user) }
-    return { keys, login, wrongProof: `the password of ${user} is wrong` }
+    const identity = { principal: userPrincipal(user) }
+    return { keys, identity, failureReason: `the password of ${user} is wrong` }
   }
   return { salt, iterations, open }
 }
@@ -64,13 +64,13 @@ function decoySalt(
   mechanism: ScramMechanism,
   { hashing, image, clusterId }: Omit<SaslServices, 'clock'>,
 ): Pick<ScramAccount, 'salt' | 'iterations'> {
-  const model = modelOf(image().scramCredentials, mechanism)
+  const sample = sampleCredential(image().scramCredentials, mechanism)
   // The key is missing only if no user exists, in which case there is nothing to hide.
   const key = image().scramDecoyKey ?? utf8(clusterId)
   const bytes = hashing.hmac('sha512', key, utf8(`${mechanism},${user}`))
-  const iterations = model?.iterations ?? defaultIterations
-  if (model !== undefined && !javaSalt.test(textOf(model.salt) ?? ''))
-    return { salt: bytes.subarray(0, model.salt.length), iterations }
+  const iterations = sample?.iterations ?? defaultIterations
+  if (sample !== undefined && !javaSalt.test(decodeUtf8(sample.salt) ?? ''))
+    return { salt: bytes.subarray(0, sample.salt.length), iterations }
   const number = BigInt.asUintN(130, BigInt(`0x${hex(bytes)}`))
   return { salt: utf8(number.toString(36)), iterations }
 }
@@ -78,19 +78,19 @@ function decoySalt(
 /** Kafka's tools write 130 random bits in base 36. */
 const javaSalt = /^[0-9a-z]{20,26}$/
 
-const models = new WeakMap<object, Map<ScramMechanism, ScramCredential>>()
+const sampleCredentials = new WeakMap<object, Map<ScramMechanism, ScramCredential>>()
 
-function modelOf(
+function sampleCredential(
   users: Image['scramCredentials'],
   mechanism: ScramMechanism,
 ): ScramCredential | undefined {
-  let first = models.get(users)
+  let first = sampleCredentials.get(users)
   if (first === undefined) {
     first = new Map()
     for (const credentials of users.values())
       for (const [name, credential] of credentials)
         if (!first.has(name)) first.set(name, credential)
-    models.set(users, first)
+    sampleCredentials.set(users, first)
   }
   return first.get(mechanism)
 }
@@ -126,7 +126,7 @@ export class DelegationTokens {
       )
       return scramKeysOf(hashing, mechanism, salted)
     }
-    const open = async (): Promise<Opened> => {
+    const open = async (): Promise<ResolvedAccount> => {
       const token = services.image().delegationTokens.get(tokenId)
       if (token === undefined) return decoy('the delegation token does not exist')
       const expiresAtMs = Math.min(token.expiryTimestampMs, token.maxTimestampMs)
@@ -135,8 +135,8 @@ export class DelegationTokens {
       this.#keys.set(token, known)
       return {
         keys: await (known[mechanism] ??= derive()),
-        login: { principal: token.owner, expiresAtMs, isToken: true },
-        wrongProof: `the HMAC of delegation token ${tokenId} is wrong`,
+        identity: { principal: token.owner, expiresAtMs, isToken: true },
+        failureReason: `the HMAC of delegation token ${tokenId} is wrong`,
       }
     }
     return { salt, iterations: defaultIterations, open }

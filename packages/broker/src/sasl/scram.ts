@@ -4,8 +4,8 @@
  */
 import type { HashAlgorithm, Hashing } from '@trimaran/common'
 import { scramAlgorithms, type ScramMechanism } from '@trimaran/protocol'
-import { base64, bytesOfBase64, hex, textOf, unescapedName, utf8 } from './encodings.ts'
-import { type Exchange, refused } from './mechanism.ts'
+import { base64, decodeBase64, hex, decodeUtf8, unescapeName, utf8 } from './encodings.ts'
+import { type Exchange, rejectedStep } from './mechanism.ts'
 import { type DelegationTokens, type ScramKeys, userAccount } from './scram-accounts.ts'
 
 /**
@@ -20,8 +20,8 @@ const clientFirst =
 const clientFinal =
   /^(?<signed>c=(?<binding>[^,]*),r=(?<nonce>[^,]*)(?:,.*)?),p=(?<proof>[A-Za-z0-9+/]+={0,2})$/s
 
-const textWithin = (message: Uint8Array): string =>
-  (message.length > messageBytesMax ? null : textOf(message)) ?? ''
+const decodeBounded = (message: Uint8Array): string =>
+  (message.length > messageBytesMax ? null : decodeUtf8(message)) ?? ''
 
 /** `tokens` is null if the node has no key for delegation tokens. */
 export function scramExchange(
@@ -31,40 +31,40 @@ export function scramExchange(
   const algorithm = scramAlgorithms[mechanism]
   return (message, services) => {
     const { hashing } = services
-    const text = textWithin(message)
+    const text = decodeBounded(message)
     const fields = clientFirst.exec(text)?.groups ?? {}
     const { header = '', authzid = '', name = '', nonce = '', extensions = '' } = fields
-    const user = unescapedName(name)
-    if (!user) return refused('malformed SCRAM client-first message')
+    const user = unescapeName(name)
+    if (!user) return rejectedStep('malformed SCRAM client-first message')
     if (authzid !== '' && authzid !== name)
-      return refused('the client requested the authorization id of another user')
+      return rejectedStep('the client requested the authorization id of another user')
     const account = /,tokenauth=true(?:,|$)/i.test(extensions)
       ? tokens?.account(user, mechanism, services)
       : userAccount(user, mechanism, services)
-    if (account === undefined) return refused('a token needs delegation.token.secret.key')
+    if (account === undefined) return rejectedStep('a token needs delegation.token.secret.key')
     const combinedNonce = nonce + hex(hashing.randomBytes(nonceBytes))
     const serverFirst = `r=${combinedNonce},s=${base64(account.salt)},i=${account.iterations}`
 
     const next: Exchange = async final => {
-      const last = clientFinal.exec(textWithin(final))?.groups
-      if (last === undefined) return refused('malformed SCRAM client-final message')
-      if (last['binding'] !== base64(utf8(header))) return refused('the header has changed')
+      const last = clientFinal.exec(decodeBounded(final))?.groups
+      if (last === undefined) return rejectedStep('malformed SCRAM client-final message')
+      if (last['binding'] !== base64(utf8(header))) return rejectedStep('the header has changed')
       // librdkafka before 2.6.1 prepends its own nonce to the combined one.
       if (last['nonce'] !== combinedNonce && last['nonce'] !== nonce + combinedNonce)
-        return refused('the nonce does not match this exchange')
-      const { keys, login, wrongProof } = await account.open()
+        return rejectedStep('the nonce does not match this exchange')
+      const { keys, identity, failureReason } = await account.open()
       const signed = utf8(`${text.slice(header.length)},${serverFirst},${last['signed']}`)
-      const proof = bytesOfBase64(last['proof'] ?? '') ?? new Uint8Array()
-      if (!isProved(hashing, algorithm, keys, signed, proof) || login === null)
-        return refused(wrongProof)
+      const proof = decodeBase64(last['proof'] ?? '') ?? new Uint8Array()
+      if (!isProofValid(hashing, algorithm, keys, signed, proof) || identity === null)
+        return rejectedStep(failureReason)
       const signature = hashing.hmac(algorithm, keys.serverKey, signed)
-      return { kind: 'accepted', ...login, bytes: utf8(`v=${base64(signature)}`) }
+      return { kind: 'accepted', ...identity, bytes: utf8(`v=${base64(signature)}`) }
     }
     return { kind: 'challenge', bytes: utf8(serverFirst), next }
   }
 }
 
-export function isProved(
+export function isProofValid(
   hashing: Hashing,
   algorithm: HashAlgorithm,
   { storedKey }: ScramKeys,

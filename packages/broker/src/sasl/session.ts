@@ -11,7 +11,7 @@ import {
   type Accepted,
   type Exchange,
   type Rejected,
-  refused,
+  rejectedStep,
   type SaslMechanism,
   type SaslServices,
 } from './mechanism.ts'
@@ -54,16 +54,16 @@ export const illegalSaslState = (): AuthenticateResponse => ({
 export class SaslSession {
   readonly #listener: SaslListener
   readonly #connection: ConnectionContext
-  #state: 'idle' | 'exchange' | 'judging' | 'failed' = 'idle'
-  #next: Exchange = () => refused('no exchange has begun')
+  #state: 'idle' | 'exchange' | 'verifying' | 'failed' = 'idle'
+  #next: Exchange = () => rejectedStep('no exchange has begun')
   /** The mechanism of the first handshake. */
   #mechanism = ''
   /** After SaslHandshake v0, SASL messages arrive as raw frames without a request header. */
   #isRaw = false
   #hasReportedFailure = false
   #apiVersionsCount = 0
-  #endsMs = Number.POSITIVE_INFINITY
-  #reauthenticationBeganMs = Number.NEGATIVE_INFINITY
+  #expiresAtMs = Number.POSITIVE_INFINITY
+  #reauthenticationStartMs = Number.NEGATIVE_INFINITY
 
   constructor(listener: SaslListener, connection: ConnectionContext) {
     this.#listener = listener
@@ -82,7 +82,7 @@ export class SaslSession {
 
   /** When the session ends, on the monotonic clock. */
   get endsMs(): number {
-    return this.#endsMs
+    return this.#expiresAtMs
   }
 
   get awaitsRawMessage(): boolean {
@@ -116,7 +116,7 @@ export class SaslSession {
         `received a request with api key ${apiKey} before authentication; the client needs security.protocol=${this.#connection.securityProtocol}`,
       )
     }
-    if (nowMs >= this.#endsMs && apiKey !== apis.saslAuthenticate.key) {
+    if (nowMs >= this.#expiresAtMs && apiKey !== apis.saslAuthenticate.key) {
       this.#listener.report('sessionEnded', this.#connection)
       throw new CloseConnection('the SASL session expired and the client did not re-authenticate')
     }
@@ -129,15 +129,15 @@ export class SaslSession {
   ): HandshakeResponse | Promise<HandshakeResponse> {
     if (this.#connection.principal !== null) {
       const nowMs = services.clock.monotonicMs()
-      const isEarly = nowMs - this.#reauthenticationBeganMs < reauthenticationIntervalMinMs
-      if (isEarly || this.#endsMs === Number.POSITIVE_INFINITY)
+      const isEarly = nowMs - this.#reauthenticationStartMs < reauthenticationIntervalMinMs
+      if (isEarly || this.#expiresAtMs === Number.POSITIVE_INFINITY)
         return { errorCode: errorCodes.ILLEGAL_SASL_STATE, mechanisms: [] }
-      this.#reauthenticationBeganMs = nowMs
+      this.#reauthenticationStartMs = nowMs
     }
     const mechanisms = [...this.#listener.mechanisms.keys()]
     const mechanism = this.#listener.mechanisms.get(name)
     if (mechanism === undefined) {
-      this.#state = 'judging'
+      this.#state = 'verifying'
       this.#reportFailure(`the client's mechanism is not one of [${mechanisms.join(', ')}]`)
       return this.#delay(services).then(() => {
         this.#state = 'failed'
@@ -146,7 +146,7 @@ export class SaslSession {
     }
     this.#mechanism ||= name
     this.#next =
-      name === this.#mechanism ? mechanism.first : () => refused('the mechanism has changed')
+      name === this.#mechanism ? mechanism.first : () => rejectedStep('the mechanism has changed')
     this.#isRaw = version === 0
     this.#state = 'exchange'
     return { errorCode: errorCodes.NONE, mechanisms }
@@ -154,14 +154,14 @@ export class SaslSession {
 
   async authenticate(message: Uint8Array, services: SaslServices): Promise<AuthenticateResponse> {
     if (this.#state !== 'exchange') return illegalSaslState()
-    this.#state = 'judging'
+    this.#state = 'verifying'
     const step =
       message.length > this.#listener.receiveBytesMax
-        ? refused('the message is larger than sasl.server.max.receive.size')
+        ? rejectedStep('the message is larger than sasl.server.max.receive.size')
         : await this.#next(message, services)
     // Another request arrived in the meantime.
     if (this.hasFailed) throw new CloseConnection('unexpected request during the SASL exchange')
-    if (step.kind === 'refused') return this.#reject(step, services)
+    if (step.kind === 'rejected') return this.#reject(step, services)
     if (step.kind === 'accepted') return this.#accept(step, services)
     return this.#challenge(step.bytes, step.next)
   }
@@ -192,7 +192,7 @@ export class SaslSession {
     if (previous !== null && previous !== principal) {
       const message = `Cannot change principals during re-authentication from ${previous} to ${principal}`
       return this.#reject(
-        { ...refused(`${previous} tried to re-authenticate as ${principal}`), message },
+        { ...rejectedStep(`${previous} tried to re-authenticate as ${principal}`), message },
         services,
       )
     }
@@ -200,9 +200,9 @@ export class SaslSession {
     const sessionMaxMs = this.#listener.mechanisms.get(this.#mechanism)?.sessionMaxMs ?? 0
     // A token may be past its expiry within the allowed clock skew, and 0 would mean that the
     // session never expires.
-    const restMs = Math.max(1, Math.floor(expiresAtMs - clock.wallMs()))
-    const lifetimeMs = sessionMaxMs > 0 ? Math.min(restMs, sessionMaxMs) : restMs
-    this.#endsMs = clock.monotonicMs() + lifetimeMs
+    const remainingMs = Math.max(1, Math.floor(expiresAtMs - clock.wallMs()))
+    const lifetimeMs = sessionMaxMs > 0 ? Math.min(remainingMs, sessionMaxMs) : remainingMs
+    this.#expiresAtMs = clock.monotonicMs() + lifetimeMs
     this.#state = 'idle'
     connection.principal = principal
     connection.isTokenSession = isToken
@@ -218,18 +218,18 @@ export class SaslSession {
   }
 
   async #reject(
-    { challenge, ...refusal }: Rejected,
+    { challenge, ...rejection }: Rejected,
     services: SaslServices,
   ): Promise<AuthenticateResponse> {
-    this.#reportFailure(`${this.#mechanism}: ${refusal.reason}`)
+    this.#reportFailure(`${this.#mechanism}: ${rejection.reason}`)
     await this.#delay(services)
-    if (challenge !== undefined) return this.#challenge(challenge, () => refusal)
+    if (challenge !== undefined) return this.#challenge(challenge, () => rejection)
     this.#state = 'failed'
     const during = this.#connection.principal === null ? 'authentication' : 're-authentication'
     return {
       errorCode: errorCodes.SASL_AUTHENTICATION_FAILED,
       errorMessage:
-        refusal.message ??
+        rejection.message ??
         `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${this.#mechanism}`,
       authBytes: noBytes,
       sessionLifetimeMs: 0,

@@ -26,8 +26,8 @@ import type {
 import { partitionOf, shareGroupStateTopic } from '../topics.ts'
 
 /** The bounds of the exponential retry backoff. */
-const firstPauseMs = 2
-const pauseMsMax = 200
+const initialBackoffMs = 2
+const backoffMaxMs = 200
 
 /**
  * A coordinator handles a call in one event loop iteration. This many operations take a few
@@ -65,7 +65,7 @@ interface Pending {
 export class Persister implements ShareStateChannel {
   readonly #options: PersisterOptions
   readonly #timers: TimerQueue
-  readonly #endOfTurn: EndOfTurn
+  readonly #endOfIteration: EndOfTurn
   /** The pending operations of each share partition. The first one is in flight. */
   readonly #queues = new Map<string, Pending[]>()
   #ready: Pending[] = []
@@ -74,7 +74,7 @@ export class Persister implements ShareStateChannel {
   constructor(options: PersisterOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
-    this.#endOfTurn = new EndOfTurn(options.clock, () => this.#sendReady())
+    this.#endOfIteration = new EndOfTurn(options.clock, () => this.#sendReady())
   }
 
   read(request: ReadShareStateRequest): Promise<ShareStateResult> {
@@ -110,7 +110,7 @@ export class Persister implements ShareStateChannel {
   stop(): void {
     this.#isStopped = true
     this.#timers.stop()
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
     for (const queue of this.#queues.values())
       for (const { resolve } of queue) resolve(notAvailable)
     this.#queues.clear()
@@ -118,7 +118,7 @@ export class Persister implements ShareStateChannel {
 
   #makeReady(pending: Pending): void {
     this.#ready.push(pending)
-    this.#endOfTurn.request()
+    this.#endOfIteration.request()
   }
 
   #sendReady(): void {
@@ -145,10 +145,10 @@ export class Persister implements ShareStateChannel {
     }
   }
 
-  async #call(leader: BrokerId, carried: readonly Pending[]): Promise<void> {
-    const operations = carried.map(({ operation }) => operation)
+  async #call(leader: BrokerId, batch: readonly Pending[]): Promise<void> {
+    const operations = batch.map(({ operation }) => operation)
     const results = leader === noLeader ? null : await this.#options.send(leader, operations)
-    for (const [at, pending] of carried.entries()) {
+    for (const [at, pending] of batch.entries()) {
       if (!isPending(pending)) continue
       const result = results?.[at] ?? notAvailable
       if (this.#isRetriable(result.errorCode, pending.operation)) this.#retry(pending)
@@ -171,17 +171,17 @@ export class Persister implements ShareStateChannel {
   }
 
   #retry(pending: Pending): void {
-    const pauseMs = backoffMs(firstPauseMs, pending.failures++, pauseMsMax)
-    this.#timers.at(this.#options.clock.monotonicMs() + pauseMs, () => this.#makeReady(pending))
+    const delayMs = backoffMs(initialBackoffMs, pending.failures++, backoffMaxMs)
+    this.#timers.at(this.#options.clock.monotonicMs() + delayMs, () => this.#makeReady(pending))
   }
 
   #finish(pending: Pending, result: ShareStateResult): void {
     const queue = this.#queues.get(pending.name) ?? []
-    const place = queue.indexOf(pending)
-    queue.splice(place, 1)
+    const index = queue.indexOf(pending)
+    queue.splice(index, 1)
     this.#timers.cancel(pending.deadline)
     if (queue[0] === undefined) this.#queues.delete(pending.name)
-    else if (place === 0) this.#makeReady(queue[0])
+    else if (index === 0) this.#makeReady(queue[0])
     pending.resolve(result)
   }
 }

@@ -101,7 +101,7 @@ export class ShareState {
       const response =
         leader === nodeId
           ? this.endOffsets(request)
-          : await this.#calls.make(leader, () => peers.endOffsets(leader, request))
+          : await this.#calls.send(leader, () => peers.endOffsets(leader, request))
       for (const [at, [place]] of entries.entries())
         ends[place] = { ...(response?.logs[at] ?? unknownLog), offset: response?.offsets[at] ?? -1 }
     })
@@ -157,6 +157,6 @@ export class ShareState {
   ): Promise<ShareStateResponse | null> {
     const { nodeId, peers } = this.#options
     if (to === nodeId) return this.serve({ operations })
-    return this.#calls.make(to, () => peers.shareState(to, { operations }))
+    return this.#calls.send(to, () => peers.shareState(to, { operations }))
   }
 }

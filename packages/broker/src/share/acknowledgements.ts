@@ -21,14 +21,14 @@ export interface Acknowledgement {
 }
 
 /** Returns ascending, non-overlapping ranges, or an error message. */
-export function acknowledgementsOf(
+export function parseAcknowledgements(
   batches: readonly AcknowledgementBatch[],
   isRenewAck: boolean,
 ): Acknowledgement[] | string {
   const ranges: Acknowledgement[] = []
   for (const batch of batches) {
     const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
-    const problem = problemOf(batch, ranges.at(-1)?.last ?? -1, isRenewAck)
+    const problem = validateBatch(batch, ranges.at(-1)?.last ?? -1, isRenewAck)
     if (problem !== null) return `The acknowledgement of ${firstOffset}–${lastOffset} ${problem}.`
     let from = 0
     for (let at = 1; at <= types.length; at++) {
@@ -42,7 +42,7 @@ export function acknowledgementsOf(
   return ranges
 }
 
-function problemOf(
+function validateBatch(
   { firstOffset, lastOffset, acknowledgeTypes: types }: AcknowledgementBatch,
   previousOffset: Offset,
   isRenewAck: boolean,
@@ -53,9 +53,9 @@ function problemOf(
   if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1)
     return `has ${types.length} types: give one, or one for each offset`
   const typeMax = isRenewAck ? acknowledgeTypes.renew : acknowledgeTypes.reject
-  const wrong = types.find(type => type < 0 || type > typeMax)
-  if (wrong === undefined) return null
-  return wrong === acknowledgeTypes.renew
+  const invalidType = types.find(type => type < 0 || type > typeMax)
+  if (invalidType === undefined) return null
+  return invalidType === acknowledgeTypes.renew
     ? 'renews a lock, which needs a request of version 2 with isRenewAck'
-    : `has the unknown type ${wrong}`
+    : `has the unknown type ${invalidType}`
 }

@@ -1,7 +1,7 @@
 /** Parses the batch headers of a share fetch read. Records are not decoded. */
 import { concatBytes, emptyBytes, free, lend } from '@trimaran/common'
 import { forEachBatch } from '@trimaran/protocol'
-import { withoutWaste } from '../replication/consumer/consumer-reads.ts'
+import { copyIfSparse } from '../replication/consumer/consumer-reads.ts'
 import type { FetchResult } from '../replication/types.ts'
 import type { AcquiredRange, LogBatch } from './selection.ts'
 
@@ -15,7 +15,7 @@ export interface ReadBatch extends LogBatch {
  * Lists the batches of a read. Share consumers receive no list of aborted transactions, so aborted
  * batches are marked as undeliverable.
  */
-export function batchesOf({
+export function parseBatches({
   records,
   abortedTransactions,
 }: Pick<FetchResult, 'records' | 'abortedTransactions'>): ReadBatch[] {
@@ -39,7 +39,7 @@ export function batchesOf({
 }
 
 /** Returns the batches that have acquired records. `records` must not be used afterwards. */
-export function recordsOf(
+export function extractAcquiredBatches(
   records: Uint8Array,
   batches: readonly ReadBatch[],
   ranges: readonly AcquiredRange[],
@@ -57,7 +57,7 @@ export function recordsOf(
   }
   const [view = emptyBytes, ...more] = pieces.map(({ from, to }) => records.subarray(from, to))
   if (view.length === records.length) return records
-  const kept = more.length === 0 ? withoutWaste(lend(view)) : concatBytes([view, ...more])
+  const kept = more.length === 0 ? copyIfSparse(lend(view)) : concatBytes([view, ...more])
   free(records)
   return kept
 }

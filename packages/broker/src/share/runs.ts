@@ -34,7 +34,7 @@ export interface Edit {
 }
 
 /** Returns a run of records that have never been delivered. */
-export const freshRun = (first: Offset, last: Offset): Run => ({
+export const undeliveredRun = (first: Offset, last: Offset): Run => ({
   first,
   last,
   state: available,
@@ -59,7 +59,7 @@ export const isGap = (run: Run): boolean => run.state === archived && run.delive
  * Returns the index of the run that contains `offset`, searching from index `at`. The last run is
  * unbounded.
  */
-export function indexOf(runs: readonly Run[], offset: Offset, at: number): number {
+export function findRunIndex(runs: readonly Run[], offset: Offset, at: number): number {
   let index = at
   while ((runs[index] as Run).last < offset) index++
   return index
@@ -72,7 +72,7 @@ const clip = (run: Run, first: Offset, last: Offset): Run =>
  * Applies ascending, non-overlapping edits, and merges adjacent runs that end up with the same
  * state.
  */
-export function edited(runs: readonly Run[], edits: readonly Edit[]): Run[] {
+export function applyEdits(runs: readonly Run[], edits: readonly Edit[]): Run[] {
   const result: Run[] = []
   let next = 0
   for (const run of runs) {
@@ -92,7 +92,7 @@ export function edited(runs: readonly Run[], edits: readonly Edit[]): Run[] {
 
 export function append(runs: Run[], run: Run): void {
   const before = runs.at(-1)
-  if (before === undefined || !areAlike(before, run)) runs.push(run)
+  if (before === undefined || !canMerge(before, run)) runs.push(run)
   else
     runs[runs.length - 1] = {
       ...before,
@@ -101,7 +101,7 @@ export function append(runs: Run[], run: Run): void {
     }
 }
 
-const areAlike = (a: Run, b: Run): boolean =>
+const canMerge = (a: Run, b: Run): boolean =>
   a.state === b.state &&
   a.deliveryCount === b.deliveryCount &&
   a.memberId === b.memberId &&

@@ -1,7 +1,7 @@
 /** Selects which of the records that were read a member acquires. */
 import type { Offset } from '@trimaran/common'
 import { deliveryStates } from '@trimaran/coordinator'
-import { indexOf, type Run } from './runs.ts'
+import { findRunIndex, type Run } from './runs.ts'
 
 /** The offsets of one batch of the log, both ends included. */
 export interface LogBatch {
@@ -14,7 +14,7 @@ export interface LogBatch {
   readonly isDeliverable: boolean
 }
 
-export interface Demand {
+export interface AcquireLimits {
   readonly maxRecords: number
   /**
    * Whether `maxRecords` may split a batch (KIP-1206). Otherwise a started batch is delivered in
@@ -37,7 +37,7 @@ export interface AcquiredRange {
 }
 
 /** A range of available offsets, and whether they are delivered or have no record. */
-export interface Choice {
+export interface SelectedRange {
   readonly first: Offset
   last: Offset
   readonly isDelivered: boolean
@@ -55,46 +55,49 @@ export const excessLocksMax = 16_384
  * halved, and the last attempt has a single record. Returns the maximum size of a delivery that
  * starts with this run, or null if the run is not suspect.
  */
-function suspectsMax({ deliveryCount, deliverySize }: Run, countLimit: number): number | null {
+function suspectDeliverySizeMax(
+  { deliveryCount, deliverySize }: Run,
+  countLimit: number,
+): number | null {
   if (deliveryCount < Math.max(2, Math.ceil(countLimit / 2))) return null
   return deliveryCount === countLimit - 1 ? 1 : Math.max(1, Math.floor(deliverySize / 2))
 }
 
 /** One pass over the runs of a window and the batches of a read. It modifies neither. */
 export class Selection {
-  readonly choices: Choice[] = []
+  readonly selectedRanges: SelectedRange[] = []
   readonly ranges: AcquiredRange[] = []
   recordCount = 0
   /**
    * The delivery count of the suspected poison records, if this delivery consists of such records.
    */
-  suspectCount: number | null = null
+  suspectDeliveryCount: number | null = null
   readonly #runs: readonly Run[]
-  readonly #demand: Demand
+  readonly #limits: AcquireLimits
   readonly #countLimit: number
   #recordsMax: number
   /** How many more offsets the window can grow by. */
   #capacity: number
   #at = 0
 
-  constructor(runs: readonly Run[], demand: Demand, countLimit: number, capacity: number) {
+  constructor(runs: readonly Run[], limits: AcquireLimits, countLimit: number, capacity: number) {
     this.#runs = runs
-    this.#demand = demand
+    this.#limits = limits
     this.#countLimit = countLimit
     this.#capacity = capacity
-    this.#recordsMax = demand.isStrict ? demand.maxRecords : Infinity
+    this.#recordsMax = limits.isStrict ? limits.maxRecords : Infinity
   }
 
   /**
    * Selects records from batches that were read starting at `offset`. Any offsets between `offset`
    * and the first batch have no records.
    */
-  walk(offset: Offset, batches: readonly LogBatch[]): void {
+  select(offset: Offset, batches: readonly LogBatch[]): void {
     let next = offset
     for (const { first, last, isDeliverable } of batches) {
       const gapEnd = isDeliverable ? first : last + 1
       if (next < gapEnd) this.#skip(next, gapEnd - 1)
-      if (isDeliverable && !this.#take(Math.max(next, first), last)) return
+      if (isDeliverable && !this.#selectBatch(Math.max(next, first), last)) return
       next = Math.max(next, last + 1)
     }
   }
@@ -103,14 +106,14 @@ export class Selection {
     for (let first = from; first <= to;) {
       const run = this.#runAt(first)
       const last = Math.min(run.last, to)
-      if (run.state === deliveryStates.available) this.#choose(first, last, false)
+      if (run.state === deliveryStates.available) this.#addRange(first, last, false)
       first = last + 1
     }
   }
 
   /** Selects the available records of one batch. Returns false if the selection must stop here. */
-  #take(from: Offset, to: Offset): boolean {
-    if (this.recordCount >= this.#demand.maxRecords) return false
+  #selectBatch(from: Offset, to: Offset): boolean {
+    if (this.recordCount >= this.#limits.maxRecords) return false
     for (let first = from; first <= to;) {
       const run = this.#runAt(first)
       const last = Math.min(run.last, to)
@@ -126,25 +129,25 @@ export class Selection {
 
   /** Returns how many records of the run may be added. */
   #allowanceFor(run: Run): number {
-    const limit = suspectsMax(run, this.#countLimit)
-    if (limit !== null && this.recordCount === 0 && !this.#demand.hasRecords) {
-      this.suspectCount = run.deliveryCount
+    const limit = suspectDeliverySizeMax(run, this.#countLimit)
+    if (limit !== null && this.recordCount === 0 && !this.#limits.hasRecords) {
+      this.suspectDeliveryCount = run.deliveryCount
       this.#recordsMax = Math.min(this.#recordsMax, limit)
     }
-    if (this.suspectCount !== (limit === null ? null : run.deliveryCount)) return 0
+    if (this.suspectDeliveryCount !== (limit === null ? null : run.deliveryCount)) return 0
     const left = this.#recordsMax - this.recordCount
     if (run.last !== Infinity) return left
     if (this.#capacity <= 0) return 0
-    return Math.min(left, this.#demand.isStrict ? this.#capacity : this.#capacity + excessLocksMax)
+    return Math.min(left, this.#limits.isStrict ? this.#capacity : this.#capacity + excessLocksMax)
   }
 
   #deliver(run: Run, first: Offset, last: Offset): void {
     const count = last - first + 1
     this.recordCount += count
     if (run.last === Infinity) this.#capacity -= count
-    this.#choose(first, last, true)
+    this.#addRange(first, last, true)
     const deliveryCount = run.deliveryCount + 1
-    const { isStrict, batchSize } = this.#demand
+    const { isStrict, batchSize } = this.#limits
     const range = this.ranges.at(-1)
     const isContiguous = range?.lastOffset === first - 1 && range.deliveryCount === deliveryCount
     const isSplit =
@@ -153,14 +156,14 @@ export class Selection {
     else this.ranges.push({ firstOffset: first, lastOffset: last, deliveryCount })
   }
 
-  #choose(first: Offset, last: Offset, isDelivered: boolean): void {
-    const before = this.choices.at(-1)
+  #addRange(first: Offset, last: Offset, isDelivered: boolean): void {
+    const before = this.selectedRanges.at(-1)
     if (before?.last === first - 1 && before.isDelivered === isDelivered) before.last = last
-    else this.choices.push({ first, last, isDelivered })
+    else this.selectedRanges.push({ first, last, isDelivered })
   }
 
   #runAt(offset: Offset): Run {
-    this.#at = indexOf(this.#runs, offset, this.#at)
+    this.#at = findRunIndex(this.#runs, offset, this.#at)
     return this.#runs[this.#at] as Run
   }
 }

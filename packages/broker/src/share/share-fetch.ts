@@ -3,12 +3,12 @@ import { errorCodes } from '@trimaran/protocol'
 import { memoryWaitMinMs } from '../replication/consumer/fetch-memory.ts'
 import type { FetchPartition, FetchResult, Isolation, Requester } from '../replication/types.ts'
 import type { ShareContext } from './context.ts'
-import { batchesOf, type ReadBatch, recordsOf } from './log-batches.ts'
+import { parseBatches, type ReadBatch, extractAcquiredBatches } from './log-batches.ts'
 import type { AcquiredRange } from './selection.ts'
 import {
   notLeader,
-  type Offer,
-  refusal,
+  type AvailableRange,
+  errorResult,
   type SharePartition,
   type Waiter,
 } from './share-partition.ts'
@@ -37,7 +37,7 @@ export interface Delivery extends ShareResult {
   readonly records: Uint8Array
   readonly acquiredRecords: readonly AcquiredRange[]
 }
-export const nothingDelivered = (outcome: ShareResult): Delivery => ({
+export const deliveryWithoutRecords = (outcome: ShareResult): Delivery => ({
   ...outcome,
   records: emptyBytes,
   acquiredRecords: [],
@@ -45,11 +45,11 @@ export const nothingDelivered = (outcome: ShareResult): Delivery => ({
 
 interface Read {
   readonly partition: SharePartition
-  readonly offer: Offer
+  readonly range: AvailableRange
 }
 
 /** True if nothing has changed between two available ranges of a partition. */
-const isSame = (a: Offer | undefined, b: Offer): boolean =>
+const isSame = (a: AvailableRange | undefined, b: AvailableRange): boolean =>
   a?.window === b.window && a.version === b.version && a.visibleEnd === b.visibleEnd
 
 /** One share fetch, from its first attempt until it has records, an error, or no time left. */
@@ -64,10 +64,10 @@ export class ShareFetch implements Waiter {
    * Partitions whose last read returned too little, with the range that was read. They are read
    * again after a change.
    */
-  readonly #tried = new Map<SharePartition, Offer>()
+  readonly #tried = new Map<SharePartition, AvailableRange>()
   readonly #result = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
   #timer: Timer | null = null
-  #phase: 'waiting' | 'reading' | 'answered' = 'waiting'
+  #phase: 'waiting' | 'reading' | 'responded' = 'waiting'
   #isDue = false
   #isCancelled = false
 
@@ -92,38 +92,38 @@ export class ShareFetch implements Waiter {
     for (const partition of this.#partitions) partition.waiters.add(this)
     this.#isDue = deadlineMs <= clock.monotonicMs()
     this.wake()
-    if (this.#phase !== 'answered' && !this.#isDue)
-      this.#timer = timers.at(deadlineMs, () => this.#end())
+    if (this.#phase !== 'responded' && !this.#isDue)
+      this.#timer = timers.at(deadlineMs, () => this.#expire())
     return this.#result.promise
   }
 
   /** Completes the fetch without acquiring anything more. */
   cancel(): void {
     this.#isCancelled = true
-    this.#end()
+    this.#expire()
   }
 
   fail(partition: SharePartition, outcome: ShareResult): void {
-    this.#deliveries.set(partition, nothingDelivered(outcome))
-    this.#end()
+    this.#deliveries.set(partition, deliveryWithoutRecords(outcome))
+    this.#expire()
   }
 
   wake(): void {
     if (this.#phase !== 'waiting') return
-    const reads = this.#isUnwanted ? [] : this.#plan()
+    const reads = this.#isAbandoned ? [] : this.#plan()
     if (reads.length > 0) void this.#read(reads)
     else if (this.#mustRespond) this.#finish()
   }
 
-  get #isUnwanted(): boolean {
+  get #isAbandoned(): boolean {
     return this.#isCancelled || this.#requester.closed
   }
 
   get #mustRespond(): boolean {
-    return this.#isDue || this.#isUnwanted || this.#deliveries.size > 0
+    return this.#isDue || this.#isAbandoned || this.#deliveries.size > 0
   }
 
-  #end(): void {
+  #expire(): void {
     this.#isDue = true
     this.wake()
   }
@@ -134,15 +134,15 @@ export class ShareFetch implements Waiter {
    */
   #plan(): Read[] {
     const reads: Read[] = []
-    let wantedCount = this.#limits.maxRecords
+    let remainingCount = this.#limits.maxRecords
     for (const partition of this.#partitions) {
-      if (!partition.refresh()) this.#deliveries.set(partition, nothingDelivered(notLeader))
-      const offer = wantedCount > 0 ? partition.offer(wantedCount) : null
-      if (offer === null || this.#deliveries.has(partition)) continue
-      reads.push({ partition, offer })
-      if (!isSame(this.#tried.get(partition), offer)) wantedCount -= offer.recordCount
+      if (!partition.refresh()) this.#deliveries.set(partition, deliveryWithoutRecords(notLeader))
+      const range = remainingCount > 0 ? partition.availableRange(remainingCount) : null
+      if (range === null || this.#deliveries.has(partition)) continue
+      reads.push({ partition, range })
+      if (!isSame(this.#tried.get(partition), range)) remainingCount -= range.recordCount
     }
-    const hasChanged = wantedCount < this.#limits.maxRecords
+    const hasChanged = remainingCount < this.#limits.maxRecords
     return hasChanged || this.#mustRespond ? reads : []
   }
 
@@ -152,7 +152,7 @@ export class ShareFetch implements Waiter {
     const sinceMs = clock.monotonicMs()
     this.#phase = 'reading'
     for (const { partition } of reads) partition.isBeingRead = true
-    const partitions = reads.map(read => this.#partOf(read))
+    const partitions = reads.map(read => this.#fetchPartitionFor(read))
     const results = await replicas.reads.fetch(
       {
         maxWaitMs: 0,
@@ -165,7 +165,7 @@ export class ShareFetch implements Waiter {
       },
       this.#requester,
     )
-    const keptBytes = this.#take(reads, results)
+    const keptBytes = this.#acquire(reads, results)
     // A read that timed out waiting for memory may have missed available records, so retry all
     // partitions.
     if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#tried.clear()
@@ -177,10 +177,10 @@ export class ShareFetch implements Waiter {
     for (const { partition } of reads) partition.wake()
   }
 
-  #partOf({ partition, offer }: Read): FetchPartition {
+  #fetchPartitionFor({ partition, range }: Read): FetchPartition {
     const { key, lastRead } = partition
     const { minBytes, maxBytes } = this.#limits
-    const offsetCount = offer.endOffset - offer.offset
+    const offsetCount = range.endOffset - range.offset
     const neededBytes =
       lastRead === null
         ? firstReadBytes
@@ -188,11 +188,11 @@ export class ShareFetch implements Waiter {
     return {
       topicId: key.topicId,
       partition: key.partition,
-      fetchOffset: offer.offset,
+      fetchOffset: range.offset,
       currentLeaderEpoch: -1,
       lastFetchedEpoch: -1,
       maxBytes:
-        offer.endOffset === offer.visibleEnd
+        range.endOffset === range.visibleEnd
           ? maxBytes
           : Math.max(neededBytes, readBytesMin, minBytes),
     }
@@ -202,37 +202,42 @@ export class ShareFetch implements Waiter {
    * Acquires the records that were read, unless the fetch must wait for more. Returns the record
    * bytes added to the response.
    */
-  #take(reads: readonly Read[], results: readonly FetchResult[]): number {
+  #acquire(reads: readonly Read[], results: readonly FetchResult[]): number {
     const { maxRecords, isStrict, batchSize } = this.#limits
-    const allBatches = results.map(batchesOf)
-    let wantedCount =
-      !this.#isUnwanted && this.#isEnough(reads, results, allBatches) ? maxRecords : 0
+    const allBatches = results.map(parseBatches)
+    let remainingCount =
+      !this.#isAbandoned && this.#isEnough(reads, results, allBatches) ? maxRecords : 0
     let keptBytes = 0
-    for (const [at, { partition, offer }] of reads.entries()) {
+    for (const [at, { partition, range }] of reads.entries()) {
       const { errorCode, records } = results[at] as FetchResult
       const batches = allBatches[at] as ReadBatch[]
-      this.#tried.set(partition, offer)
+      this.#tried.set(partition, range)
       // If the log start offset has passed the fetch offset, the next attempt advances the window.
       if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.OFFSET_OUT_OF_RANGE)
-        this.#deliveries.set(partition, nothingDelivered(refusal(errorCode)))
-      if (batches.length > 0) partition.lastRead = sizesOf(batches)
-      const demand = { maxRecords: wantedCount, isStrict, batchSize, hasRecords: keptBytes > 0 }
+        this.#deliveries.set(partition, deliveryWithoutRecords(errorResult(errorCode)))
+      if (batches.length > 0) partition.lastRead = measureBatches(batches)
+      const acquireLimits = {
+        maxRecords: remainingCount,
+        isStrict,
+        batchSize,
+        hasRecords: keptBytes > 0,
+      }
       const acquired =
-        wantedCount > 0 && batches.length > 0
-          ? partition.acquire(this.#memberId, offer, batches, demand)
+        remainingCount > 0 && batches.length > 0
+          ? partition.acquire(this.#memberId, range, batches, acquireLimits)
           : null
       if (acquired === null || acquired.recordCount === 0) {
         free(records)
         continue
       }
-      const kept = recordsOf(records, batches, acquired.ranges)
+      const kept = extractAcquiredBatches(records, batches, acquired.ranges)
       this.#deliveries.set(partition, {
         ...success,
         records: kept,
         acquiredRecords: acquired.ranges,
       })
       keptBytes += kept.length
-      wantedCount = acquired.isIsolated ? 0 : wantedCount - acquired.recordCount
+      remainingCount = acquired.isIsolated ? 0 : remainingCount - acquired.recordCount
     }
     return keptBytes
   }
@@ -247,19 +252,19 @@ export class ShareFetch implements Waiter {
     for (const { records } of results) sizeBytes += records.length
     if (this.#mustRespond || sizeBytes >= this.#limits.minBytes) return true
     return reads.some(
-      ({ offer }, at) => (allBatches[at]?.at(-1)?.last ?? Infinity) < offer.endOffset - 1,
+      ({ range }, at) => (allBatches[at]?.at(-1)?.last ?? Infinity) < range.endOffset - 1,
     )
   }
 
   #finish(): void {
-    this.#phase = 'answered'
+    this.#phase = 'responded'
     if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
     for (const partition of this.#partitions) partition.waiters.delete(this)
     this.#result.resolve(this.#deliveries)
   }
 }
 
-function sizesOf(batches: readonly ReadBatch[]): SharePartition['lastRead'] {
+function measureBatches(batches: readonly ReadBatch[]): SharePartition['lastRead'] {
   let sizeBytes = 0
   let batchBytesMax = 0
   for (const batch of batches) {

@@ -92,7 +92,7 @@ export class ShareLeader {
    * replaces another keeps the member's locks, because the member may still be processing those
    * records.
    */
-  enter(request: SessionRequest, connection: Requester): ShareSession | number {
+  openOrContinueSession(request: SessionRequest, connection: Requester): ShareSession | number {
     const { groupId, memberId, shareSessionEpoch: epoch } = request
     let session = this.#groups.get(groupId)?.sessions.get(memberId)
     if (epoch === openingEpoch) {
@@ -185,7 +185,9 @@ export class ShareLeader {
     }
     this.#groups.set(groupId, group)
     const key = { groupId: group.groupId, memberId }
-    const session = new ShareSession(this.#context, key, name => this.#partitionOf(group, name))
+    const session = new ShareSession(this.#context, key, name =>
+      this.#getOrCreatePartition(group, name),
+    )
     group.sessions.set(memberId, session)
     this.#sessionCount++
     return session
@@ -202,7 +204,7 @@ export class ShareLeader {
     })
   }
 
-  #partitionOf(group: Group, { topicId, partition }: PartitionName): SharePartition {
+  #getOrCreatePartition(group: Group, { topicId, partition }: PartitionName): SharePartition {
     const known = group.partitions.get(topicId, partition)
     if (known !== undefined) return known
     const key = { groupId: group.groupId, topicId, partition }

@@ -15,7 +15,7 @@ import {
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import type { ShareContext } from './context.ts'
 import { checkpointOf, truncationSince } from './log-checkpoint.ts'
-import type { Demand, LogBatch } from './selection.ts'
+import type { AcquireLimits, LogBatch } from './selection.ts'
 import { StateWriter } from './state-writer.ts'
 import { type Acquired, type ShareResult, ShareWindow, success } from './window.ts'
 
@@ -23,8 +23,8 @@ import { type Acquired, type ShareResult, ShareWindow, success } from './window.
  * Backoff after a failed load. Fetches wait for the next attempt instead of failing again
  * immediately.
  */
-const firstPauseMs = 50
-const pauseMaxMs = 1000
+const initialBackoffMs = 50
+const backoffMaxMs = 1000
 
 /** A share fetch that waits for the partition. */
 export interface Waiter {
@@ -36,7 +36,7 @@ export interface Waiter {
  * The share partition's state for one uninterrupted leadership. `active` is null while the state is
  * loading.
  */
-interface Term {
+interface Leadership {
   readonly replica: HostedPartition
   /** The epoch in which the term started, which identifies this leader to the share coordinator. */
   readonly leaderEpoch: LeaderEpoch
@@ -48,7 +48,7 @@ interface Term {
 }
 
 /** The range of records that one fetch could acquire, which it reads from the log. */
-export interface Offer {
+export interface AvailableRange {
   readonly window: ShareWindow
   readonly version: number
   readonly offset: Offset
@@ -78,14 +78,14 @@ export class SharePartition {
   /** The members that have the partition in their session, or locks in it. */
   readonly #members = new Set<string>()
   /** Members that received an error for an acknowledgement that was nevertheless applied. */
-  readonly #mayRepeat = new Set<string>()
+  readonly #retryingMembers = new Set<string>()
   readonly #lockTimer = new Timer(() => this.#expire())
   readonly #wakeTimer = new Timer(() => this.wake())
   readonly #loadTimer = new Timer(() => this.wake())
-  #term: Term | null = null
+  #leadership: Leadership | null = null
   #loadFailures = 0
   /** The log end when the current series of load attempts started, or −1. */
-  #firstEnd: Offset = -1
+  #endOffsetAtFirstLoad: Offset = -1
 
   constructor(context: ShareContext, key: SharePartitionKey, onUnused: () => void) {
     this.#context = context
@@ -94,14 +94,14 @@ export class SharePartition {
   }
 
   get window(): ShareWindow | null {
-    return this.#term?.active?.window ?? null
+    return this.#leadership?.active?.window ?? null
   }
 
   get #settings(): ShareGroupSettings {
     return this.#context.settingsOf(this.key.groupId)
   }
 
-  get #led(): HostedPartition | undefined {
+  get #leaderReplica(): HostedPartition | undefined {
     const hosted = this.#context.replicas.partition(this.key.topicId, this.key.partition)
     return hosted?.role === 'leader' ? hosted : undefined
   }
@@ -109,11 +109,14 @@ export class SharePartition {
   /** The offset up to which the group may read. */
   get visibleEnd(): Offset {
     const isCommitted = this.#settings.isolationLevel === 'read_committed'
-    return (isCommitted ? this.#led?.lastStableOffset : this.#led?.highWatermark) ?? 0
+    return (
+      (isCommitted ? this.#leaderReplica?.lastStableOffset : this.#leaderReplica?.highWatermark) ??
+      0
+    )
   }
 
   get isReady(): boolean {
-    const active = this.#term?.active
+    const active = this.#leadership?.active
     if (!active || this.isBeingRead || active.writer.isFailing) return false
     return active.window.nextOffset < this.visibleEnd
   }
@@ -124,13 +127,13 @@ export class SharePartition {
    */
   async join(memberId: string): Promise<void> {
     this.#members.add(memberId)
-    await this.#term?.active?.writer.confirm()
+    await this.#leadership?.active?.writer.forceWrite()
   }
 
   /** Releases the member's locks. */
   leave(memberId: string): void {
     this.#members.delete(memberId)
-    this.#mayRepeat.delete(memberId)
+    this.#retryingMembers.delete(memberId)
     this.window?.release(memberId)
     this.#afterChange()
     this.#closeIfUnused()
@@ -141,19 +144,20 @@ export class SharePartition {
    * waiting. Returns false if another broker leads.
    */
   refresh(): boolean {
-    const led = this.#led
-    const term = this.#term
-    if (term !== null) {
-      if (led === term.replica && continues(term)) {
-        term.lastEpoch = led.leaderEpoch
-        if (led.highWatermark > term.checkpoint.endOffset) term.checkpoint = checkpointOf(led)
+    const leaderReplica = this.#leaderReplica
+    const leadership = this.#leadership
+    if (leadership !== null) {
+      if (leaderReplica === leadership.replica && isUninterrupted(leadership)) {
+        leadership.lastEpoch = leaderReplica.leaderEpoch
+        if (leaderReplica.highWatermark > leadership.checkpoint.endOffset)
+          leadership.checkpoint = checkpointOf(leaderReplica)
       } else this.#unload()
     }
-    if (led === undefined) return false
-    if (this.#term === null) {
-      if (this.waiters.size > 0 && !this.#loadTimer.isArmed) void this.#load(led)
-    } else if (this.window !== null && led.logStartOffset > this.window.startOffset) {
-      this.window.moveStart(led.logStartOffset)
+    if (leaderReplica === undefined) return false
+    if (this.#leadership === null) {
+      if (this.waiters.size > 0 && !this.#loadTimer.isArmed) void this.#load(leaderReplica)
+    } else if (this.window !== null && leaderReplica.logStartOffset > this.window.startOffset) {
+      this.window.advanceStartOffset(leaderReplica.logStartOffset)
       this.#afterChange()
     }
     return true
@@ -161,18 +165,18 @@ export class SharePartition {
 
   /** Wakes the waiting fetches in order, as long as records are available. */
   wake(): void {
-    const isLed = this.refresh()
+    const isLeader = this.refresh()
     for (const waiter of this.waiters) {
-      if (isLed && !this.isReady) return
+      if (isLeader && !this.isReady) return
       waiter.wake()
     }
   }
 
   /** Returns null if a fetch could acquire no records now. */
-  offer(maxRecords: number): Offer | null {
+  availableRange(maxRecords: number): AvailableRange | null {
     const { window, visibleEnd } = this
     if (window === null || !this.isReady) return null
-    const { count: recordCount, endOffset } = window.offer(maxRecords, visibleEnd)
+    const { count: recordCount, endOffset } = window.availableRange(maxRecords, visibleEnd)
     const { version, nextOffset: offset } = window
     return { window, version, offset, recordCount, endOffset, visibleEnd }
   }
@@ -180,9 +184,9 @@ export class SharePartition {
   /** Returns null if the state was unloaded since the range was computed. */
   acquire(
     memberId: string,
-    { window, offset }: Offer,
+    { window, offset }: AvailableRange,
     batches: readonly LogBatch[],
-    demand: Demand,
+    demand: AcquireLimits,
   ): Acquired | null {
     this.refresh()
     if (window !== this.window) return null
@@ -195,19 +199,19 @@ export class SharePartition {
   /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
   async acknowledge(memberId: string, ranges: readonly Acknowledgement[]): Promise<ShareResult> {
     if (!this.refresh()) return notLeader
-    const active = this.#term?.active
+    const active = this.#leadership?.active
     if (!active) return noLocks
     const { clock, metrics } = this.#context
-    const mayRepeat = this.#mayRepeat.has(memberId)
+    const mayRepeat = this.#retryingMembers.has(memberId)
     const outcome = active.window.acknowledge(memberId, ranges, mayRepeat, clock.monotonicMs())
     if (outcome !== success) return outcome
     metrics.countAcknowledged(ranges)
     this.#afterChange()
     if (ranges.every(({ type }) => type === acknowledgeTypes.renew)) return success
-    const errorCode = await active.writer.stored()
-    if (errorCode === errorCodes.NONE) this.#mayRepeat.delete(memberId)
-    else if (this.#members.has(memberId)) this.#mayRepeat.add(memberId)
-    return outcomeOfWrite(errorCode)
+    const errorCode = await active.writer.whenPersisted()
+    if (errorCode === errorCodes.NONE) this.#retryingMembers.delete(memberId)
+    else if (this.#members.has(memberId)) this.#retryingMembers.add(memberId)
+    return writeResult(errorCode)
   }
 
   close(): void {
@@ -221,7 +225,7 @@ export class SharePartition {
     const { clock, replicas, metrics, logEvent } = this.#context
     const { topicId, partition } = this.key
     const unwatch = replicas.reads.watch(topicId, partition, () => this.#wakeSoon())
-    const term: Term = {
+    const leadership: Leadership = {
       replica,
       leaderEpoch,
       lastEpoch: leaderEpoch,
@@ -229,39 +233,42 @@ export class SharePartition {
       unwatch,
       active: null,
     }
-    this.#term = term
+    this.#leadership = leadership
     const sinceMs = clock.monotonicMs()
     // Records produced while the state is loading come after the first fetch, so they must not be
     // skipped.
-    if (this.#firstEnd < 0)
-      this.#firstEnd = replicas.reads.listOffset(this.#listing(listOffsetTimestamps.latest)).offset
-    let stored = await this.#read(term)
+    if (this.#endOffsetAtFirstLoad < 0)
+      this.#endOffsetAtFirstLoad = replicas.reads.listOffset(
+        this.#listOffsetRequest(listOffsetTimestamps.latest),
+      ).offset
+    let stored = await this.#read(leadership)
     const isNew = stored.errorCode === errorCodes.NONE && stored.startOffset < 0
-    if (isNew && this.#term === term) stored = await this.#begin(term, stored)
-    if (this.#term !== term) return
+    if (isNew && this.#leadership === leadership)
+      stored = await this.#initializeStartOffset(leadership, stored)
+    if (this.#leadership !== leadership) return
     const { errorCode, startOffset } = stored
     if (errorCode !== errorCodes.NONE) return this.#failLoad(errorCode)
-    term.active = this.#activate(term, stored)
+    leadership.active = this.#activate(leadership, stored)
     this.#loadFailures = 0
-    this.#firstEnd = -1
+    this.#endOffsetAtFirstLoad = -1
     metrics.loadTime.record(clock.monotonicMs() - sinceMs)
-    logEvent('debug', 'share partition loaded', { ...this.#fieldsOf(term), startOffset })
+    logEvent('debug', 'share partition loaded', { ...this.#logFields(leadership), startOffset })
     this.wake()
   }
 
   /** Reads the state, and rewinds it if the log has lost records since it was written. */
-  async #read(term: Term): Promise<ShareStateResult> {
+  async #read(leadership: Leadership): Promise<ShareStateResult> {
     const { state, emit } = this.#context
-    const request = { ...this.key, leaderEpoch: term.leaderEpoch }
+    const request = { ...this.key, leaderEpoch: leadership.leaderEpoch }
     const stored = await state.read(request)
-    if (this.#term === term) this.refresh()
-    if (this.#term !== term || !stored.checkpoint) return stored
-    const truncation = truncationSince(stored.checkpoint, term.replica)
+    if (this.#leadership === leadership) this.refresh()
+    if (this.#leadership !== leadership || !stored.checkpoint) return stored
+    const truncation = truncationSince(stored.checkpoint, leadership.replica)
     if (truncation === null) return stored
     const fromOffset = stateEndOf(stored.startOffset, stored.batches)
     // Emit the event first, because a request that times out may still take effect.
     if (fromOffset > truncation.offset) {
-      const { topicName: name, partition } = term.replica
+      const { topicName: name, partition } = leadership.replica
       emit({
         kind: 'share.reset',
         about: {
@@ -274,9 +281,9 @@ export class SharePartition {
     return state.read({ ...request, truncation })
   }
 
-  #activate(term: Term, stored: ShareStateResult): NonNullable<Term['active']> {
+  #activate(leadership: Leadership, stored: ShareStateResult): NonNullable<Leadership['active']> {
     const { timers, state, poison } = this.#context
-    const { leaderEpoch, replica } = term
+    const { leaderEpoch, replica } = leadership
     const window = new ShareWindow(
       stored,
       () => this.#settings,
@@ -290,10 +297,10 @@ export class SharePartition {
           ...this.key,
           leaderEpoch,
           stateEpoch: stored.stateEpoch,
-          checkpoint: term.checkpoint,
+          checkpoint: leadership.checkpoint,
           ...changes,
         }),
-      onResponse: errorCode => this.#onWritten(term, errorCode),
+      onResponse: errorCode => this.#onWritten(leadership, errorCode),
     })
     return { window, writer }
   }
@@ -302,17 +309,22 @@ export class SharePartition {
    * Persists the group's start offset before any delivery, because a later leader would see a
    * different log end.
    */
-  async #begin(term: Term, stored: ShareStateResult): Promise<ShareStateResult> {
-    const startOffset = await this.#resetOffset(Math.min(this.#firstEnd, term.replica.logEndOffset))
-    if (startOffset < 0 || this.#term !== term)
+  async #initializeStartOffset(
+    leadership: Leadership,
+    stored: ShareStateResult,
+  ): Promise<ShareStateResult> {
+    const startOffset = await this.#resetOffset(
+      Math.min(this.#endOffsetAtFirstLoad, leadership.replica.logEndOffset),
+    )
+    if (startOffset < 0 || this.#leadership !== leadership)
       return { ...stored, errorCode: errorCodes.OFFSET_NOT_AVAILABLE }
-    const epochs = { leaderEpoch: term.leaderEpoch, stateEpoch: stored.stateEpoch }
+    const epochs = { leaderEpoch: leadership.leaderEpoch, stateEpoch: stored.stateEpoch }
     const request = {
       ...this.key,
       ...epochs,
       startOffset,
       batches: [],
-      checkpoint: term.checkpoint,
+      checkpoint: leadership.checkpoint,
     }
     const { errorCode } = await this.#context.state.write(request)
     return { ...stored, startOffset, errorCode }
@@ -326,30 +338,32 @@ export class SharePartition {
     const reset = this.#settings.autoOffsetReset
     const { clock, replicas } = this.#context
     if (reset.kind !== 'byDuration')
-      return reset.kind === 'latest' ? latest : (this.#led?.logStartOffset ?? -1)
+      return reset.kind === 'latest' ? latest : (this.#leaderReplica?.logStartOffset ?? -1)
     const timestamp = Math.max(clock.wallMs() - reset.durationMs, 0)
-    const { errorCode, offset } = await replicas.reads.listOffsetAsync(this.#listing(timestamp))
+    const { errorCode, offset } = await replicas.reads.listOffsetAsync(
+      this.#listOffsetRequest(timestamp),
+    )
     return errorCode === errorCodes.NONE && offset < 0 ? latest : offset
   }
 
-  #listing(timestamp: number): ListOffsetRequest {
+  #listOffsetRequest(timestamp: number): ListOffsetRequest {
     return { ...this.key, timestamp, isolation: 'readUncommitted', currentLeaderEpoch: -1 }
   }
 
   #failLoad(errorCode: number): void {
     this.#unload()
-    const pauseMs = backoffMs(firstPauseMs, this.#loadFailures++, pauseMaxMs)
-    this.#context.timers.arm(this.#loadTimer, pauseMs)
-    const outcome = outcomesOfLoad.get(errorCode)
+    const delayMs = backoffMs(initialBackoffMs, this.#loadFailures++, backoffMaxMs)
+    this.#context.timers.arm(this.#loadTimer, delayMs)
+    const outcome = loadErrorResults.get(errorCode)
     if (outcome === undefined) return
-    this.#firstEnd = -1
+    this.#endOffsetAtFirstLoad = -1
     for (const waiter of this.waiters) waiter.fail(this, outcome)
   }
 
-  #onWritten(term: Term, errorCode: number): void {
+  #onWritten(leadership: Leadership, errorCode: number): void {
     if (errorCode !== errorCodes.NONE) {
       this.#context.logEvent('info', 'share partition fenced', {
-        ...this.#fieldsOf(term),
+        ...this.#logFields(leadership),
         errorCode,
       })
       this.#unload()
@@ -359,18 +373,18 @@ export class SharePartition {
   }
 
   #expire(): void {
-    const term = this.#term
+    const leadership = this.#leadership
     const { clock, metrics, logEvent } = this.#context
-    const records = term?.active?.window.expire(clock.monotonicMs()) ?? 0
-    if (term !== null && records > 0) {
+    const records = leadership?.active?.window.expire(clock.monotonicMs()) ?? 0
+    if (leadership !== null && records > 0) {
       metrics.lockTimeouts.add(records)
-      logEvent('debug', 'share lock expired', { ...this.#fieldsOf(term), records })
+      logEvent('debug', 'share lock expired', { ...this.#logFields(leadership), records })
     }
     this.#afterChange()
   }
 
   #afterChange(): void {
-    const active = this.#term?.active
+    const active = this.#leadership?.active
     if (!active) return
     const { clock, timers } = this.#context
     const { nextExpiryMs } = active.window
@@ -393,22 +407,22 @@ export class SharePartition {
 
   /** Drops all locks. They are never persisted, so the next load finds their records available. */
   #unload(): void {
-    const term = this.#term
-    if (term === null) return
-    this.#term = null
-    term.unwatch()
-    term.active?.writer.stop()
+    const leadership = this.#leadership
+    if (leadership === null) return
+    this.#leadership = null
+    leadership.unwatch()
+    leadership.active?.writer.stop()
     this.#context.timers.cancel(this.#lockTimer)
     this.#closeIfUnused()
   }
 
   #closeIfUnused(): void {
-    if (this.#members.size > 0 || this.#term?.active?.writer.isIdle === false) return
+    if (this.#members.size > 0 || this.#leadership?.active?.writer.isIdle === false) return
     this.close()
     this.#onUnused()
   }
 
-  #fieldsOf({ replica, leaderEpoch }: Term): Record<string, unknown> {
+  #logFields({ replica, leaderEpoch }: Leadership): Record<string, unknown> {
     const { topicName: topic, partition } = replica
     return { groupId: this.key.groupId, topic, partition, leaderEpoch }
   }
@@ -418,13 +432,13 @@ export class SharePartition {
  * True if this broker's leadership is uninterrupted. No other broker can have led between
  * consecutive epochs, so the locks stay valid if the log is intact.
  */
-function continues({ replica, lastEpoch, checkpoint }: Term): boolean {
+function isUninterrupted({ replica, lastEpoch, checkpoint }: Leadership): boolean {
   if (replica.leaderEpoch <= lastEpoch) return true
   return replica.leaderEpoch === lastEpoch + 1 && truncationSince(checkpoint, replica) === null
 }
 
-export const refusal = (errorCode: number): ShareResult => ({ errorCode, errorMessage: null })
-export const notLeader = refusal(errorCodes.NOT_LEADER_OR_FOLLOWER)
+export const errorResult = (errorCode: number): ShareResult => ({ errorCode, errorMessage: null })
+export const notLeader = errorResult(errorCodes.NOT_LEADER_OR_FOLLOWER)
 /** Kafka uses this code for a share partition that is not loaded. */
 export const noLocks: ShareResult = {
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
@@ -439,15 +453,15 @@ export const noState: ShareResult = {
  * Fetches keep waiting through other errors, because the Java client treats
  * COORDINATOR_NOT_AVAILABLE as fatal.
  */
-const outcomesOfLoad: ReadonlyMap<number, ShareResult> = new Map([
+const loadErrorResults: ReadonlyMap<number, ShareResult> = new Map([
   [errorCodes.FENCED_LEADER_EPOCH, notLeader],
-  [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],
+  [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorResult(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],
   [errorCodes.INVALID_REQUEST, noState],
 ])
 
-function outcomeOfWrite(errorCode: number): ShareResult {
+function writeResult(errorCode: number): ShareResult {
   if (errorCode === errorCodes.NONE) return success
-  if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return refusal(errorCode)
+  if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return errorResult(errorCode)
   if (errorCode !== errorCodes.COORDINATOR_NOT_AVAILABLE) return notLeader
   const errorMessage =
     'The acknowledgement is not stored yet, since __share_group_state has no leader or too few replicas in sync. The records may be delivered again.'

@@ -84,7 +84,7 @@ export class ShareSession {
   }
 
   /** Leaves the forgotten partitions in which the member no longer holds locks. */
-  tidy(): void {
+  leaveForgottenPartitions(): void {
     for (const partition of this.#leaving) {
       if (partition.window?.holdsLocks(this.memberId) === true) continue
       this.#leaving.delete(partition)

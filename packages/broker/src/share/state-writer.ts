@@ -6,8 +6,8 @@ import type { ShareWindow, StoredWindow } from './window.ts'
  * The channel retries for seconds before a write fails, so this backoff matters only for immediate
  * failures.
  */
-const firstPauseMs = 50
-const pauseMaxMs = 1000
+const initialBackoffMs = 50
+const backoffMaxMs = 1000
 
 export interface WriterOptions {
   readonly window: ShareWindow
@@ -51,13 +51,13 @@ export class StateWriter {
   }
 
   /** Like `whenPersisted`, but writes even if nothing has changed. */
-  confirm(): Promise<number> {
+  forceWrite(): Promise<number> {
     this.#isDue = true
-    return this.stored()
+    return this.whenPersisted()
   }
 
   /** Resolves with the error code of the write that covers all changes so far. */
-  stored(): Promise<number> {
+  whenPersisted(): Promise<number> {
     const outcome = this.#hasWork ? (this.#next ??= Promise.withResolvers()) : this.#current
     this.flush()
     return outcome?.promise ?? Promise.resolve(errorCodes.NONE)
@@ -91,7 +91,7 @@ export class StateWriter {
       this.#next?.resolve(errorCode)
       this.#next = null
       this.#isDue = true
-      timers.arm(this.#retry, backoffMs(firstPauseMs, this.#failures++, pauseMaxMs))
+      timers.arm(this.#retry, backoffMs(initialBackoffMs, this.#failures++, backoffMaxMs))
       return
     }
     this.#failures = 0

@@ -15,15 +15,15 @@ import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import {
   append,
   type Edit,
-  edited,
-  freshRun,
-  indexOf,
+  applyEdits,
+  undeliveredRun,
+  findRunIndex,
   isDone,
   isGap,
   lengthOf,
   type Run,
 } from './runs.ts'
-import { type AcquiredRange, type Demand, type LogBatch, Selection } from './selection.ts'
+import { type AcquiredRange, type AcquireLimits, type LogBatch, Selection } from './selection.ts'
 
 const { available, acquired, acknowledged, archived } = deliveryStates
 
@@ -86,7 +86,7 @@ export class ShareWindow {
       const deliverySize = state === available && deliveryCount > 0 ? last - first + 1 : 0
       return { first, last, change: run => ({ ...run, state, deliveryCount, deliverySize }) }
     })
-    this.#set(edited([freshRun(stored.startOffset, Infinity)], edits))
+    this.#set(applyEdits([undeliveredRun(stored.startOffset, Infinity)], edits))
   }
 
   /** Every record below this offset is acknowledged or archived. */
@@ -135,17 +135,17 @@ export class ShareWindow {
   }
 
   /** Returns how many offsets below `endOffset` a member could acquire, and where they end. */
-  offer(maxRecords: number, endOffset: Offset): { count: number; endOffset: Offset } {
-    const offer = { count: 0, endOffset: this.startOffset }
-    for (let at = this.#firstAvailable; at < this.#runs.length && offer.count < maxRecords; at++) {
+  availableRange(maxRecords: number, endOffset: Offset): { count: number; endOffset: Offset } {
+    const range = { count: 0, endOffset: this.startOffset }
+    for (let at = this.#firstAvailable; at < this.#runs.length && range.count < maxRecords; at++) {
       const { first, last, state } = this.#runs[at] as Run
       const length = last === Infinity ? this.#capacity : last - first + 1
-      const count = Math.min(length, endOffset - first, maxRecords - offer.count)
+      const count = Math.min(length, endOffset - first, maxRecords - range.count)
       if (state !== available || count <= 0) continue
-      offer.count += count
-      offer.endOffset = first + count
+      range.count += count
+      range.endOffset = first + count
     }
-    return offer
+    return range
   }
 
   holdsLocks(memberId: string): boolean {
@@ -159,15 +159,15 @@ export class ShareWindow {
   acquire(
     memberId: string,
     read: { readonly offset: Offset; readonly batches: readonly LogBatch[] },
-    demand: Demand,
+    limits: AcquireLimits,
     nowMs: number,
   ): Acquired {
     const { deliveryCountLimit: limit, recordLockDurationMs } = this.#settings()
     // The limit may have been lowered since these records were released.
     this.#releaseWhere(run => run.state === available && run.deliveryCount >= limit)
-    const selection = new Selection(this.#runs, demand, limit, this.#capacity)
-    selection.walk(Math.max(read.offset, this.startOffset), read.batches)
-    const { choices, ranges, recordCount, suspectCount } = selection
+    const selection = new Selection(this.#runs, limits, limit, this.#capacity)
+    selection.select(Math.max(read.offset, this.startOffset), read.batches)
+    const { selectedRanges, ranges, recordCount, suspectDeliveryCount } = selection
     const lock = (run: Run): Run => {
       assert(run.state === available, 'an offset is locked by one member at most')
       assert(run.deliveryCount < limit, 'no record is delivered more often than the limit allows')
@@ -180,15 +180,15 @@ export class ShareWindow {
         deliverySize: recordCount,
       }
     }
-    const skip = (run: Run): Run => finished(run, archived, null)
+    const skip = (run: Run): Run => completeRun(run, archived, null)
     this.#edit(
-      choices.map(({ first, last, isDelivered }) => ({
+      selectedRanges.map(({ first, last, isDelivered }) => ({
         first,
         last,
         change: isDelivered ? lock : skip,
       })),
     )
-    return { ranges, recordCount, isIsolated: suspectCount !== null }
+    return { ranges, recordCount, isIsolated: suspectDeliveryCount !== null }
   }
 
   /**
@@ -207,24 +207,24 @@ export class ShareWindow {
     let at = 0
     for (const { first, last, type } of acknowledgements) {
       if (last < this.startOffset) continue
-      if (last >= this.endOffset) return this.#neverDelivered(Math.max(first, this.endOffset))
+      if (last >= this.endOffset) return this.#notDeliveredError(Math.max(first, this.endOffset))
       if (type === acknowledgeTypes.renew && !renewAcknowledgeEnable)
         return invalidState(
           'Lock renewal is disabled for the group: share.renew.acknowledge.enable is false.',
         )
       for (let offset = Math.max(first, this.startOffset); offset <= last;) {
-        at = indexOf(runs, offset, at)
+        at = findRunIndex(runs, offset, at)
         const run = runs[at] as Run
         const isOwn = run.memberId === memberId
         const isRepeated = mayRepeat && isOwn && run.state === stateAfter(type)
         if (!(isOwn && run.state === acquired) && !isRepeated && !isGap(run))
-          return notHeld(run, offset)
+          return notLockedError(run, offset)
         offset = run.last + 1
       }
       const change = (run: Run): Run => {
         if (run.state !== acquired) return run
-        if (type === acknowledgeTypes.release) return this.#returned(run)
-        if (type !== acknowledgeTypes.renew) return finished(run, stateAfter(type), memberId)
+        if (type === acknowledgeTypes.release) return this.#releaseRun(run)
+        if (type !== acknowledgeTypes.renew) return completeRun(run, stateAfter(type), memberId)
         return { ...run, lockedUntilMs: nowMs + recordLockDurationMs }
       }
       edits.push({ first, last, change })
@@ -249,9 +249,9 @@ export class ShareWindow {
    * Archives the records below the log start offset, which were deleted. A member that holds some
    * of them may acknowledge them without effect.
    */
-  moveStart(logStartOffset: Offset): void {
+  advanceStartOffset(logStartOffset: Offset): void {
     if (logStartOffset <= this.startOffset) return
-    const change = (run: Run): Run => finished(run, archived, null)
+    const change = (run: Run): Run => completeRun(run, archived, null)
     this.#edit([{ first: this.startOffset, last: logStartOffset - 1, change }])
   }
 
@@ -279,7 +279,7 @@ export class ShareWindow {
    * Kafka returns INVALID_RECORD_STATE if no records are in flight, and INVALID_REQUEST for an
    * offset beyond the in-flight records.
    */
-  #neverDelivered(offset: Offset): ShareResult {
+  #notDeliveredError(offset: Offset): ShareResult {
     const errorMessage = `The offset ${offset} has not been delivered by this leader.`
     if (this.#runs.length === 1) return invalidState(errorMessage)
     return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
@@ -288,19 +288,19 @@ export class ShareWindow {
   #releaseWhere(matches: (run: Run) => boolean): void {
     if (!this.#runs.some(matches)) return
     const runs: Run[] = []
-    for (const run of this.#runs) append(runs, matches(run) ? this.#returned(run) : run)
+    for (const run of this.#runs) append(runs, matches(run) ? this.#releaseRun(run) : run)
     this.#set(runs)
   }
 
-  #returned(run: Run): Run {
+  #releaseRun(run: Run): Run {
     if (run.deliveryCount < this.#settings().deliveryCountLimit)
       return { ...run, state: available, memberId: null, lockedUntilMs: Infinity, isChanged: true }
     this.#onPoison(run)
-    return finished(run, archived, null)
+    return completeRun(run, archived, null)
   }
 
   #edit(edits: readonly Edit[]): void {
-    if (edits.length > 0) this.#set(edited(this.#runs, edits))
+    if (edits.length > 0) this.#set(applyEdits(this.#runs, edits))
   }
 
   /** Advances the start offset past finished runs, and recomputes the derived fields. */
@@ -333,7 +333,7 @@ const stateAfter = (type: number): number => {
   return type === acknowledgeTypes.reject || type === acknowledgeTypes.gap ? archived : available
 }
 
-const finished = (run: Run, state: number, memberId: string | null): Run => ({
+const completeRun = (run: Run, state: number, memberId: string | null): Run => ({
   ...run,
   state,
   memberId,
@@ -347,10 +347,11 @@ const invalidState = (errorMessage: string): ShareResult => ({
   errorMessage,
 })
 
-function notHeld(run: Run, offset: Offset): ShareResult {
+function notLockedError(run: Run, offset: Offset): ShareResult {
   if (isDone(run)) return invalidState(`The offset ${offset} is already acknowledged or archived.`)
-  const now = run.state === acquired ? 'another member holds it' : 'it will be delivered again'
+  const currentState =
+    run.state === acquired ? 'another member holds it' : 'it will be delivered again'
   return invalidState(
-    `The member holds no lock on offset ${offset}, and ${now}. If its lock expired, renew locks or raise share.record.lock.duration.ms.`,
+    `The member holds no lock on offset ${offset}, and ${currentState}. If its lock expired, renew locks or raise share.record.lock.duration.ms.`,
   )
 }

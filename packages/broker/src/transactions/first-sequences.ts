@@ -15,7 +15,7 @@ export class FirstSequences {
   readonly #clock: Clock
   readonly #expirationMs: () => number
   /** The oldest entry comes first. */
-  readonly #offered = new Map<string, { sequence: number; readonly sinceMs: number }>()
+  readonly #entries = new Map<string, { sequence: number; readonly sinceMs: number }>()
 
   constructor(clock: Clock, expirationMs: () => number) {
     this.#clock = clock
@@ -23,32 +23,32 @@ export class FirstSequences {
   }
 
   /** Records the batch, and returns the lowest sequence so far. */
-  lowest(name: PartitionName, header: BatchHeader): number {
+  recordAndGetLowest(name: PartitionName, header: BatchHeader): number {
     const nowMs = this.#clock.monotonicMs()
     this.#dropOld(nowMs)
     const key = keyOf(name, header)
-    const offered = this.#offered.get(key) ?? { sequence: header.baseSequence, sinceMs: nowMs }
-    offered.sequence = Math.min(offered.sequence, header.baseSequence)
-    this.#offered.set(key, offered)
-    return offered.sequence
+    const entry = this.#entries.get(key) ?? { sequence: header.baseSequence, sinceMs: nowMs }
+    entry.sequence = Math.min(entry.sequence, header.baseSequence)
+    this.#entries.set(key, entry)
+    return entry.sequence
   }
 
   /** Returns true if a batch with a lower sequence was recorded. */
   hasEarlier(name: PartitionName, header: BatchHeader): boolean {
-    if (this.#offered.size === 0) return false
+    if (this.#entries.size === 0) return false
     this.#dropOld(this.#clock.monotonicMs())
-    return (this.#offered.get(keyOf(name, header))?.sequence ?? Infinity) < header.baseSequence
+    return (this.#entries.get(keyOf(name, header))?.sequence ?? Infinity) < header.baseSequence
   }
 
   forget(name: PartitionName, header: BatchHeader): void {
-    if (this.#offered.size > 0) this.#offered.delete(keyOf(name, header))
+    if (this.#entries.size > 0) this.#entries.delete(keyOf(name, header))
   }
 
   #dropOld(nowMs: number): void {
-    for (const [key, { sinceMs }] of this.#offered) {
-      if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs())
+    for (const [key, { sinceMs }] of this.#entries) {
+      if (this.#entries.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs())
         break
-      this.#offered.delete(key)
+      this.#entries.delete(key)
     }
   }
 }

@@ -38,7 +38,7 @@ export class MarkerReceiver {
   serve(request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
     const { brokerId, brokerEpoch, sequence, writes } = request
     const results = writes.map((): MarkerResult => ({ errorCode: errorCodes.REQUEST_TIMED_OUT }))
-    if (this.#isOvertaken(request)) return Promise.resolve({ results })
+    if (this.#isSuperseded(request)) return Promise.resolve({ results })
     this.#lastCalls.set(brokerId, { brokerEpoch, sequence })
     const { promise, resolve } = Promise.withResolvers<WriteMarkersResponse>()
     const respond = (): void => {
@@ -66,7 +66,7 @@ export class MarkerReceiver {
    * `transaction.version` 1, its markers would then end the producer's next transaction, which has
    * the same epoch.
    */
-  #isOvertaken({ brokerId, brokerEpoch, sequence }: WriteMarkersRequest): boolean {
+  #isSuperseded({ brokerId, brokerEpoch, sequence }: WriteMarkersRequest): boolean {
     const last = this.#lastCalls.get(brokerId)
     if (last === undefined) return false
     return brokerEpoch === last.brokerEpoch

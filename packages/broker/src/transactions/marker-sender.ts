@@ -10,7 +10,7 @@ import type { MarkerWrite } from '../channels.ts'
  * initial backoff.
  */
 const retryStepMs = 10
-const retryPauseMaxMs = 500
+const retryBackoffMaxMs = 500
 /** A leader appends a call's markers in one event loop iteration, which must stay short. */
 const writesPerCallMax = 500
 
@@ -62,13 +62,13 @@ export class RetryingMarkerSender implements MarkerSender {
   /** Deliveries to attempt at the end of this event loop iteration. */
   readonly #due = new Set<Delivery>()
   readonly #timers: TimerQueue
-  readonly #endOfTurn: EndOfTurn
+  readonly #endOfIteration: EndOfTurn
   #lastId = 0
 
   constructor(options: MarkerSenderOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
-    this.#endOfTurn = new EndOfTurn(options.clock, () => this.#attempt([...this.#due]))
+    this.#endOfIteration = new EndOfTurn(options.clock, () => this.#attempt([...this.#due]))
   }
 
   get size(): number {
@@ -118,12 +118,12 @@ export class RetryingMarkerSender implements MarkerSender {
   stop(): void {
     for (const delivery of this.#deliveries) this.#forget(delivery)
     this.#timers.stop()
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
   }
 
   #makeDue(delivery: Delivery): void {
     this.#due.add(delivery)
-    this.#endOfTurn.request()
+    this.#endOfIteration.request()
   }
 
   #attempt(deliveries: readonly Delivery[]): void {
@@ -172,10 +172,10 @@ export class RetryingMarkerSender implements MarkerSender {
     // The leader has the marker and has already waited for its followers, so no further backoff is
     // needed.
     if (errorCode === errorCodes.REQUEST_TIMED_OUT) delivery.failures = 0
-    const pauseMs = backoffMs(retryStepMs, delivery.failures++, retryPauseMaxMs)
+    const delayMs = backoffMs(retryStepMs, delivery.failures++, retryBackoffMaxMs)
     this.#timers.arm(
       delivery.retry,
-      pauseMs - (Math.floor(this.#options.clock.monotonicMs()) % retryStepMs),
+      delayMs - (Math.floor(this.#options.clock.monotonicMs()) % retryStepMs),
     )
   }
 
@@ -195,7 +195,7 @@ export class RetryingMarkerSender implements MarkerSender {
     this.#timers.cancel(delivery.retry)
   }
 
-  #log(phrase: string, { topic, partition, marker }: Delivery, fields = {}): void {
-    this.#options.logEvent('debug', phrase, { topic, partition, ...marker, ...fields })
+  #log(message: string, { topic, partition, marker }: Delivery, fields = {}): void {
+    this.#options.logEvent('debug', message, { topic, partition, ...marker, ...fields })
   }
 }

@@ -11,7 +11,7 @@ export class PeerCalls {
   readonly #openCounts = new Map<BrokerId, number>()
 
   /** Resolves with null if the limit is reached or the call fails. */
-  async make<Response>(to: BrokerId, call: () => Promise<Response>): Promise<Response | null> {
+  async send<Response>(to: BrokerId, call: () => Promise<Response>): Promise<Response | null> {
     if (this.#openCount(to) >= openCallsMax) return null
     this.#openCounts.set(to, this.#openCount(to) + 1)
     try {

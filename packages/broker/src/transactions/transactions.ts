@@ -134,7 +134,7 @@ export class Transactions {
     let response: AddOrVerifyResponse | null = null
     if (to === nodeId) response = await this.addOrVerify(request)
     else if (to !== noLeader) {
-      response = await this.#addCalls.make(to, () => peers.addOrVerify(to, request))
+      response = await this.#addCalls.send(to, () => peers.addOrVerify(to, request))
     }
     return request.partitions.map(
       (_, at) => response?.errorCodes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE,
@@ -209,7 +209,7 @@ export class Transactions {
     const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), sequence, writes }
     const response = await (to === nodeId
       ? this.writeMarkers(request)
-      : this.#markerCalls.make(to, () => peers.writeMarkers(to, request)))
+      : this.#markerCalls.send(to, () => peers.writeMarkers(to, request)))
     return response?.results ?? null
   }
 }

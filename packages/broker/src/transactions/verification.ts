@@ -37,7 +37,7 @@ export interface VerificationRequest {
    * True if the client supports TRANSACTION_ABORTABLE, as it does from Produce v11 and
    * TxnOffsetCommit v4.
    */
-  readonly knowsAbortable: boolean
+  readonly supportsAbortable: boolean
   readonly partitions: readonly PartitionToVerify[]
 }
 
@@ -54,13 +54,13 @@ export interface PartitionToVerify extends PartitionName {
  */
 export type VerificationResult =
   | { readonly kind: 'guarded'; readonly guard: TransactionGuard }
-  | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
+  | { readonly kind: 'rejected'; readonly errorCode: number; readonly errorMessage: string }
 
 /**
  * A guard that cannot open a transaction, for batches that the append will reject or detect as
  * duplicates.
  */
-const leftToTheAppend: VerificationResult = {
+const deferredToAppend: VerificationResult = {
   kind: 'guarded',
   guard: { leaderEpoch: noEpoch, logEndOffset: 0, firstSequenceMax: 0 },
 }
@@ -90,14 +90,14 @@ export class Verification {
     request: VerificationRequest,
   ): readonly VerificationResult[] | Promise<readonly VerificationResult[]> {
     const queries: PartitionQuery[] = []
-    const verdicts = request.partitions.map((part, index): VerificationResult => {
+    const results = request.partitions.map((part, index): VerificationResult => {
       const { topicId, partition, header } = part
       const hosted = this.#options.replicas.partition(topicId, partition)
       const entry = hosted?.producer(request.producerId)
       const firstSequenceMax = request.addsPartitions ? 0 : this.#firstSequenceMax(part, hosted)
-      if (hosted?.role !== 'leader') return leftToTheAppend
-      if (entry && entry.producerEpoch > request.producerEpoch) return leftToTheAppend
-      if (entry && header && findDuplicate(entry, header)) return leftToTheAppend
+      if (hosted?.role !== 'leader') return deferredToAppend
+      if (entry && entry.producerEpoch > request.producerEpoch) return deferredToAppend
+      if (entry && header && findDuplicate(entry, header)) return deferredToAppend
       // The log aborts an open transaction of an older epoch, which requires the coordinator's
       // confirmation.
       const needsCoordinator =
@@ -110,7 +110,7 @@ export class Verification {
       const { leaderEpoch, logEndOffset } = hosted
       return { kind: 'guarded', guard: { leaderEpoch, logEndOffset, firstSequenceMax } }
     })
-    return queries.length === 0 ? verdicts : this.#queryCoordinator(request, queries, verdicts)
+    return queries.length === 0 ? results : this.#queryCoordinator(request, queries, results)
   }
 
   /**
@@ -135,13 +135,13 @@ export class Verification {
     const { header } = part
     if (header === undefined) return 0
     if (hasBatches(hosted, header.producerId)) return header.baseSequence
-    return this.#firstSequences.lowest(part, header)
+    return this.#firstSequences.recordAndGetLowest(part, header)
   }
 
   async #queryCoordinator(
     request: VerificationRequest,
     queries: readonly PartitionQuery[],
-    verdicts: VerificationResult[],
+    results: VerificationResult[],
   ): Promise<readonly VerificationResult[]> {
     const { transactionalId, producerId, producerEpoch, addsPartitions } = request
     const codes = await this.#options.addPartitions({
@@ -159,11 +159,11 @@ export class Verification {
     for (const [at, { index, topic, partition }] of queries.entries()) {
       const code = codes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
       if (code === errorCodes.NONE) continue
-      verdicts[index] = rejection(code, request)
+      results[index] = rejection(code, request)
       const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }
       this.#options.logEvent('debug', 'verification rejected', fields)
     }
-    return verdicts
+    return results
   }
 }
 
@@ -172,8 +172,8 @@ const hasBatches = (hosted: HostedPartition | undefined, producerId: number): bo
 
 /** Translates the coordinator's code into one that the client expects of a partition. */
 function rejection(code: number, request: VerificationRequest): VerificationResult {
-  const refused = (errorCode: number, errorMessage: string): VerificationResult => ({
-    kind: 'refused',
+  const rejected = (errorCode: number, errorMessage: string): VerificationResult => ({
+    kind: 'rejected',
     errorCode,
     errorMessage,
   })
@@ -181,22 +181,22 @@ function rejection(code: number, request: VerificationRequest): VerificationResu
   switch (code) {
     case errorCodes.PRODUCER_FENCED:
     case errorCodes.INVALID_PRODUCER_EPOCH:
-      return refused(
+      return rejected(
         errorCodes.INVALID_PRODUCER_EPOCH,
         `epoch ${request.producerEpoch} is not the current one of producer ${request.producerId}: its transaction has ended or timed out, or another producer has taken its transactional id`,
       )
     case errorCodes.TRANSACTION_ABORTABLE:
     case errorCodes.INVALID_TXN_STATE:
-      return refused(
-        request.knowsAbortable ? code : errorCodes.INVALID_TXN_STATE,
+      return rejected(
+        request.supportsAbortable ? code : errorCodes.INVALID_TXN_STATE,
         'the partition is not part of an ongoing transaction: add it before writing to it',
       )
     case errorCodes.INVALID_PRODUCER_ID_MAPPING:
     case errorCodes.INVALID_REQUEST:
-      return refused(code, detail)
+      return rejected(code, detail)
     default: {
-      const isKnown = code === errorCodes.CONCURRENT_TRANSACTIONS && request.addsPartitions
-      return refused(isKnown ? code : errorCodes.NOT_ENOUGH_REPLICAS, `${detail}: try again`)
+      const isSupported = code === errorCodes.CONCURRENT_TRANSACTIONS && request.addsPartitions
+      return rejected(isSupported ? code : errorCodes.NOT_ENOUGH_REPLICAS, `${detail}: try again`)
     }
   }
 }

@@ -16,8 +16,8 @@ export interface TransactionalProduce {
   readonly batches: readonly AppendPartition[]
 }
 
-const noSingleProducer: VerificationResult = {
-  kind: 'refused',
+const mixedProducersRejection: VerificationResult = {
+  kind: 'rejected',
   errorCode: errorCodes.INVALID_PRODUCER_ID_MAPPING,
   errorMessage:
     'the transactional batches of a request must all have the same producer id and epoch',
@@ -27,8 +27,8 @@ const noSingleProducer: VerificationResult = {
  * The client has abandoned the batch and may be in its next transaction, which the batch must not
  * join.
  */
-const abandoned: VerificationResult = {
-  kind: 'refused',
+const abandonedRejection: VerificationResult = {
+  kind: 'rejected',
   errorCode: errorCodes.NETWORK_EXCEPTION,
   errorMessage: 'the connection was closed while the batch waited',
 }
@@ -45,47 +45,48 @@ export function withVerifiedBatches<T>(
 ): T | Promise<T> {
   const partitions = batches.filter(({ header }) => header.isTransactional)
   if (partitions[0] === undefined) return append(batches)
-  const rejectAll = (verdict: VerificationResult): T =>
+  const rejectAll = (result: VerificationResult): T =>
     append(
       withResults(
         batches,
-        partitions.map(() => verdict),
+        partitions.map(() => result),
       ),
     )
-  if (connection.closed) return rejectAll(abandoned)
+  if (connection.closed) return rejectAll(abandonedRejection)
   const { producerId, producerEpoch } = partitions[0].header
   const isOneProducer = partitions.every(
     ({ header }) => header.producerId === producerId && header.producerEpoch === producerEpoch,
   )
-  if (!isOneProducer || producerId < 0 || producerEpoch < 0) return rejectAll(noSingleProducer)
+  if (!isOneProducer || producerId < 0 || producerEpoch < 0)
+    return rejectAll(mixedProducersRejection)
   const request = {
     transactionalId,
     producerId,
     producerEpoch,
     addsPartitions: apiVersion >= addingVersionMin,
-    knowsAbortable: apiVersion >= abortableVersionMin,
+    supportsAbortable: apiVersion >= abortableVersionMin,
     partitions,
   }
-  const finish = (verdicts: readonly VerificationResult[]): T => {
-    if (connection.closed) return rejectAll(abandoned)
-    const appended = append(withResults(batches, verdicts))
+  const finish = (results: readonly VerificationResult[]): T => {
+    if (connection.closed) return rejectAll(abandonedRejection)
+    const appended = append(withResults(batches, results))
     verification.onAppended(request)
     return appended
   }
-  const verdicts = verification.verify(request)
-  return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
+  const results = verification.verify(request)
+  return results instanceof Promise ? results.then(finish) : finish(results)
 }
 
 function withResults(
   batches: readonly AppendPartition[],
-  verdicts: readonly VerificationResult[],
+  results: readonly VerificationResult[],
 ): AppendPartition[] {
   let next = 0
   return batches.map(part => {
     if (!part.header.isTransactional) return part
-    const verdict = verdicts[next++] as VerificationResult
-    return verdict.kind === 'guarded'
-      ? { ...part, guard: verdict.guard }
-      : { ...part, refusal: verdict }
+    const result = results[next++] as VerificationResult
+    return result.kind === 'guarded'
+      ? { ...part, guard: result.guard }
+      : { ...part, rejection: result }
   })
 }

@@ -21,7 +21,7 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
       log: { prepareCompaction: () => null, startCompaction: () => pass },
     },
   ]
-  const disks = { own: { spareBytes: () => Infinity } }
+  const disks = { local: { spareBytes: () => Infinity } }
   const context = {
     clock,
     disks,
@@ -44,7 +44,7 @@ test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when
   const rates = { cleaner: 500 }
   const context = {
     clock,
-    disks: { own: { spareBytes: () => Infinity } },
+    disks: { local: { spareBytes: () => Infinity } },
     timers: new TimerQueue(clock),
     table: [{ image: { isr: [1], replicas: [1] }, log }],
     config: { cleanerBackoffMs: () => 5000, rates: () => rates },

@@ -33,7 +33,7 @@ function leaderOf(setup: Setup = {}): LeaderState {
   const { image: overrides, fenced, broker, ...options } = setup
   return new LeaderState({
     context: {
-      me: 1,
+      selfId: 1,
       lagTimeMaxMs,
       broker:
         broker ??
@@ -150,7 +150,7 @@ test('a replica that is unresponsive for the lag time is removed, and counts unt
       { brokerId: 1, brokerEpoch: -1 },
       { brokerId: 2, brokerEpoch: 102 },
     ],
-    trouble: { reason: 'lagging', lagMs: 30_001, lagRecords: 10 },
+    shrinkReason: { reason: 'lagging', lagMs: 30_001, lagRecords: 10 },
   })
   expect(leader.takeProposal()).toBeNull()
   expect(leader.onResponse(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')

@@ -1,13 +1,16 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { PartitionEvents, partitionEventsPerTurn } from '../../src/replication/partition-events.ts'
+import {
+  PartitionEvents,
+  partitionEventsPerIteration,
+} from '../../src/replication/partition-events.ts'
 import { StepRunner } from '../../src/replication/step-runner.ts'
 
-function open(stepsPerTurn: number) {
+function open(stepsPerIteration: number) {
   const clock = new SimClock()
   const done: string[] = []
   let turnCount = 0
-  const turns = new StepRunner({ clock, stepsPerTurn, onTurnEnd: () => turnCount++ })
+  const turns = new StepRunner({ clock, stepsPerIteration, onIterationEnd: () => turnCount++ })
   const steps = function* (name: string, count: number): Generator<void> {
     for (let at = 0; at < count; at++) yield void done.push(`${name}${at}`)
   }
@@ -67,15 +70,15 @@ test('an event of thousands of partitions is logged singly for the first ones, a
     events.log('partition leader', { topicName: topic, partition }, () => ({ leaderEpoch: 1 }))
   for (let partition = 0; partition < 5000; partition++) emit('wide', partition)
   for (const partition of [7, 3, 4]) emit('orders', partition)
-  expect(lines).toHaveLength(partitionEventsPerTurn)
+  expect(lines).toHaveLength(partitionEventsPerIteration)
   clock.advance(0)
-  expect(lines.slice(partitionEventsPerTurn)).toEqual([
+  expect(lines.slice(partitionEventsPerIteration)).toEqual([
     [
       'more partitions had the same event',
       {
         event: 'partition leader',
-        count: 5003 - partitionEventsPerTurn,
-        partitions: `wide ${partitionEventsPerTurn}-4999; orders 3-4,7`,
+        count: 5003 - partitionEventsPerIteration,
+        partitions: `wide ${partitionEventsPerIteration}-4999; orders 3-4,7`,
       },
     ],
   ])

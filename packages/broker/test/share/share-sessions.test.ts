@@ -40,8 +40,10 @@ describe('sessions', () => {
     const a = share.member('a')
     await a.fetch()
     const { shares } = share.cluster.broker(1)
-    shares.enter({ groupId, memberId: 'a', shareSessionEpoch: 1 }, a.client.connection).nextEpoch =
-      2 ** 31 - 1
+    shares.openOrContinueSession(
+      { groupId, memberId: 'a', shareSessionEpoch: 1 },
+      a.client.connection,
+    ).nextEpoch = 2 ** 31 - 1
     for (const shareSessionEpoch of [2 ** 31 - 1, 1])
       expect(await a.acknowledge([], { shareSessionEpoch })).toBe(NONE)
   })

@@ -3,7 +3,7 @@ import { deliveryStates } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { acknowledgementsOf, acknowledgeTypes } from '../../src/share/acknowledgements.ts'
+import { parseAcknowledgements, acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { excessLocksMax } from '../../src/share/selection.ts'
 import { ShareWindow } from '../../src/share/window.ts'
 
@@ -203,7 +203,7 @@ describe('acknowledging', () => {
       lastOffset,
       acknowledgeTypes: types,
     }))
-    expect(acknowledgementsOf(batches, false)).toContain(words)
+    expect(parseAcknowledgements(batches, false)).toContain(words)
   })
 })
 
@@ -291,7 +291,7 @@ class Model {
     }
     const { errorCode } = this.queue.window.acknowledge(
       memberId,
-      acknowledgementsOf([batch], true),
+      parseAcknowledgements([batch], true),
       false,
       this.nowMs,
     )
@@ -316,7 +316,7 @@ class Model {
   }
 
   delete({ below }) {
-    this.queue.window.moveStart(below)
+    this.queue.window.advanceStartOffset(below)
     for (const record of this.records.slice(0, below)) record.state = archived
   }
 

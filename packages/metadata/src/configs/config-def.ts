@@ -46,7 +46,7 @@ export interface ConfigDef {
   readonly sensitive: boolean
 }
 
-const dynamicOf: Readonly<Record<string, Dynamic>> = {
+const updateModeByLetter: Readonly<Record<string, Dynamic>> = {
   R: 'readOnly',
   B: 'perBroker',
   C: 'clusterWide',
@@ -76,7 +76,7 @@ export function parseTable(text: string, kind: ConfigResourceType): ReadonlyMap<
 function parseRow(line: string, kind: ConfigResourceType): ConfigDef {
   const columns = line.split('|').map(column => column.trim())
   const [name = '', type = '', defaultText = '', fourth = '', validText = '', doc = ''] = columns
-  const dynamic = kind === 'broker' ? dynamicOf[fourth] : 'clusterWide'
+  const dynamic = kind === 'broker' ? updateModeByLetter[fourth] : 'clusterWide'
   if (columns.length !== 6 || !Object.hasOwn(configTypeIds, type) || dynamic === undefined) {
     throw new Error(`invalid row in the config table: ${line}`)
   }
@@ -107,17 +107,21 @@ function parseValidator(text: string): (value: ConfigValue) => string | null {
   if (text === 'replicas') return throttledReplicasProblem
   if (text === 'host:count') return hostCountsProblem
   if (text === 'reset') return offsetResetProblem
-  const words = text.slice(1, -1).split(',')
+  const allowedValues = text.slice(1, -1).split(',')
   if (text.startsWith('{')) {
     return value =>
-      value === null || words.includes(String(value))
+      value === null || allowedValues.includes(String(value))
         ? null
-        : `String must be one of: ${words.join(', ')}`
+        : `String must be one of: ${allowedValues.join(', ')}`
   }
   if (!text.startsWith('[')) throw new Error(`invalid validator in the config table: ${text}`)
   return value => {
-    const unknown = Array.isArray(value) ? value.find(word => !words.includes(word)) : undefined
-    return unknown === undefined ? null : `Value "${unknown}" must be one of: ${words.join(', ')}`
+    const unknown = Array.isArray(value)
+      ? value.find(word => !allowedValues.includes(word))
+      : undefined
+    return unknown === undefined
+      ? null
+      : `Value "${unknown}" must be one of: ${allowedValues.join(', ')}`
   }
 }
 
@@ -149,9 +153,9 @@ const limits: Readonly<Record<string, readonly [bigint, bigint]>> = {
   long: [-(2n ** 63n), 2n ** 63n - 1n],
 }
 
-const invalid = (def: ConfigDef, text: string, why: string): Parsed => ({
+const invalid = (def: ConfigDef, text: string, reason: string): Parsed => ({
   ok: false,
-  error: `Invalid value ${def.sensitive ? '[hidden]' : text} for configuration ${def.name}: ${why}`,
+  error: `Invalid value ${def.sensitive ? '[hidden]' : text} for configuration ${def.name}: ${reason}`,
 })
 
 /**
@@ -165,8 +169,8 @@ export function parseConfigValue(def: ConfigDef, text: string): Parsed {
   const trimmed = text.trim()
   const parsed = parseType(def, trimmed)
   if (!parsed.ok) return parsed
-  const why = def.validator?.(parsed.value) ?? null
-  return why === null ? parsed : invalid(def, trimmed, why)
+  const reason = def.validator?.(parsed.value) ?? null
+  return reason === null ? parsed : invalid(def, trimmed, reason)
 }
 
 /** Works like `parseConfigValue`, but throws ClusterError BAD_CONFIG. */
@@ -228,10 +232,10 @@ function parseType(def: ConfigDef, text: string): Parsed {
       const [min, max] = limits[def.type] as readonly [bigint, bigint]
       if (!/^[-+]?\d{1,20}$/.test(text))
         return invalid(def, text, `Not a number of type ${def.type.toUpperCase()}`)
-      const whole = BigInt(text.replace('+', ''))
-      if (whole < min || whole > max)
+      const integer = BigInt(text.replace('+', ''))
+      if (integer < min || integer > max)
         return invalid(def, text, `Not a number of type ${def.type.toUpperCase()}`)
-      return { ok: true, value: Number(whole) }
+      return { ok: true, value: Number(integer) }
     }
     case 'double': {
       const value = Number(text)

@@ -30,10 +30,11 @@ export function brokerConfigLayers(
   staticConfig: ReadonlyMap<string, string>,
   brokerId: BrokerId | null,
 ): readonly BrokerConfigLayer[] {
-  const own = brokerId === null ? undefined : image.configs.get(configKey('broker', `${brokerId}`))
+  const perBroker =
+    brokerId === null ? undefined : image.configs.get(configKey('broker', `${brokerId}`))
   const cluster = image.configs.get(configKey('broker', ''))
   return [
-    { source: configSources.DYNAMIC_BROKER_CONFIG, values: own ?? noConfigs },
+    { source: configSources.DYNAMIC_BROKER_CONFIG, values: perBroker ?? noConfigs },
     { source: configSources.DYNAMIC_DEFAULT_BROKER_CONFIG, values: cluster ?? noConfigs },
     { source: configSources.STATIC_BROKER_CONFIG, values: staticConfig },
   ]

@@ -34,7 +34,7 @@ export interface DescribedConfig {
   readonly documentation: string
 }
 
-function described(
+function describeConfig(
   name: string,
   def: ConfigDef | undefined,
   value: string | null,
@@ -85,11 +85,11 @@ export function describeTopicConfigs(
     const override = overrides.get(name)
     const inherited = withDefaults(brokerSynonyms, layers)
     if (override === undefined) {
-      return described(name, def, configText(def, topicDefaultText(def, layers)), inherited)
+      return describeConfig(name, def, configText(def, topicDefaultText(def, layers)), inherited)
     }
     const value = configText(def, override)
-    const own = { name, value, source: configSources.DYNAMIC_TOPIC_CONFIG }
-    return described(name, def, value, [own, ...inherited])
+    const overrideSynonym = { name, value, source: configSources.DYNAMIC_TOPIC_CONFIG }
+    return describeConfig(name, def, value, [overrideSynonym, ...inherited])
   })
 }
 
@@ -105,7 +105,7 @@ export function describeGroupConfigs(
   return [...groupConfigs.values()].map(def => {
     const { name, brokerSynonyms, defaultValue } = def
     const override = overrides.get(name)
-    const own =
+    const overrideSynonym =
       override === undefined
         ? []
         : [{ name, value: configText(def, override), source: configSources.GROUP_CONFIG }]
@@ -113,8 +113,8 @@ export function describeGroupConfigs(
       brokerSynonyms.length > 0
         ? withDefaults(brokerSynonyms, layers)
         : [{ name, value: defaultValue ?? '', source: configSources.DEFAULT_CONFIG }]
-    const synonyms = [...own, ...inherited]
-    return described(name, def, configText(def, synonyms[0]?.value ?? ''), synonyms)
+    const synonyms = [...overrideSynonym, ...inherited]
+    return describeConfig(name, def, configText(def, synonyms[0]?.value ?? ''), synonyms)
   })
 }
 
@@ -142,7 +142,7 @@ function describeBrokerKey(
   const def = brokerConfigDef(name)
   const text = synonyms.find(synonym => synonym.name === name)?.value ?? null
   const value = text === null || def === undefined ? text : configText(def, text)
-  return described(name, def, value, synonyms)
+  return describeConfig(name, def, value, synonyms)
 }
 
 /** Ignores the dynamic layers, because tools use this value to compute effective permissions. */
@@ -151,7 +151,7 @@ function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): 
   const synonyms = withDefaults([name], layers.slice(2))
   const text = synonyms[0]?.value ?? def?.defaultValue ?? null
   const value = text === null || def === undefined ? null : configText(def, text)
-  return described(name, def, value, synonyms)
+  return describeConfig(name, def, value, synonyms)
 }
 
 /**
@@ -165,13 +165,16 @@ export function describeBrokerConfigs(
 ): readonly DescribedConfig[] {
   const layers = brokerConfigLayers(image, staticConfig, brokerId)
   const dynamic = layers.slice(0, 2).flatMap(layer => [...layer.values.keys()])
-  const given = [...brokerConfigs.keys(), ...authorizerKeys.filter(key => staticConfig.has(key))]
-  const names = new Set(brokerId === null ? dynamic : [...given, ...dynamic])
+  const staticKeys = [
+    ...brokerConfigs.keys(),
+    ...authorizerKeys.filter(key => staticConfig.has(key)),
+  ]
+  const names = new Set(brokerId === null ? dynamic : [...staticKeys, ...dynamic])
   return [...names].toSorted().map(name => {
     if (brokerId === null) {
       // An ignored value is hidden. Its key is listed so that it can be found and deleted.
       return isStaticAccessKey(name)
-        ? described(name, undefined, null, synonymsOf([name], layers.slice(0, 2)))
+        ? describeConfig(name, undefined, null, synonymsOf([name], layers.slice(0, 2)))
         : describeBrokerKey(name, layers.slice(0, 2), synonymsOf)
     }
     return isStaticAccessKey(name)

@@ -2,7 +2,7 @@
 
 const storeKey = /^ssl\.(?:key\.password|keystore\.[a-z.]+|truststore\.[a-z.]+)$/
 const listenerPrefix = /^listener\.name\.(?<listener>[^.]+)\./
-const allowances: readonly string[] = ['ssl.allow.dn.changes', 'ssl.allow.san.changes']
+const certificateChangeKeys: readonly string[] = ['ssl.allow.dn.changes', 'ssl.allow.san.changes']
 
 /**
  * Returns the listener name if the key configures a listener's keystore or truststore; otherwise
@@ -16,13 +16,14 @@ export function listenerOfStoreKey(key: string): string | null {
 }
 
 export const isDynamicTlsKey = (key: string): boolean =>
-  listenerOfStoreKey(key) !== null || allowances.includes(key.replace(listenerPrefix, ''))
+  listenerOfStoreKey(key) !== null ||
+  certificateChangeKeys.includes(key.replace(listenerPrefix, ''))
 
 const securityKey = /(?:^|\.)(?:(?:ssl|sasl)\.|principal\.builder\.class$|security\.providers$)/
 /**
  * A client that could set a login module, class or URL could make a node run code or read files.
  */
-const codeKey = /(?:jaas\.config|\.class|\.url|security\.providers)$/
+const codeLoadingKey = /(?:jaas\.config|\.class|\.url|security\.providers)$/
 
 /**
  * Returns why the key cannot be set dynamically, or null. Only keystores and truststores are
@@ -38,7 +39,7 @@ export function dynamicSecurityProblem(
     isSecured,
   }: { readonly isForAllBrokers: boolean; readonly isSecured: boolean },
 ): string | null {
-  if (!isSecured && !codeKey.test(key)) return null
+  if (!isSecured && !codeLoadingKey.test(key)) return null
   if (isDynamicTlsKey(key)) {
     if (!isForAllBrokers) return null
     return `Cannot update these configs at default cluster level, broker id must be specified: Set(${key})`

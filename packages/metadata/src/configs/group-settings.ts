@@ -75,10 +75,10 @@ interface Bound {
  * value is enough.
  */
 function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly max: Bound } {
-  const own = Number(brokerValue(layers, `group.${name}`))
+  const configured = Number(brokerValue(layers, `group.${name}`))
   const bound = (which: 'min' | 'max'): Bound => {
     const key = `group.${name.replace('.', `.${which}.`)}`
-    return { key, value: Math[which](own, Number(brokerValue(layers, key))) }
+    return { key, value: Math[which](configured, Number(brokerValue(layers, key))) }
   }
   return { min: bound('min'), max: bound('max') }
 }
@@ -86,18 +86,23 @@ function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly
 /**
  * Clamps the override to this broker's bounds, because the controller validated it against its own.
  */
-function valueOf(overrides: Values, layers: Layers, name: string): ConfigValue {
+function effectiveValue(overrides: Values, layers: Layers, name: string): ConfigValue {
   const def = must(groupConfigs.get(name), `${name} is a group config`)
   const [synonym] = def.brokerSynonyms
-  const own = overrides.get(name)
-  if (synonym === undefined) return checkedConfigValue(def, own ?? def.defaultValue ?? '')
-  if (own === undefined) return brokerValue(layers, synonym)
+  const configured = overrides.get(name)
+  if (synonym === undefined) return checkedConfigValue(def, configured ?? def.defaultValue ?? '')
+  if (configured === undefined) return brokerValue(layers, synonym)
   const { min, max } = boundsOf(layers, name)
-  return Math.min(Math.max(Number(checkedConfigValue(def, own)), min.value), max.value)
+  return Math.min(Math.max(Number(checkedConfigValue(def, configured)), min.value), max.value)
 }
 
-function membershipOf(overrides: Values, layers: Layers, type: GroupType): MembershipSettings {
-  const number = (name: string): number => Number(valueOf(overrides, layers, `${type}.${name}`))
+function membershipSettings(
+  overrides: Values,
+  layers: Layers,
+  type: GroupType,
+): MembershipSettings {
+  const number = (name: string): number =>
+    Number(effectiveValue(overrides, layers, `${type}.${name}`))
   const sessionTimeoutMs = number('session.timeout.ms')
   const intervalMs = number('heartbeat.interval.ms')
   return {
@@ -115,7 +120,7 @@ const assignorsIn = (layers: Layers, type: GroupType): string[] =>
   (brokerValue(layers, `group.${type}.assignors`) as readonly string[]).map(assignorName)
 
 function resolve(overrides: Values, layers: Layers): GroupSettings {
-  const value = (name: string): ConfigValue => valueOf(overrides, layers, name)
+  const value = (name: string): ConfigValue => effectiveValue(overrides, layers, name)
   const assignors = [...new Set(assignorsIn(layers, 'consumer'))].flatMap(name =>
     knownAssignors.consumer.filter(known => known === name),
   )
@@ -123,12 +128,12 @@ function resolve(overrides: Values, layers: Layers): GroupSettings {
   const reset = parseOffsetReset(String(value('share.auto.offset.reset')))
   return {
     consumer: {
-      ...membershipOf(overrides, layers, 'consumer'),
+      ...membershipSettings(overrides, layers, 'consumer'),
       assignors: assignors.length > 0 ? assignors : knownAssignors.consumer,
       migrationPolicy: policy as ConsumerGroupSettings['migrationPolicy'],
     },
     share: {
-      ...membershipOf(overrides, layers, 'share'),
+      ...membershipSettings(overrides, layers, 'share'),
       recordLockDurationMs: Number(value('share.record.lock.duration.ms')),
       deliveryCountLimit: Number(value('share.delivery.count.limit')),
       partitionMaxRecordLocks: Number(value('share.partition.max.record.locks')),
@@ -164,17 +169,17 @@ function overrideProblem(layers: Layers, name: string, text: string): string | n
   if (!parsed.ok) return parsed.error
   if (typeof parsed.value !== 'number') return null
   const { min, max } = boundsOf(layers, name)
-  const outside = (relation: string, { key, value }: Bound): string =>
+  const outOfBoundsMessage = (relation: string, { key, value }: Bound): string =>
     `${name} must be ${relation} than or equal to ${key}, which is ${value} on the controller`
-  if (parsed.value < min.value) return outside('greater', min)
-  return parsed.value > max.value ? outside('less', max) : null
+  if (parsed.value < min.value) return outOfBoundsMessage('greater', min)
+  return parsed.value > max.value ? outOfBoundsMessage('less', max) : null
 }
 
 function heartbeatProblem(overrides: Values, layers: Layers, type: GroupType): string | null {
   const session = `${type}.session.timeout.ms`
   const interval = `${type}.heartbeat.interval.ms`
-  const sessionMs = Number(valueOf(overrides, layers, session))
-  const intervalMs = Number(valueOf(overrides, layers, interval))
+  const sessionMs = Number(effectiveValue(overrides, layers, session))
+  const intervalMs = Number(effectiveValue(overrides, layers, interval))
   if (intervalMs < sessionMs) return null
   return `${session} (${sessionMs}) must be greater than ${interval} (${intervalMs})`
 }
@@ -195,9 +200,9 @@ export function groupOverridesProblem(
   }
   for (const type of groupTypes) {
     const keys = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`]
-    const isConcerned =
+    const isAffected =
       keys.some(key => changed.includes(key)) && keys.some(key => overrides.has(key))
-    const problem = isConcerned ? heartbeatProblem(overrides, layers, type) : null
+    const problem = isAffected ? heartbeatProblem(overrides, layers, type) : null
     if (problem !== null) return problem
   }
   return null
@@ -211,10 +216,10 @@ export function groupSettingsWarnings(staticConfig: Values): string[] {
   const layers = [{ source: configSources.STATIC_BROKER_CONFIG, values: staticConfig }]
   const protocolsKey = 'group.coordinator.rebalance.protocols'
   const hasClassic = (brokerValue(layers, protocolsKey) as readonly string[]).includes('classic')
-  const ofProtocols = hasClassic
+  const protocolWarnings = hasClassic
     ? []
     : [`${protocolsKey} does not list classic, but that protocol is always enabled`]
-  const ofTypes = groupTypes.flatMap(type => {
+  const typeWarnings = groupTypes.flatMap(type => {
     const known: readonly string[] = knownAssignors[type]
     const warnings = assignorsIn(layers, type)
       .filter(name => !known.includes(name))
@@ -223,9 +228,9 @@ export function groupSettingsWarnings(staticConfig: Values): string[] {
           `group.${type}.assignors: ${name} is ignored; supported assignors: ${known.join(' and ')}`,
       )
     if (heartbeatProblem(noConfigs, layers, type) === null) return warnings
-    const { heartbeatIntervalMs } = membershipOf(noConfigs, layers, type)
+    const { heartbeatIntervalMs } = membershipSettings(noConfigs, layers, type)
     const why = `is not less than group.${type}.session.timeout.ms, so ${heartbeatIntervalMs} is used instead`
     return [...warnings, `group.${type}.heartbeat.interval.ms ${why}`]
   })
-  return [...ofProtocols, ...ofTypes]
+  return [...protocolWarnings, ...typeWarnings]
 }

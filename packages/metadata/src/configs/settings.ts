@@ -65,19 +65,19 @@ export const settingDef = (key: string): ConfigDef | undefined =>
  * invalid value throws ClusterError BAD_CONFIG.
  */
 export class Settings {
-  readonly #given: ReadonlyMap<string, string>
+  readonly #properties: ReadonlyMap<string, string>
 
-  constructor(given: ReadonlyMap<string, string>) {
-    this.#given = given
+  constructor(properties: ReadonlyMap<string, string>) {
+    this.#properties = properties
   }
 
   isGiven(key: string): boolean {
-    return this.#given.has(key)
+    return this.#properties.has(key)
   }
 
   /** Returns null if the key is not given and has no default. */
   text(key: string): string | null {
-    return this.#given.get(key)?.trim() ?? defOf(key).defaultValue
+    return this.#properties.get(key)?.trim() ?? defOf(key).defaultValue
   }
 
   /**

@@ -43,7 +43,7 @@ export interface TopicConfig {
 }
 
 /** Turns `retention.ms` into `retentionMs`. */
-const propertyOf = (name: string): string =>
+const toCamelCase = (name: string): string =>
   name.replace(/\.(?<letter>.)/g, (_dot, letter: string) => letter.toUpperCase())
 
 /** The tiered storage keys, which have no `TopicConfig` property. */
@@ -51,7 +51,7 @@ const notInTopicConfig: ReadonlySet<string> = new Set(
   [...topicConfigs.keys()].filter(name => /^(?:remote|local)\./.test(name)),
 )
 
-const scaleOf = (synonym: string): number =>
+const millisecondsPerUnit = (synonym: string): number =>
   synonym.endsWith('.hours') ? 3_600_000 : synonym.endsWith('.minutes') ? 60_000 : 1
 
 /** Broker keys treat any negative time as unlimited, but topic keys accept only this value. */
@@ -61,7 +61,7 @@ const noLimit = '-1'
 export function topicDefaultText(def: ConfigDef, layers: readonly BrokerConfigLayer[]): string {
   const [synonym] = synonymsOf(def.brokerSynonyms, layers)
   if (synonym === undefined) return must(def.defaultValue, `${def.name} has a default`)
-  const scale = scaleOf(synonym.name)
+  const scale = millisecondsPerUnit(synonym.name)
   const value = Number(synonym.value.trim())
   if (def.name === 'retention.ms' && value < 0) return noLimit
   return scale === 1 ? synonym.value : `${value * scale}`
@@ -76,9 +76,9 @@ function resolve(
   for (const [name, def] of topicConfigs) {
     if (notInTopicConfig.has(name)) continue
     const override = overrides.get(name)
-    if (override !== undefined) config[propertyOf(name)] = checkedConfigValue(def, override)
+    if (override !== undefined) config[toCamelCase(name)] = checkedConfigValue(def, override)
     else if (base === null)
-      config[propertyOf(name)] = checkedConfigValue(def, topicDefaultText(def, layers))
+      config[toCamelCase(name)] = checkedConfigValue(def, topicDefaultText(def, layers))
   }
   return Object.freeze(config) as unknown as TopicConfig
 }

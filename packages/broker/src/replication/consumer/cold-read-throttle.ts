@@ -23,7 +23,7 @@ export class ColdReadThrottle {
   #sampledBytes: number
   #isBusy = false
   /** The earliest start time of the next read, given the sizes of earlier reads. */
-  #freeMs = 0
+  #nextReadMs = 0
 
   /** `appendedBytes` returns the total bytes appended since the broker started. */
   constructor(clock: Clock, timers: TimerQueue, appendedBytes: () => number) {
@@ -39,9 +39,9 @@ export class ColdReadThrottle {
     const nowMs = this.#clock.monotonicMs()
     this.#sample(nowMs)
     if (!this.#isBusy) return
-    const startMs = Math.max(nowMs, this.#freeMs)
-    this.#freeMs = startMs + sizeBytes / coldBytesPerMs
-    if (startMs > nowMs) await new Promise<void>(go => this.#timers.at(startMs, go))
+    const startMs = Math.max(nowMs, this.#nextReadMs)
+    this.#nextReadMs = startMs + sizeBytes / coldBytesPerMs
+    if (startMs > nowMs) await new Promise<void>(resume => this.#timers.at(startMs, resume))
   }
 
   #sample(nowMs: number): void {

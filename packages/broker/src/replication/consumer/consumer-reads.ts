@@ -32,22 +32,22 @@ import type {
   ProducersResult,
   Requester,
 } from '../types.ts'
-import { type Attempted, FetchPurgatory } from './fetch-purgatory.ts'
+import { type AttemptResult, FetchPurgatory } from './fetch-purgatory.ts'
 import {
   reserveFetchMemory,
   type FittedRequest,
   releaseUnusedMemory,
   memoryWaitMinMs,
 } from './fetch-memory.ts'
-import { FileFetches, type InFile, type Loaded } from './file-fetches.ts'
-import { listOffset, listOffsetError, wantedTimestamp } from './list-offsets.ts'
+import { FileFetches, type DiskRead, type LoadedReads } from './file-fetches.ts'
+import { listOffset, listOffsetError, searchTimestamp } from './list-offsets.ts'
 
-const nothingLoaded: Loaded = new Map()
-const nothing = (): void => {}
+const nothingLoaded: LoadedReads = new Map()
+const noop = (): void => {}
 
 /** With 'wait', records that are not in memory are read synchronously, blocking the event loop. */
 interface Attempt extends FittedRequest {
-  readonly files: Loaded | 'wait'
+  readonly files: LoadedReads | 'wait'
 }
 
 /**
@@ -61,23 +61,23 @@ export class ConsumerReads {
 
   constructor(context: ReplicationContext) {
     this.#context = context
-    this.#files = new FileFetches(context, request => this.#inFiles(request))
+    this.#files = new FileFetches(context, request => this.#findDiskReads(request))
     this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
   }
 
-  #retry(fetch: ParkedFetch): Attempted | Promise<Attempted> {
+  #retry(fetch: ParkedFetch): AttemptResult | Promise<AttemptResult> {
     const { request, requester } = fetch
-    const fit = (): FittedRequest =>
+    const reserveMemory = (): FittedRequest =>
       reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
-    const respond = (fitted: FittedRequest, files: Loaded): Attempted =>
-      this.#attemptIn(requester, { ...fitted, files }, fetch.isDue)
-    const inFiles = this.#inFiles(request)
-    if (inFiles.length === 0) return respond(fit(), nothingLoaded)
-    return this.#files.load(fetch, inFiles, fit, respond)
+    const respond = (fitted: FittedRequest, files: LoadedReads): AttemptResult =>
+      this.#attemptAndRelease(requester, { ...fitted, files }, fetch.isDue)
+    const diskReads = this.#findDiskReads(request)
+    if (diskReads.length === 0) return respond(reserveMemory(), nothingLoaded)
+    return this.#files.load(fetch, diskReads, reserveMemory, respond)
   }
 
   /** A fetch with neither memory nor results keeps its place in the queue for memory. */
-  #attemptIn(requester: Requester, attempt: Attempt, isDue: boolean): Attempted {
+  #attemptAndRelease(requester: Requester, attempt: Attempt, isDue: boolean): AttemptResult {
     const results = this.#attempt(attempt, isDue)
     if (results !== null || attempt.hasCapacity) releaseUnusedMemory(requester, results)
     return results
@@ -88,18 +88,18 @@ export class ConsumerReads {
    * rejects.
    */
   fetch(original: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const needsFiles = this.#inFiles(original).length > 0
-    const fitted = reserveFetchMemory(original, requester, nothing)
+    const needsFiles = this.#findDiskReads(original).length > 0
+    const fitted = reserveFetchMemory(original, requester, noop)
     const { hasCapacity } = fitted
     const request = hasCapacity
       ? original
       : { ...original, maxWaitMs: Math.max(original.maxWaitMs, memoryWaitMinMs) }
-    const triesParked = (needsFiles || !hasCapacity) && !requester.closed
-    if (triesParked) releaseUnusedMemory(requester, null)
+    const attemptsAfterParking = (needsFiles || !hasCapacity) && !requester.closed
+    if (attemptsAfterParking) releaseUnusedMemory(requester, null)
     else {
       const isDue = request.maxWaitMs <= 0 || requester.closed
       const attempt = { request: fitted.request, hasCapacity, files: nothingLoaded }
-      const results = this.#attemptIn(requester, attempt, isDue)
+      const results = this.#attemptAndRelease(requester, attempt, isDue)
       if (results) return Promise.resolve(results)
     }
     const parkedAt: PartitionWaiters[] = []
@@ -107,7 +107,7 @@ export class ConsumerReads {
       const hosted = this.#context.table.get(topicId, partition)
       if (hosted) parkedAt.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park({ request, requester, parkedAt }, triesParked)
+    return this.purgatory.park({ request, requester, parkedAt }, attemptsAfterParking)
   }
 
   /**
@@ -117,25 +117,25 @@ export class ConsumerReads {
    */
   watch(topicId: TopicId, partition: number, changed: () => void): () => void {
     const waiters = this.#context.table.get(topicId, partition)?.ensureWaiters()
-    if (waiters === undefined) return nothing
+    if (waiters === undefined) return noop
     const watchers = (waiters.watchers ??= new Set())
     watchers.add(changed)
     return () => void watchers.delete(changed)
   }
 
   /** Lists the requested partitions whose next records must be read from disk. */
-  #inFiles(request: FetchRequest): InFile[] {
-    const inFiles: InFile[] = []
+  #findDiskReads(request: FetchRequest): DiskRead[] {
+    const diskReads: DiskRead[] = []
     for (const part of request.partitions) {
       const { partition } = this.#find(part)
       if (!partition || !mayServe(partition, request)) continue
       const { log } = partition
       const { fetchOffset } = part
-      const endOffset = visibleEnd(partition, request)
+      const endOffset = visibleEndOffset(partition, request)
       if (fetchOffset < log.logStartOffset || fetchOffset >= endOffset) continue
-      if (!log.isInMemory(fetchOffset, request.isolation)) inFiles.push({ part, log, endOffset })
+      if (!log.isInMemory(fetchOffset, request.isolation)) diskReads.push({ part, log, endOffset })
     }
-    return inFiles
+    return diskReads
   }
 
   /** Serves a fetch synchronously, blocking on the disk if needed. For the test kit only. */
@@ -149,28 +149,28 @@ export class ConsumerReads {
     if (!partition) return listOffsetError(errorCode)
     const { log } = partition
     try {
-      return listOffset(partition, request, wanted =>
-        wanted === 'largest' ? log.maxTimestamp() : log.offsetForTimestamp(wanted),
+      return listOffset(partition, request, target =>
+        target === 'largest' ? log.maxTimestamp() : log.offsetForTimestamp(target),
       )
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      return listOffsetError(this.#context.storageErrors.ofRead(partition, error))
+      return listOffsetError(this.#context.storageErrors.codeForReadError(partition, error))
     }
   }
 
   async listOffsetAsync(request: ListOffsetRequest): Promise<ListOffsetResult> {
-    const wanted = wantedTimestamp(request)
+    const target = searchTimestamp(request)
     const { partition } = this.#find(request)
     const leading = partition?.leading
-    if (wanted === null || !partition || !leading) return this.listOffset(request)
+    if (target === null || !partition || !leading) return this.listOffset(request)
     try {
-      const found = await partition.log.offsetForTimestampAsync(wanted)
+      const found = await partition.log.offsetForTimestampAsync(target)
       // A leader never truncates its log, so the record still exists.
       if (partition.leading === leading) return listOffset(partition, request, () => found)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (partition.leading === leading)
-        return listOffsetError(this.#context.storageErrors.ofRead(partition, error))
+        return listOffsetError(this.#context.storageErrors.codeForReadError(partition, error))
     }
     return this.listOffsetAsync(request)
   }
@@ -196,7 +196,7 @@ export class ConsumerReads {
   }
 
   /** Lists the in-sync followers that can serve a fetch at `offset`, most caught up first. */
-  followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
+  followersWithOffset(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
     const leading = this.#context.table.get(topicId, partition)?.leading
     if (!leading) return []
     return leading.progress
@@ -242,18 +242,18 @@ export class ConsumerReads {
    */
   #hasBacklog({ request, files }: Attempt, results: readonly FetchResult[]): boolean {
     let availableBytes = 0
-    let haveAllMore = true
+    let allHaveMore = true
     for (const [at, part] of request.partitions.entries()) {
       const result = results[at] as FetchResult
       // Records that arrived during the read are not a backlog: they wake the fetch, which then
       // reads them.
       const loaded = files === 'wait' ? undefined : files.get(part)
-      const endOffset = loaded?.endOffset ?? visibleEnd(result, request)
+      const endOffset = loaded?.endOffset ?? visibleEndOffset(result, request)
       const hasMore = offsetAfter(result.records, part.fetchOffset) < endOffset
       availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
-      haveAllMore &&= hasMore
+      allHaveMore &&= hasMore
     }
-    return haveAllMore || availableBytes >= request.minBytes
+    return allHaveMore || availableBytes >= request.minBytes
   }
 
   #read(
@@ -284,20 +284,20 @@ export class ConsumerReads {
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
-    if (diverging) return { ...resultOf(partition), diverging }
+    if (diverging) return { ...emptyResult(partition), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const limits = {
       maxBytes: Math.max(Math.min(part.maxBytes, remainingBytes), 0),
-      endOffset: visibleEnd(partition, request),
+      endOffset: visibleEndOffset(partition, request),
       minOneBatch: isFirst,
       reader: request.isolation,
     }
     try {
       const { records, abortedTransactions } = fetchFrom(log, part, limits, files)
-      return { ...resultOf(partition), abortedTransactions, records: withoutWaste(records) }
+      return { ...emptyResult(partition), abortedTransactions, records: copyIfSparse(records) }
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      return this.#failed(part, this.#context.storageErrors.ofRead(partition, error))
+      return this.#failed(part, this.#context.storageErrors.codeForReadError(partition, error))
     }
   }
 
@@ -311,12 +311,12 @@ export class ConsumerReads {
     if (!partition) {
       return {
         partition: null,
-        errorCode: this.#context.storageErrors.ofMissing(part.topicId, part.partition),
+        errorCode: this.#context.storageErrors.codeForNotHosted(part.topicId, part.partition),
       }
     }
     if (partition.failure)
-      return { partition: null, errorCode: this.#context.storageErrors.ofOffline(partition) }
-    if (partition.service === 'standby' || this.#isOutdatedByHungDisk(partition))
+      return { partition: null, errorCode: this.#context.storageErrors.codeForOffline(partition) }
+    if (partition.servingMode === 'standby' || this.#isOutdatedByHungDisk(partition))
       return { partition: null, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
     const errorCode = leaderEpochError(partition, part.currentLeaderEpoch)
     return errorCode === errorCodes.NONE ? { partition, errorCode } : { partition: null, errorCode }
@@ -343,10 +343,10 @@ export class ConsumerReads {
       records: emptyBytes,
       diverging: null,
     }
-    const isElsewhere =
+    const hasLeaderChanged =
       errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ||
       errorCode === errorCodes.FENCED_LEADER_EPOCH
-    const currentLeader = isElsewhere
+    const currentLeader = hasLeaderChanged
       ? this.#context.table.currentLeader(part.topicId, part.partition)
       : undefined
     return currentLeader ? { ...result, currentLeader } : result
@@ -356,7 +356,7 @@ export class ConsumerReads {
 const mayServe = ({ leading, following }: Partition, { allowFollower }: FetchRequest): boolean =>
   leading !== null || (following !== null && allowFollower)
 
-const visibleEnd = (
+const visibleEndOffset = (
   partition: Pick<Partition, 'lastStableOffset' | 'highWatermark'>,
   { isolation }: FetchRequest,
 ): Offset => (isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark)
@@ -374,7 +374,7 @@ function fetchFrom(
   if (files === 'wait' || log.isInMemory(fetchOffset, limits.reader))
     return log.fetch(fetchOffset, limits)
   const loaded = files.get(part)
-  return loaded?.isOf(log) === true ? loaded.take(limits) : nothingFetched(limits)
+  return loaded?.isValidFor(log) === true ? loaded.take(limits) : nothingFetched(limits)
 }
 
 const noOffset: Offset = -1
@@ -385,14 +385,14 @@ const noOffset: Offset = -1
  */
 const wasteFactorMax = 4
 
-export function withoutWaste(view: Uint8Array): Uint8Array {
+export function copyIfSparse(view: Uint8Array): Uint8Array {
   if (view.buffer.byteLength <= view.length * wasteFactorMax) return view
-  const own = new Uint8Array(view)
+  const copy = new Uint8Array(view)
   free(view)
-  return own
+  return copy
 }
 
-const resultOf = (partition: Partition): FetchResult => ({
+const emptyResult = (partition: Partition): FetchResult => ({
   errorCode: errorCodes.NONE,
   highWatermark: partition.highWatermark,
   lastStableOffset: partition.lastStableOffset,

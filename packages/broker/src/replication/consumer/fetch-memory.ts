@@ -27,10 +27,10 @@ export interface FittedRequest {
 export function reserveFetchMemory(
   request: FetchRequest,
   { recordRoom }: Requester,
-  granted: () => void,
+  onAvailable: () => void,
 ): FittedRequest {
   const batchBytes = request.batchBytesMax ?? 0
-  const reservedBytes = recordRoom?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
+  const reservedBytes = recordRoom?.reserve(request.maxBytes, batchBytes, onAvailable) ?? Infinity
   const hasCapacity = reservedBytes > 0
   const maxBytes = hasCapacity ? reservedBytes : unreservedBytesMax
   if (maxBytes >= request.maxBytes) return { request, hasCapacity }

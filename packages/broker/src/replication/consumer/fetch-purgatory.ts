@@ -3,12 +3,12 @@ import type { ParkedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchResult } from '../types.ts'
 
-export type Attempted = readonly FetchResult[] | null
+export type AttemptResult = readonly FetchResult[] | null
 /**
  * Returns null if there is not enough data and the fetch has not expired. Returns a promise if
  * files must be read.
  */
-type AttemptFetch = (fetch: ParkedFetch) => Attempted | Promise<Attempted>
+type AttemptFetch = (fetch: ParkedFetch) => AttemptResult | Promise<AttemptResult>
 
 /**
  * Holds consumer fetches that are waiting for more data or for file reads. A partition change wakes
@@ -21,13 +21,13 @@ export class FetchPurgatory {
   readonly #attempt: AttemptFetch
   readonly #parked = new Set<ParkedFetch>()
   readonly #woken = new Set<ParkedFetch>()
-  readonly #endOfTurn: EndOfTurn
+  readonly #endOfIteration: EndOfTurn
 
   constructor(clock: Clock, timers: TimerQueue, attempt: AttemptFetch) {
     this.#clock = clock
     this.#timers = timers
     this.#attempt = attempt
-    this.#endOfTurn = new EndOfTurn(clock, () => this.#tryWoken())
+    this.#endOfIteration = new EndOfTurn(clock, () => this.#tryWoken())
   }
 
   get size(): number {
@@ -57,8 +57,8 @@ export class FetchPurgatory {
       this.#parked.add(fetch)
       for (const waiters of parkedAt) waiters.addFetch(fetch)
       const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs
-      fetch.timer = this.#timers.at(deadlineMs, () => this.#end(fetch))
-      fetch.unsubscribe = requester.onClose(() => this.#end(fetch))
+      fetch.timer = this.#timers.at(deadlineMs, () => this.#expire(fetch))
+      fetch.unsubscribe = requester.onClose(() => this.#expire(fetch))
       if (triesNow) this.#try(fetch)
     })
   }
@@ -69,19 +69,19 @@ export class FetchPurgatory {
     const fetches = partition.waiters?.fetches
     if (!fetches) return
     for (const fetch of fetches) this.#woken.add(fetch)
-    this.#endOfTurn.request()
+    this.#endOfIteration.request()
   }
 
   /** Wakes a fetch that was granted the memory it was waiting for. */
   wakeFetch(fetch: ParkedFetch): void {
     this.#woken.add(fetch)
-    this.#endOfTurn.request()
+    this.#endOfIteration.request()
   }
 
   /** Completes every parked fetch with the records available. */
   stop(): void {
-    this.#endOfTurn.stop()
-    for (const fetch of this.#parked) this.#end(fetch)
+    this.#endOfIteration.stop()
+    for (const fetch of this.#parked) this.#expire(fetch)
   }
 
   #tryWoken(): void {
@@ -90,7 +90,7 @@ export class FetchPurgatory {
     for (const fetch of woken) this.#try(fetch)
   }
 
-  #end(fetch: ParkedFetch): void {
+  #expire(fetch: ParkedFetch): void {
     fetch.isDue = true
     this.#try(fetch)
   }
@@ -108,7 +108,7 @@ export class FetchPurgatory {
     } else if (attempted) this.#finish(fetch, attempted)
   }
 
-  #afterReading(fetch: ParkedFetch, results: Attempted): void {
+  #afterReading(fetch: ParkedFetch, results: AttemptResult): void {
     const wasWoken = fetch.reading === 'woken'
     fetch.reading = 'no'
     if (results) this.#finish(fetch, results)

@@ -17,10 +17,10 @@ const readsPerResponseMax = 256
  * Once a response has this size and a read does not fit, it is sent without trying the other
  * partitions.
  */
-const worthSendingBytes = 256 * 1024
+const sendThresholdBytes = 256 * 1024
 
 /** A fetched partition whose records must be read from disk. */
-export interface InFile {
+export interface DiskRead {
   readonly part: FetchPartition
   readonly log: PartitionLog
   readonly endOffset: Offset
@@ -31,18 +31,18 @@ interface PendingFetch {
   readonly requester: Requester
 }
 
-export type Loaded = ReadonlyMap<FetchPartition, FileFetch>
+export type LoadedReads = ReadonlyMap<FetchPartition, FileFetch>
 
 /** Reads from disk for consumer fetches, up to the size limits of their responses. */
 export class FileFetches {
-  readonly #inFiles: (request: FetchRequest) => InFile[]
+  readonly #findDiskReads: (request: FetchRequest) => DiskRead[]
   readonly #coldSlots = new Slots(coldFetchesMax)
   readonly #coldReadThrottle: ColdReadThrottle
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */
-  constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => InFile[]) {
+  constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => DiskRead[]) {
     const { clock, timers, metrics } = context
-    this.#inFiles = inFiles
+    this.#findDiskReads = inFiles
     this.#coldReadThrottle = new ColdReadThrottle(clock, timers, () => metrics.batchBytes.sum)
   }
 
@@ -52,16 +52,16 @@ export class FileFetches {
    */
   load<T>(
     pending: PendingFetch,
-    inFiles: readonly InFile[],
-    fit: () => FittedRequest,
-    respond: (fitted: FittedRequest, loaded: Loaded) => T,
+    inFiles: readonly DiskRead[],
+    reserveMemory: () => FittedRequest,
+    respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
     let coldBytes = 0
     for (const { part, log } of inFiles)
       if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(pending.requester, fit(), respond)
+    if (coldBytes === 0) return this.#load(pending.requester, reserveMemory(), respond)
     return this.#coldSlots.run(async () => {
-      const fitted = fit()
+      const fitted = reserveMemory()
       if (fitted.hasCapacity) {
         await this.#coldReadThrottle.acquire(Math.min(coldBytes, fitted.request.maxBytes))
       }
@@ -72,21 +72,21 @@ export class FileFetches {
   async #load<T>(
     requester: Requester,
     fitted: FittedRequest,
-    respond: (fitted: FittedRequest, loaded: Loaded) => T,
+    respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
     const pending = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
     while (fitted.hasCapacity && !requester.closed) {
       // Logs can change during a read, so recheck what is missing before returning an empty
       // response.
-      const parts = this.#inFiles(pending.request)
-      const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log))
+      const parts = this.#findDiskReads(pending.request)
+      const unloaded = parts.filter(({ part, log }) => !loaded.get(part)?.isValidFor(log))
       const hasRecords = parts.some(({ part, log }) => {
         const fetch = loaded.get(part)
-        return fetch !== undefined && fetch.isOf(log) && fetch.sizeBytes > 0
+        return fetch !== undefined && fetch.isValidFor(log) && fetch.sizeBytes > 0
       })
-      if (hasRecords || lacking.length === 0) break
-      if ((await loadParts(lacking, pending, loaded)) === 'enough') break
+      if (hasRecords || unloaded.length === 0) break
+      if ((await loadParts(unloaded, pending, loaded)) === 'enough') break
     }
     return respond(fitted, loaded)
   }
@@ -97,7 +97,7 @@ export class FileFetches {
  * sent even without records.
  */
 async function loadParts(
-  waiting: InFile[],
+  waiting: DiskRead[],
   { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
 ): Promise<'enough' | 'done'> {
@@ -111,11 +111,11 @@ async function loadParts(
     const remainingBytes = request.maxBytes - sizeBytes
     // The first batch of a response may have any size, so it is read on its own.
     const minOneBatch = sizeBytes === 0
-    const together = waiting.splice(
+    const concurrentReads = waiting.splice(
       0,
       minOneBatch ? 1 : Math.min(countWithin(waiting, remainingBytes), readsPerResponseMax),
     )
-    const fetches = together.map(({ part, log, endOffset }) => {
+    const fetches = concurrentReads.map(({ part, log, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
       const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
       const fetch = new FileFetch(log, part.fetchOffset, limits)
@@ -128,13 +128,13 @@ async function loadParts(
     hasFailure ||= fetches.some(fetch => fetch.hasFailed)
     if (hasFailure && loaded.size >= readsPerResponseMax) return 'enough'
     if (sizeBytes > 0 && loaded.size >= readsPerResponseMax) break
-    if (sizeBytes === before && sizeBytes >= worthSendingBytes) break
+    if (sizeBytes === before && sizeBytes >= sendThresholdBytes) break
   }
   return 'done'
 }
 
 /** Returns how many leading parts fit if each returns its maximum. The result is at least one. */
-function countWithin(parts: readonly InFile[], remainingBytes: number): number {
+function countWithin(parts: readonly DiskRead[], remainingBytes: number): number {
   let leftBytes = remainingBytes
   const count = parts.findIndex(({ part }) => (leftBytes -= Math.max(part.maxBytes, 0)) < 0)
   return count < 0 ? parts.length : Math.max(count, 1)

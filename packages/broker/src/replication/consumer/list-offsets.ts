@@ -8,7 +8,7 @@ const noOffset = { offset: -1, timestampMs: -1, leaderEpoch: -1 } as const
 export const listOffsetError = (errorCode: number): ListOffsetResult => ({ errorCode, ...noOffset })
 
 /** Returns the timestamp to search for, or null if the request needs no search. */
-export function wantedTimestamp({ timestamp }: ListOffsetRequest): number | 'largest' | null {
+export function searchTimestamp({ timestamp }: ListOffsetRequest): number | 'largest' | null {
   if (timestamp === listOffsetTimestamps.maxTimestamp) return 'largest'
   return timestamp < 0 ? null : timestamp
 }
@@ -21,7 +21,7 @@ export function wantedTimestamp({ timestamp }: ListOffsetRequest): number | 'lar
 export function listOffset(
   partition: Partition,
   request: ListOffsetRequest,
-  search: (wanted: number | 'largest') => RecordPosition | null,
+  search: (target: number | 'largest') => RecordPosition | null,
 ): ListOffsetResult {
   const { log, leading } = partition
   if (!leading) return listOffsetError(errorCodes.NOT_LEADER_OR_FOLLOWER)
@@ -46,9 +46,9 @@ export function listOffset(
       // Tiered storage is not supported.
       return at(-1, -1)
     default: {
-      const wanted = wantedTimestamp(request)
-      if (wanted === null) return listOffsetError(errorCodes.UNSUPPORTED_VERSION)
-      const found = search(wanted)
+      const target = searchTimestamp(request)
+      if (target === null) return listOffsetError(errorCodes.UNSUPPORTED_VERSION)
+      const found = search(target)
       if (found && found.offset < end) return at(found.offset, found.leaderEpoch, found.timestampMs)
       return isEndKnown ? at(-1, -1) : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE)
     }

@@ -30,11 +30,11 @@ interface ReplicaFetcherOptions {
     follower: FollowerState,
     requested: FetchPosition,
     result: ReplicaFetchResult,
-  ) => Applied
+  ) => ApplyResult
   /**
    * Handles a response for an outdated position, in which only the high watermark is still valid.
    */
-  readonly applyLate: (
+  readonly applyStale: (
     partition: Partition,
     follower: FollowerState,
     result: ReplicaFetchResult,
@@ -50,9 +50,9 @@ interface ReplicaFetcherOptions {
  * - 'backOff': fetch the partition again after a backoff.
  * - 'stop': the log has failed, so stop fetching it.
  */
-export type Applied = 'again' | 'idle' | 'flushing' | 'backOff' | 'stop'
+export type ApplyResult = 'again' | 'idle' | 'flushing' | 'backOff' | 'stop'
 
-interface Followed {
+interface FollowedPartition {
   readonly partition: Partition
   readonly follower: FollowerState
   /**
@@ -93,7 +93,7 @@ const quickWriteBytesMax = 32 * 1024
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1
-const none: ReadonlySet<Followed> = new Set()
+const none: ReadonlySet<FollowedPartition> = new Set()
 
 /**
  * Fetches all partitions that this broker follows from one leader, in one incremental session. The
@@ -104,11 +104,11 @@ const none: ReadonlySet<Followed> = new Set()
 export class ReplicaFetcher {
   readonly #context: ReplicationContext
   readonly #options: ReplicaFetcherOptions
-  readonly #followed = new ByPartition<Followed>()
-  readonly #changed = new Set<Followed>()
+  readonly #followed = new ByPartition<FollowedPartition>()
+  readonly #changed = new Set<FollowedPartition>()
   readonly #forgotten = new Map<string, PartitionName>()
   /** Partitions still writing the last response's records, which they must not acknowledge yet. */
-  readonly #beingWritten = new Set<Followed>()
+  readonly #beingWritten = new Set<FollowedPartition>()
   #writeTimer: Timer | null = null
   #unwrittenBytes = 0
   #sessionId = 0
@@ -136,7 +136,7 @@ export class ReplicaFetcher {
   /** Starts fetching the partition, or restarts it with its new leader epoch. */
   add(partition: Partition, follower: FollowerState): void {
     this.#detach(partition)
-    const followed: Followed = {
+    const followed: FollowedPartition = {
       partition,
       follower,
       requested: null,
@@ -172,7 +172,7 @@ export class ReplicaFetcher {
     else this.send()
   }
 
-  #markWritten(followed: Followed): void {
+  #markWritten(followed: FollowedPartition): void {
     this.#unwrittenBytes -= followed.unwrittenBytes
     followed.unwrittenBytes = 0
   }
@@ -229,20 +229,20 @@ export class ReplicaFetcher {
     const { brokerId, brokerEpoch, config, disks } = this.#context
     // The leader must be notified of a full disk before it accepts records that this replica cannot
     // store.
-    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.own.state !== 'hasRoom')
+    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.local.state !== 'hasRoom')
     if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasUpdates)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { peers, leader } = this.#options
     const expectsRecords =
       this.#inFlight === 1 && (this.#expectsResend || peers.isResponseArriving?.(leader))
-    const held = expectsRecords ? this.#unmoved() : none
-    if (held.size > 0 && held.size === this.#changed.size) return
+    const deferred = expectsRecords ? this.#partitionsAwaitingRecords() : none
+    if (deferred.size > 0 && deferred.size === this.#changed.size) return
     if (this.#sessionEpoch > sessionEpochMax) this.#resetSession()
     this.#isIdle &&= !hasUpdates
     const waitMs = (this.#isIdle && config.replicaFetchIdleWaitMs) || config.replicaFetchWaitMaxMs
     const sessionId = this.#sessionId
     const sessionEpoch = this.#sessionEpoch++
-    const partitions = this.#listChanged(sessionEpoch, held)
+    const partitions = this.#listChanged(sessionEpoch, deferred)
     const request = {
       replicaId: brokerId,
       brokerEpoch: brokerEpoch(),
@@ -254,7 +254,7 @@ export class ReplicaFetcher {
       maxBytes: config.replicaFetchResponseMaxBytes,
       partitions,
       forgotten: [...this.#forgotten.values()],
-      diskState: disks.own.state,
+      diskState: disks.local.state,
     }
     this.#forgotten.clear()
     this.#inFlight++
@@ -273,20 +273,23 @@ export class ReplicaFetcher {
    * Returns the changed partitions whose records may be in the response being received. Including
    * them now would make that response stale, and the leader would send the same records again.
    */
-  #unmoved(): ReadonlySet<Followed> {
-    const isUnmoved = ({ requested, partition }: Followed): boolean =>
+  #partitionsAwaitingRecords(): ReadonlySet<FollowedPartition> {
+    const isAtRequestedOffset = ({ requested, partition }: FollowedPartition): boolean =>
       requested?.fetchOffset === partition.log.logEndOffset
-    return new Set([...this.#changed].filter(isUnmoved))
+    return new Set([...this.#changed].filter(isAtRequestedOffset))
   }
 
-  #listChanged(sessionEpoch: number, held: ReadonlySet<Followed>): ReplicaFetchPartition[] {
+  #listChanged(
+    sessionEpoch: number,
+    deferred: ReadonlySet<FollowedPartition>,
+  ): ReplicaFetchPartition[] {
     const listed: ReplicaFetchPartition[] = []
     for (const followed of this.#changed) {
-      if (held.has(followed)) continue
+      if (deferred.has(followed)) continue
       const { partition, follower } = followed
       // Only durable records may be acknowledged, even if a previous process wrote them. The
       // flusher resumes the partition.
-      if (!partition.mayClaimAll) {
+      if (!partition.isFullyDurable) {
         this.#options.flusher.request(partition)
         continue
       }
@@ -294,7 +297,7 @@ export class ReplicaFetcher {
         this.#retryAfter(hungDiskRetryMs, followed)
         continue
       }
-      const maxBytes = this.#maxBytesOf(followed)
+      const maxBytes = this.#throttledMaxBytes(followed)
       if (maxBytes === null) continue
       const requested = follower.nextFetch(partition.log)
       followed.requested = requested
@@ -308,11 +311,11 @@ export class ReplicaFetcher {
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
         // A replica with a full disk would drop the records, but still needs the leader's log start
         // offset.
-        maxBytes: follower.lacksSpace ? 1 : maxBytes,
+        maxBytes: follower.isDiskFull ? 1 : maxBytes,
       })
     }
     this.#changed.clear()
-    for (const followed of held) this.#changed.add(followed)
+    for (const followed of deferred) this.#changed.add(followed)
     return listed
   }
 
@@ -329,13 +332,13 @@ export class ReplicaFetcher {
    * Returns null while the partition is throttled. The leader sends nothing more until a fetch
    * includes it again.
    */
-  #maxBytesOf(followed: Followed): number | null {
+  #throttledMaxBytes(followed: FollowedPartition): number | null {
     const { brokerId, config, throttles } = this.#context
     const { partition, follower } = followed
     const maxBytes = config.replicaFetchMaxBytes
     if (!throttles.follower.appliesTo(partition)) return maxBytes
     const hadCaughtUp = followed.hasCaughtUp
-    followed.hasCaughtUp = follower.agreesWithLeader === true && follower.lag === 0
+    followed.hasCaughtUp = follower.matchesLeaderLog === true && follower.lag === 0
     if (followed.hasCaughtUp || partition.image.isr.includes(brokerId)) return maxBytes
     // The high watermark waits for this replica until the leader sees that it has fallen behind
     // again.
@@ -374,11 +377,11 @@ export class ReplicaFetcher {
     // A later fetch included the partition, so this response is for an outdated position.
     if (followed.requestedInEpoch > sessionEpoch) {
       this.#expectsResend ||= result.records.length > 0
-      this.#options.applyLate(partition, follower, result)
+      this.#options.applyStale(partition, follower, result)
       return
     }
     if (partition.config.throttledReplicas !== undefined)
-      this.#context.throttles.follower.used(followed, result.records.length)
+      this.#context.throttles.follower.recordUsage(followed, result.records.length)
     const applied = this.#options.apply(partition, follower, requested, result)
     switch (applied) {
       case 'again':
@@ -404,7 +407,7 @@ export class ReplicaFetcher {
     }
   }
 
-  #backOffFrom(followed: Followed, errorCode: number): void {
+  #backOffFrom(followed: FollowedPartition, errorCode: number): void {
     const { logEvent } = this.#context
     const { partition } = followed
     logEvent('debug', 'replica fetch of a partition failed', {
@@ -416,7 +419,7 @@ export class ReplicaFetcher {
     this.#retryAfter(this.#delayMs(followed.failures++), followed)
   }
 
-  #retryAfter(delayMs: number, followed: Followed): void {
+  #retryAfter(delayMs: number, followed: FollowedPartition): void {
     const { timers, clock } = this.#context
     if (followed.backOff) timers.cancel(followed.backOff)
     followed.backOff = timers.at(clock.monotonicMs() + delayMs, () => {
@@ -465,7 +468,7 @@ export class ReplicaFetcher {
     this.#isIdle = false
   }
 
-  #detach(partition: Partition): Followed | undefined {
+  #detach(partition: Partition): FollowedPartition | undefined {
     const followed = this.#find(partition)
     if (!followed) return undefined
     if (followed.backOff) this.#context.timers.cancel(followed.backOff)
@@ -476,7 +479,7 @@ export class ReplicaFetcher {
     return followed
   }
 
-  #find({ topicId, partition }: Partition): Followed | undefined {
+  #find({ topicId, partition }: Partition): FollowedPartition | undefined {
     return this.#followed.get(topicId, partition)
   }
 }

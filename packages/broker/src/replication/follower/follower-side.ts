@@ -9,7 +9,7 @@ import { truncationOffset } from '../epoch-ends.ts'
 import type { Flusher } from '../flusher.ts'
 import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
-import { type Applied, ReplicaFetcher } from './fetcher.ts'
+import { type ApplyResult, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
 import { type TruncationRequest, LogTruncator } from './log-truncator.ts'
 import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
@@ -36,9 +36,9 @@ export class FollowerSide {
     this.#consumers = consumers
     this.#flusher = flusher
     this.#peers = peers
-    this.#truncations = new LogTruncator(context, partition => this.renew(partition))
+    this.#truncations = new LogTruncator(context, partition => this.refetch(partition))
     const notifyLeaders = new EndOfTurn(context.clock, () => this.send())
-    context.disks.own.onStateChange?.(() => notifyLeaders.request())
+    context.disks.local.onStateChange?.(() => notifyLeaders.request())
   }
 
   /**
@@ -61,7 +61,7 @@ export class FollowerSide {
     const { following } = partition
     if (!following) return
     partition.following = null
-    this.#truncations.forget(partition)
+    this.#truncations.cancel(partition)
     this.#fetchers.get(following.leader)?.remove(partition)
   }
 
@@ -78,11 +78,11 @@ export class FollowerSide {
 
   /** Records of a followed log have been written or synced. */
   onDurable(partition: Partition, wasUnwritten: boolean): void {
-    if (wasUnwritten || partition.fsyncsBeforeAck) this.renew(partition)
+    if (wasUnwritten || partition.fsyncsBeforeAck) this.refetch(partition)
   }
 
   /** Includes the partition in the next fetch even though its log has not grown. */
-  renew(partition: Partition): void {
+  refetch(partition: Partition): void {
     const { following } = partition
     if (following) this.#fetchers.get(following.leader)?.resume(partition)
   }
@@ -102,7 +102,7 @@ export class FollowerSide {
       flusher: this.#flusher,
       apply: (partition, follower, requested, result) =>
         this.#apply(partition, follower, requested, result),
-      applyLate: (partition, follower, result) => this.#applyLate(partition, follower, result),
+      applyStale: (partition, follower, result) => this.#applyStale(partition, follower, result),
     })
     this.#fetchers.set(leader, fetcher)
     return fetcher
@@ -113,7 +113,7 @@ export class FollowerSide {
     follower: FollowerState,
     requested: FetchPosition,
     result: ReplicaFetchResult,
-  ): Applied {
+  ): ApplyResult {
     const action = follower.decide(requested, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     follower.leaderMissingFrom = result.missingFromOffset
@@ -125,7 +125,7 @@ export class FollowerSide {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (error instanceof ReadError) {
-        this.#truncations.forget(partition)
+        this.#truncations.cancel(partition)
         if (!this.#context.isUnreadable(partition)) return 'backOff'
       } else if (error.code !== 'CORRUPT') {
         this.#context.takeOffline(partition, error)
@@ -155,23 +155,23 @@ export class FollowerSide {
     partition: Partition,
     follower: FollowerState,
     result: ReplicaFetchResult,
-  ): Applied {
+  ): ApplyResult {
     const { diverging, errorCode, leaderEpoch, logStartOffset } = result
-    const isResponse = diverging !== null || errorCode === errorCodes.OFFSET_OUT_OF_RANGE
-    if (!isResponse || leaderEpoch !== follower.leaderEpoch) return 'backOff'
-    const hasRest =
+    const isProbeResponse = diverging !== null || errorCode === errorCodes.OFFSET_OUT_OF_RANGE
+    if (!isProbeResponse || leaderEpoch !== follower.leaderEpoch) return 'backOff'
+    const leaderHasCommitted =
       partition.sizeBytes === 0 ||
       (diverging !== null && truncationOffset(diverging, partition.log) >= partition.highWatermark)
-    if (hasRest && logStartOffset < partition.logStartOffset) {
+    if (leaderHasCommitted && logStartOffset < partition.logStartOffset) {
       const truncation = { offset: logStartOffset, leaderLogStartOffset: logStartOffset }
-      const applied = this.#truncate(partition, follower, { kind: 'copyAnew', ...truncation })
+      const applied = this.#truncate(partition, follower, { kind: 'rebuild', ...truncation })
       if (applied !== 'again') return applied
     }
     follower.isProbing = false
     return 'again'
   }
 
-  #perform(partition: Partition, follower: FollowerState, action: FollowerAction): Applied {
+  #perform(partition: Partition, follower: FollowerState, action: FollowerAction): ApplyResult {
     switch (action.kind) {
       case 'discard':
         return 'again'
@@ -194,12 +194,16 @@ export class FollowerSide {
     }
   }
 
-  #truncate(partition: Partition, follower: FollowerState, truncation: TruncationRequest): Applied {
-    follower.agreesWithLeader = false
+  #truncate(
+    partition: Partition,
+    follower: FollowerState,
+    truncation: TruncationRequest,
+  ): ApplyResult {
+    follower.matchesLeaderLog = false
     // Records that the leader is missing only because files were deleted are quarantined, not
     // dropped.
     const leaderLogStartOffset = follower.leaderMissingFrom ?? truncation.leaderLogStartOffset
-    const outcome = this.#truncations.cut(partition, follower, {
+    const outcome = this.#truncations.truncate(partition, follower, {
       ...truncation,
       leaderLogStartOffset,
     })
@@ -217,13 +221,13 @@ export class FollowerSide {
     partition: Partition,
     follower: FollowerState,
     action: FollowerAction & { readonly kind: 'append' },
-  ): Applied {
+  ): ApplyResult {
     const { log } = partition
     const { records, leaderLogStartOffset } = action
-    follower.agreesWithLeader = true
-    follower.lacksSpace =
+    follower.matchesLeaderLog = true
+    follower.isDiskFull =
       records.length > 0 && !this.#context.disks.mayReplicate(partition, records)
-    if (records.length > 0 && !follower.lacksSpace) {
+    if (records.length > 0 && !follower.isDiskFull) {
       // Records that start below the log end offset are duplicates from a fetch at an earlier
       // position. An empty log is the exception, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
@@ -235,7 +239,7 @@ export class FollowerSide {
       // A leader responds without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
-    this.#truncations.forget(partition)
+    this.#truncations.cancel(partition)
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
     shrinkMissingPrefix(this.#context, partition, startOffset)
@@ -244,11 +248,11 @@ export class FollowerSide {
       // The last stable offset also advances if the log now starts inside an open transaction.
       if (partition.lastStableOffset < startOffset) this.#consumers.wake(partition)
       log.incrementLogStartOffset(startOffset)
-      partition.checkOrder()
+      partition.assertOffsetOrder()
     }
-    if (follower.lacksSpace) return 'backOff'
+    if (follower.isDiskFull) return 'backOff'
     if (records.length === 0) return startMoves ? 'again' : 'idle'
-    if (!partition.claimsLater) return 'again'
+    if (!partition.needsFlushBeforeAck) return 'again'
     this.#flusher.request(partition)
     return 'flushing'
   }
@@ -276,11 +280,15 @@ export class FollowerSide {
    * of its transaction.
    */
   #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
-    follower.doubtfulBelow ??= log.logEndOffset
-    if (follower.doubtfulBelow === 0) return false
-    const open = oldOpenTransactions(log, follower.doubtfulBelow, this.#context.clock.wallMs())
+    follower.markersUnverifiedBelow ??= log.logEndOffset
+    if (follower.markersUnverifiedBelow === 0) return false
+    const open = oldOpenTransactions(
+      log,
+      follower.markersUnverifiedBelow,
+      this.#context.clock.wallMs(),
+    )
     if (open.size > 0) return hasGapBeforeMarkers(records, log.logEndOffset, open)
-    follower.doubtfulBelow = 0
+    follower.markersUnverifiedBelow = 0
     return false
   }
 
@@ -292,10 +300,10 @@ export class FollowerSide {
     partition: Partition,
     follower: FollowerState,
     { leaderLogStartOffset, missed }: { leaderLogStartOffset: number; missed: string },
-  ): Applied {
+  ): ApplyResult {
     const offset = Math.max(partition.logStartOffset, leaderLogStartOffset)
     const applied = this.#truncate(partition, follower, {
-      kind: 'copyAnew',
+      kind: 'rebuild',
       offset,
       leaderLogStartOffset,
     })
@@ -310,7 +318,7 @@ export class FollowerSide {
    * A response without a divergence shows that the logs matched up to that position, which stays
    * true within an epoch.
    */
-  #applyLate(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
+  #applyStale(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
     if (result.errorCode !== errorCodes.NONE || result.diverging) return
     if (result.leaderEpoch === follower.leaderEpoch)
       this.#raiseHighWatermark(partition, follower, result.highWatermark)
@@ -329,11 +337,11 @@ export class FollowerSide {
 
   #log(
     level: 'info' | 'warn',
-    phrase: string,
+    message: string,
     partition: Partition,
     fields: Readonly<Record<string, unknown>>,
   ): void {
-    this.#context.logEvent(level, phrase, {
+    this.#context.logEvent(level, message, {
       topic: partition.topicName,
       partition: partition.partition,
       leader: partition.leader,

@@ -46,16 +46,16 @@ export class FollowerState {
    * Transactions that started below this offset may be missing their marker. Null until this leader
    * has sent records.
    */
-  doubtfulBelow: Offset | null = null
+  markersUnverifiedBelow: Offset | null = null
   /**
    * Whether the leader has every record of this log, as of the last response. Null before the
    * first.
    */
-  agreesWithLeader: boolean | null = null
+  matchesLeaderLog: boolean | null = null
   /** Set once the leader reports that it won an unclean election. */
   isLeaderUnclean = false
   /** True if the last records from the leader were dropped, because the disk is full. */
-  lacksSpace = false
+  isDiskFull = false
   /**
    * True while the follower only queries the leader's log start offset. It fetches beyond any log
    * end, which acknowledges nothing, so the leader cannot add it to the ISR before it empties its
@@ -112,7 +112,7 @@ export class FollowerState {
    * A follower's high watermark is the leader's, capped at its own log end offset. Only truncation
    * lowers it.
    */
-  highWatermark(own: Offset, ofLeader: Offset, logEndOffset: Offset): Offset {
-    return Math.max(own, Math.min(ofLeader, logEndOffset))
+  highWatermark(current: Offset, leaderHighWatermark: Offset, logEndOffset: Offset): Offset {
+    return Math.max(current, Math.min(leaderHighWatermark, logEndOffset))
   }
 }

@@ -11,12 +11,12 @@ export interface TruncationRequest {
    * `truncate` removes the records from `offset` on. The other kinds remove all records and restart
    * the log at `offset`.
    */
-  readonly kind: 'truncate' | 'restart' | 'copyAnew'
+  readonly kind: 'truncate' | 'restart' | 'rebuild'
   readonly offset: Offset
   readonly leaderLogStartOffset: Offset
 }
 
-const reasons = { truncate: 'diverged', restart: 'behind', copyAnew: 'compacted' } as const
+const reasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compacted' } as const
 
 /** A follower without free space retries every second, but logs only once a minute. */
 const noSpaceReportIntervalMs = 60_000
@@ -33,7 +33,7 @@ const noSpaceReportIntervalMs = 60_000
 export class LogTruncator {
   readonly #context: ReplicationContext
   readonly #refetch: (partition: Partition) => void
-  readonly #kept = new Map<Partition, KeptTail>()
+  readonly #quarantines = new Map<Partition, KeptTail>()
   #noSpaceReportedMs = -Infinity
 
   constructor(context: ReplicationContext, refetch: (partition: Partition) => void) {
@@ -42,24 +42,24 @@ export class LogTruncator {
   }
 
   /** @throws ClusterError if the log cannot be read or changed */
-  cut(
+  truncate(
     partition: Partition,
     follower: FollowerState,
     truncation: TruncationRequest,
   ): 'done' | 'idle' | 'backOff' {
     const isPartial = truncation.kind === 'truncate'
     if (isPartial && !this.#isReadyToTruncate(partition, follower, truncation.offset)) return 'idle'
-    const terms = termsOf(partition, follower, truncation)
-    const kept = this.#keep(partition, terms)
-    const status = kept?.statusFor(terms) ?? 'durable'
-    if (kept !== null && status === 'noRoom') return this.#waitForSpace(partition, kept)
+    const options = truncationOptions(partition, follower, truncation)
+    const quarantine = this.#quarantineTail(partition, options)
+    const status = quarantine?.statusFor(options) ?? 'durable'
+    if (quarantine !== null && status === 'noRoom') return this.#waitForSpace(partition, quarantine)
     if (status !== 'durable') return 'idle'
-    this.#kept.delete(partition)
+    this.#quarantines.delete(partition)
     const from = partition.logEndOffset
-    if (isPartial) partition.log.truncateTo(truncation.offset, kept)
-    else partition.log.truncateFullyAndStartAt(truncation.offset, kept)
-    this.#emitTruncated(partition, truncation, from, kept)
-    if (kept !== null) this.#report(partition, kept)
+    if (isPartial) partition.log.truncateTo(truncation.offset, quarantine)
+    else partition.log.truncateFullyAndStartAt(truncation.offset, quarantine)
+    this.#emitTruncated(partition, truncation, from, quarantine)
+    if (quarantine !== null) this.#report(partition, quarantine)
     return 'done'
   }
 
@@ -67,14 +67,14 @@ export class LogTruncator {
    * Cancels a pending truncation. The log still has the records, so the quarantined copy is
    * deleted.
    */
-  forget(partition: Partition): void {
-    if (this.#kept.size === 0) return
-    this.#kept.get(partition)?.abandon()
-    this.#kept.delete(partition)
+  cancel(partition: Partition): void {
+    if (this.#quarantines.size === 0) return
+    this.#quarantines.get(partition)?.abandon()
+    this.#quarantines.delete(partition)
   }
 
   stop(): void {
-    for (const partition of this.#kept.keys()) this.forget(partition)
+    for (const partition of this.#quarantines.keys()) this.cancel(partition)
   }
 
   #isReadyToTruncate(partition: Partition, follower: FollowerState, toOffset: Offset): boolean {
@@ -96,19 +96,19 @@ export class LogTruncator {
    * Returns the quarantine copy for this truncation, starting it if necessary. Returns null if no
    * records are removed.
    */
-  #keep(partition: Partition, terms: TruncationOptions): KeptTail | null {
-    const known = this.#kept.get(partition)
-    if (known !== undefined && known.statusFor(terms) !== 'outdated') return known
-    this.forget(partition)
-    const kept = partition.log.keepTail(terms)
-    if (kept === null) return null
-    this.#kept.set(partition, kept)
-    void kept.done.then(() => this.#refetch(partition))
-    return kept
+  #quarantineTail(partition: Partition, options: TruncationOptions): KeptTail | null {
+    const known = this.#quarantines.get(partition)
+    if (known !== undefined && known.statusFor(options) !== 'outdated') return known
+    this.cancel(partition)
+    const quarantine = partition.log.keepTail(options)
+    if (quarantine === null) return null
+    this.#quarantines.set(partition, quarantine)
+    void quarantine.done.then(() => this.#refetch(partition))
+    return quarantine
   }
 
   #waitForSpace(partition: Partition, { note }: KeptTail): 'backOff' {
-    this.forget(partition)
+    this.cancel(partition)
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#noSpaceReportedMs < noSpaceReportIntervalMs) return 'backOff'
     this.#noSpaceReportedMs = nowMs
@@ -123,14 +123,14 @@ export class LogTruncator {
     partition: Partition,
     { kind }: TruncationRequest,
     from: Offset,
-    kept: KeptTail | null,
+    quarantine: KeptTail | null,
   ): void {
     const { leader, leaderEpoch, logEndOffset: to } = partition
-    const { reason, firstOffset, endOffset, highWatermark } = kept?.note ?? {}
+    const { reason, firstOffset, endOffset, highWatermark } = quarantine?.note ?? {}
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
     const lostRecords = Math.min(records, Math.max(0, (highWatermark ?? 0) - (firstOffset ?? 0)))
-    const acknowledgedRecords = this.#reportAcknowledged(partition, kept)
+    const acknowledgedRecords = this.#reportAcknowledged(partition, quarantine)
     this.#context.emit({
       kind: 'log.truncated',
       about: aboutReplica(this.#context.brokerId, partition),
@@ -148,18 +148,21 @@ export class LogTruncator {
   }
 
   /** Logs and counts the truncated, uncommitted records up to the last acks=1 acknowledgement. */
-  #reportAcknowledged(partition: Partition, kept: KeptTail | null): number {
+  #reportAcknowledged(partition: Partition, quarantine: KeptTail | null): number {
     const endOffset = partition.acknowledgedEndOffset
     partition.acknowledgedEndOffset = Math.min(endOffset, partition.logEndOffset)
-    if (kept === null || kept.note.reason === 'outdated') return 0
-    const firstOffset = Math.max(kept.note.firstOffset ?? 0, kept.note.highWatermark ?? 0)
+    if (quarantine === null || quarantine.note.reason === 'outdated') return 0
+    const firstOffset = Math.max(
+      quarantine.note.firstOffset ?? 0,
+      quarantine.note.highWatermark ?? 0,
+    )
     if (endOffset <= firstOffset) return 0
     this.#context.logEvent('warn', 'records acknowledged with acks=1 are lost', {
       topic: partition.topicName,
       partition: partition.partition,
       firstOffset,
       endOffset,
-      keptIn: kept.path,
+      keptIn: quarantine.path,
       hint: 'the new leader does not have them; trimaran strays list shows the copy until it expires',
     })
     return endOffset - firstOffset
@@ -168,8 +171,8 @@ export class LogTruncator {
   #report({ leader, leaderEpoch }: Partition, { path, note }: KeptTail): void {
     const { logEvent } = this.#context
     const { topic, partition, reason, firstOffset, endOffset, highWatermark } = note
-    const place = { topic, partition, leader, leaderEpoch }
-    const fields = { ...place, firstOffset, endOffset, highWatermark, keptIn: path }
+    const location = { topic, partition, leader, leaderEpoch }
+    const fields = { ...location, firstOffset, endOffset, highWatermark, keptIn: path }
     if (reason === 'tail' || reason === 'outdated')
       return logEvent('info', 'truncated records are kept temporarily', fields)
     logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
@@ -179,24 +182,24 @@ export class LogTruncator {
   }
 }
 
-function termsOf(
+function truncationOptions(
   { highWatermark, image, config }: Partition,
   follower: FollowerState,
   truncation: TruncationRequest,
 ): TruncationOptions {
   // The metadata shows `recovering` only briefly after an unclean election, so a follower that was
   // down misses it.
-  const mayLose =
+  const isUncleanElection =
     image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true
   // A quarantined log with reason `outdated` is deleted automatically, so it must not hold records
   // that the leader has lost. A probing follower has checked that the leader's log starts earlier.
   const isOutdated =
-    truncation.kind === 'copyAnew' && (follower.isProbing || follower.leaderMissingFrom === null)
+    truncation.kind === 'rebuild' && (follower.isProbing || follower.leaderMissingFrom === null)
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,
     highWatermark,
-    reason: isOutdated ? 'outdated' : mayLose ? 'uncleanElection' : 'cut',
-    mayBeLastCopy: truncation.kind === 'copyAnew' && !isOutdated,
+    reason: isOutdated ? 'outdated' : isUncleanElection ? 'uncleanElection' : 'cut',
+    mayBeLastCopy: truncation.kind === 'rebuild' && !isOutdated,
   }
 }

@@ -41,7 +41,7 @@ export function mayMissTombstone(
  */
 export function oldOpenTransactions(
   log: PartitionLog,
-  copiedFrom: Offset,
+  startedBelow: Offset,
   nowWallMs: number,
 ): Set<ProducerId> {
   const writtenBeforeMs = expiredBeforeMs(log, nowWallMs)
@@ -51,7 +51,7 @@ export function oldOpenTransactions(
     currentTransactionFirstOffset,
     lastTimestampMs,
   } of log.openTransactions()) {
-    if (currentTransactionFirstOffset < copiedFrom && lastTimestampMs < writtenBeforeMs)
+    if (currentTransactionFirstOffset < startedBelow && lastTimestampMs < writtenBeforeMs)
       producerIds.add(producerId)
   }
   return producerIds
@@ -80,13 +80,13 @@ export function hasGapBeforeMarkers(
 function someBatch(
   records: Uint8Array,
   from: Offset,
-  holds: (header: BatchHeader, next: Offset) => boolean,
+  predicate: (header: BatchHeader, next: Offset) => boolean,
 ): boolean {
   let next = from
   let isFound = false
   try {
     forEachBatch(records, header => {
-      isFound ||= holds(header, next)
+      isFound ||= predicate(header, next)
       next = header.lastOffset + 1
     })
   } catch (error) {

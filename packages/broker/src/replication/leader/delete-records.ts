@@ -26,13 +26,15 @@ export class RecordDeletions {
     const failed = (errorCode: number): Promise<DeleteRecordsResult> =>
       Promise.resolve({ errorCode, lowWatermark: -1 })
     if (!partition)
-      return failed(this.#context.storageErrors.ofMissing(request.topicId, request.partition))
-    if (partition.failure) return failed(this.#context.storageErrors.ofOffline(partition))
+      return failed(
+        this.#context.storageErrors.codeForNotHosted(request.topicId, request.partition),
+      )
+    if (partition.failure) return failed(this.#context.storageErrors.codeForOffline(partition))
     if (!partition.leading) return failed(errorCodes.NOT_LEADER_OR_FOLLOWER)
     const offset = request.offset === -1 ? partition.highWatermark : request.offset
     if (offset < 0 || offset > partition.highWatermark)
       return failed(errorCodes.OFFSET_OUT_OF_RANGE)
-    this.#moveStart(partition, offset)
+    this.#advanceLogStart(partition, offset)
     const waiters = partition.ensureWaiters()
     return new Promise(resolve => {
       const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () =>
@@ -58,33 +60,33 @@ export class RecordDeletions {
    * first, so that a power loss cannot keep the new start offset but lose the later records.
    * Followers advance with their next fetch.
    */
-  async deleteReplaced(
+  async deleteSuperseded(
     name: PartitionName,
     leaderEpoch: LeaderEpoch,
     offset: Offset,
   ): Promise<void> {
     const { table, takeOffline } = this.#context
     const partition = table.get(name.topicId, name.partition)
-    const isLed = () =>
+    const isStillLeader = () =>
       partition?.leading?.leaderEpoch === leaderEpoch &&
       !partition.failure &&
       !partition.log.isClosed
-    if (partition === undefined || !isLed()) return
+    if (partition === undefined || !isStillLeader()) return
     try {
       await partition.log.flush()
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (isLed()) takeOffline(partition, error)
+      if (isStillLeader()) takeOffline(partition, error)
       return
     }
-    if (isLed()) this.#moveStart(partition, offset)
+    if (isStillLeader()) this.#advanceLogStart(partition, offset)
   }
 
-  #moveStart(partition: Partition, offset: Offset): void {
+  #advanceLogStart(partition: Partition, offset: Offset): void {
     const hasShrunk = shrinkMissingPrefix(this.#context, partition, offset)
     if (offset <= partition.logStartOffset && !hasShrunk) return
     partition.log.incrementLogStartOffset(offset)
-    partition.checkOrder()
+    partition.assertOffsetOrder()
     this.#leaderSide.wakeReaders(partition)
   }
 }

@@ -28,7 +28,7 @@ export const readingFilesMax = 8
 /** Each peer needs one session. The limit allows for brokers that restarted with a different id. */
 const sessionsMax = 2048
 
-interface Found {
+interface PositionResult {
   readonly position: FollowerPosition
   readonly result: ReplicaFetchResult
 }
@@ -49,11 +49,11 @@ export class FetchSessions {
   /** Positions in partitions that are not hosted here (yet). */
   readonly #unhosted = new Map<string, Set<FollowerPosition>>()
   readonly #ready = new Set<FetchSession>()
-  readonly #endOfTurn: EndOfTurn
+  readonly #endOfIteration: EndOfTurn
 
   constructor(context: ReplicationContext) {
     this.#context = context
-    this.#endOfTurn = new EndOfTurn(context.clock, () => this.#respondToReady())
+    this.#endOfIteration = new EndOfTurn(context.clock, () => this.#respondToReady())
   }
 
   get size(): number {
@@ -106,7 +106,7 @@ export class FetchSessions {
         this.#tryRespond(session, 'deadline'),
       )
       session.parked = { request, read, respond, deadlineTimer, lingerTimer: null }
-      if (session.queue.length > 0 || mayBeginRead(session)) this.#scheduleResponse(session)
+      if (session.queue.length > 0 || canStartRead(session)) this.#scheduleResponse(session)
     })
   }
 
@@ -137,7 +137,7 @@ export class FetchSessions {
    */
   respondIfReady(replicaId: BrokerId): void {
     const session = this.#sessions.get(replicaId)
-    if (session && this.#ready.delete(session)) this.#tryRespond(session, 'endOfTurn')
+    if (session && this.#ready.delete(session)) this.#tryRespond(session, 'endOfIteration')
   }
 
   /** Attaches the positions that were waiting for this broker to host the partition. */
@@ -156,7 +156,7 @@ export class FetchSessions {
    */
   onUnhosted(partition: Partition): void {
     const positions = partition.takePositions()
-    for (const position of positions) position.dropFromFile()
+    for (const position of positions) position.dropFileRead()
     this.wake(positions)
     for (const position of positions) this.#attach(position)
   }
@@ -169,16 +169,16 @@ export class FetchSessions {
   }
 
   stop(): void {
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
     for (const session of this.#sessions.values()) this.#close(session)
   }
 
   #sessionFor(request: ReplicaFetchRequest): FetchSession | null {
     const known = this.#sessions.get(request.replicaId)
     if (request.sessionEpoch !== 0) {
-      const follows =
+      const isNextEpoch =
         known?.sessionId === request.sessionId && request.sessionEpoch === known.epoch + 1
-      return known && follows ? known : null
+      return known && isNextEpoch ? known : null
     }
     // A delayed first fetch from an earlier incarnation must not close the current incarnation's
     // session.
@@ -207,9 +207,9 @@ export class FetchSessions {
     name: PartitionName,
     hosted: Partition | undefined,
   ): FollowerPosition | undefined {
-    const among =
+    const candidates =
       hosted?.positions ?? this.#unhosted.get(partitionKey(name.topicId, name.partition)) ?? []
-    for (const position of among) if (position.session === session) return position
+    for (const position of candidates) if (position.session === session) return position
     return undefined
   }
 
@@ -224,7 +224,7 @@ export class FetchSessions {
   }
 
   #detach(position: FollowerPosition): void {
-    position.dropFromFile()
+    position.dropFileRead()
     const hosted = this.#context.table.get(position.topicId, position.partition)
     if (hosted) return hosted.removePosition(position)
     const key = partitionKey(position.topicId, position.partition)
@@ -266,14 +266,14 @@ export class FetchSessions {
   #scheduleResponse(session: FetchSession): void {
     if (!session.parked) return
     this.#ready.add(session)
-    if (!this.#context.dueFetches.has(session.replicaId)) this.#endOfTurn.request()
+    if (!this.#context.dueFetches.has(session.replicaId)) this.#endOfIteration.request()
   }
 
   #respondToReady(): void {
     const { dueFetches } = this.#context
     const ready = [...this.#ready].filter(({ replicaId }) => !dueFetches.has(replicaId))
     for (const session of ready) this.#ready.delete(session)
-    for (const session of ready) this.#tryRespond(session, 'endOfTurn')
+    for (const session of ready) this.#tryRespond(session, 'endOfIteration')
   }
 
   #linger(session: FetchSession): void {
@@ -290,7 +290,7 @@ export class FetchSessions {
    * A follower with a backlog does not wait for `minBytes`, which complete batches within its
    * limits may never reach.
    */
-  readonly #hasMore = ({ position, result }: Found): boolean => {
+  readonly #hasMore = ({ position, result }: PositionResult): boolean => {
     const partition = this.#context.table.get(position.topicId, position.partition)
     return offsetAfter(result.records, position.fetchOffset) < (partition?.logEndOffset ?? 0)
   }
@@ -301,15 +301,15 @@ export class FetchSessions {
    * After lingering, a high watermark update is enough. At the deadline, even an empty response is
    * sent.
    */
-  #tryRespond(session: FetchSession, occasion: 'endOfTurn' | 'lingered' | 'deadline'): void {
+  #tryRespond(session: FetchSession, trigger: 'endOfIteration' | 'lingered' | 'deadline'): void {
     const parked = session.parked
     if (!parked) return
-    const isDeadline = occasion === 'deadline'
+    const isDeadline = trigger === 'deadline'
     if (isDeadline) for (const position of session.awaitingMetadata) this.#enqueue(position)
     const { request } = parked
     const queue = [...takeNextToRead(session), ...session.queue]
     session.queue = []
-    const found: Found[] = []
+    const found: PositionResult[] = []
     const limitBytes = Math.min(request.maxBytes, responseBytesMax)
     let sizeBytes = 0
     let isUrgent = isDeadline
@@ -326,18 +326,18 @@ export class FetchSessions {
       else session.awaitingMetadata.delete(position)
       if (result === 'awaitsRead') session.awaitingRead.add(position)
       else session.awaitingRead.delete(position)
-      if (result === 'noRoom') this.#enqueue(position)
+      if (result === 'responseFull') this.#enqueue(position)
       if (typeof result === 'string') continue
       found.push({ position, result })
       sizeBytes += result.records.length
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
-      else if (occasion === 'lingered' && result.records.length === 0) isUrgent = true
+      else if (trigger === 'lingered' && result.records.length === 0) isUrgent = true
     }
     const isEnough = sizeBytes > 0 && (sizeBytes >= request.minBytes || found.some(this.#hasMore))
     if (!isUrgent && !isEnough) {
       for (const { position } of found) this.#enqueue(position)
       if (found.length > 0) this.#linger(session)
-      if (mayBeginRead(session)) this.#scheduleResponse(session)
+      if (canStartRead(session)) this.#scheduleResponse(session)
       return
     }
     for (const { position, result } of found) position.markSent(result)
@@ -360,7 +360,7 @@ export class FetchSessions {
   }
 }
 
-const mayBeginRead = ({ awaitingRead, readingFiles }: FetchSession): boolean =>
+const canStartRead = ({ awaitingRead, readingFiles }: FetchSession): boolean =>
   awaitingRead.size > 0 && readingFiles.size < readingFilesMax
 
 /**

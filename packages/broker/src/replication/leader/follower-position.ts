@@ -60,14 +60,14 @@ export interface ResponseLimits {
  *
  * - 'awaitsMetadata': the follower has newer metadata than this broker.
  * - 'awaitsRead': too many file reads are in progress.
- * - 'noRoom': the next batch does not fit into this response.
+ * - 'responseFull': the next batch does not fit into this response.
  */
 export type PositionResponse =
   | ReplicaFetchResult
   | 'nothingNew'
   | 'awaitsMetadata'
   | 'awaitsRead'
-  | 'noRoom'
+  | 'responseFull'
 export type ReadPosition = (position: FollowerPosition, limits: ResponseLimits) => PositionResponse
 
 /**
@@ -98,9 +98,9 @@ export class FollowerPosition {
    * True once the position is counted as replication progress, which requires this broker to be the
    * leader.
    */
-  isCounted = false
+  isProgressRecorded = false
   /** Set while records at the fetch offset are being read from disk or waiting to be sent. */
-  fromFile: FileFetch | null = null
+  fileRead: FileFetch | null = null
 
   constructor(session: FetchSession, requested: ReplicaFetchPartition, topicId: TopicId) {
     this.session = session
@@ -120,7 +120,7 @@ export class FollowerPosition {
     // In a new leader epoch the follower may have truncated its log, and lowered its high watermark
     // with it.
     if (requested.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
-    if (requested.fetchOffset !== this.fetchOffset) this.dropFromFile()
+    if (requested.fetchOffset !== this.fetchOffset) this.dropFileRead()
     this.currentLeaderEpoch = requested.currentLeaderEpoch
     this.partitionEpoch = requested.partitionEpoch
     this.fetchOffset = requested.fetchOffset
@@ -129,19 +129,19 @@ export class FollowerPosition {
     this.lacksPrefix = requested.lacksPrefix
     this.maxBytes = requested.maxBytes
     this.awaitsNextFetch = false
-    this.isCounted = false
+    this.isProgressRecorded = false
   }
 
-  dropFromFile(): void {
-    if (this.fromFile === null) return
-    this.fromFile = null
+  dropFileRead(): void {
+    if (this.fileRead === null) return
+    this.fileRead = null
     this.session.readingFiles.delete(this)
   }
 
   markSent(result: ReplicaFetchResult): void {
     const continuesLog = result.errorCode === errorCodes.NONE && !result.diverging
     this.sentHighWatermark = continuesLog ? result.highWatermark : -1
-    this.dropFromFile()
+    this.dropFileRead()
     this.sentLogStartOffset = result.logStartOffset
     this.awaitsNextFetch = result.records.length > 0 || !continuesLog
   }

@@ -6,7 +6,7 @@ import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
 import type { AlterPartitionResponse, IsrProposal, LeaderState } from './leader-state.ts'
 
-interface Item {
+interface PendingChange {
   readonly partition: Partition
   readonly proposal: IsrProposal
   /** When an attempt last ended without a response, or −∞ if none did. */
@@ -17,7 +17,7 @@ interface Item {
 const alterPartitionTimeoutMs = 5_000
 /** After six timeouts, a lost request can no longer be in transit or queued. */
 const lostAttemptMaxMs = 30_000
-const retryPause = { firstMs: 50, limitMs: 1_000 }
+const retryBackoff = { firstMs: 50, limitMs: 1_000 }
 /**
  * Maximum partitions per request. The controller handles a request in one event loop iteration, at
  * about 20 µs per partition, and every node applies the result in one iteration. A returning broker
@@ -34,7 +34,7 @@ export class IsrChanges {
   readonly counts = { isrShrinks: 0, isrExpands: 0, failedIsrUpdates: 0 }
   readonly #context: ReplicationContext
   readonly #applyDecisions: (partition: Partition) => void
-  readonly #items = new Map<Partition, Item>()
+  readonly #pending = new Map<Partition, PendingChange>()
   readonly #loop: RequestLoop
 
   /**
@@ -44,7 +44,7 @@ export class IsrChanges {
   constructor(context: ReplicationContext, applyDecisions: (partition: Partition) => void) {
     this.#context = context
     this.#applyDecisions = applyDecisions
-    this.#loop = new RequestLoop(context.clock, () => this.#send(), retryPause)
+    this.#loop = new RequestLoop(context.clock, () => this.#send(), retryBackoff)
   }
 
   /** Queues a proposal, replacing the partition's previous one, which is resolved by now. */
@@ -55,7 +55,7 @@ export class IsrChanges {
       isr: [...partition.isr],
       newIsr: proposal.newIsr.map(({ brokerId }) => brokerId),
     }))
-    this.#items.set(partition, { partition, proposal, lostAtMs: -Infinity })
+    this.#pending.set(partition, { partition, proposal, lostAtMs: -Infinity })
     this.#loop.schedule()
   }
 
@@ -71,7 +71,7 @@ export class IsrChanges {
 
   /** The metadata has settled the proposal, or this broker has stopped leading the partition. */
   withdraw(partition: Partition): void {
-    this.#items.delete(partition)
+    this.#pending.delete(partition)
   }
 
   /**
@@ -84,12 +84,12 @@ export class IsrChanges {
 
   stop(): void {
     this.#loop.stop()
-    this.#items.clear()
+    this.#pending.clear()
   }
 
   #send(): Promise<NextRequest> | null {
-    if (this.#items.size === 0) return null
-    const items = [...this.#items.values()].slice(0, partitionsPerRequestMax)
+    if (this.#pending.size === 0) return null
+    const items = [...this.#pending.values()].slice(0, partitionsPerRequestMax)
     const brokerEpoch = this.#context.brokerEpoch()
     const { brokerId, controller } = this.#context
     const request = {
@@ -105,7 +105,7 @@ export class IsrChanges {
         ),
         recovering: false,
         successor: null,
-        trouble: proposal.trouble ?? null,
+        trouble: proposal.shrinkReason ?? null,
       })),
     }
     return controller.request('alterPartition', request, alterPartitionTimeoutMs).then(
@@ -126,36 +126,39 @@ export class IsrChanges {
     )
   }
 
-  #onFailure(items: readonly Item[], cause: Record<string, unknown>): NextRequest {
+  #onFailure(items: readonly PendingChange[], cause: Record<string, unknown>): NextRequest {
     const fields = { count: items.length, ...cause }
     if (!this.#loop.isStopped)
       this.#context.logEvent('debug', 'isr changes are waiting for a controller', fields)
-    return 'afterPause'
+    return 'afterBackoff'
   }
 
   #onResponse(
-    items: readonly Item[],
+    items: readonly PendingChange[],
     responses: readonly (PartitionName & AlterPartitionResponse)[],
   ): NextRequest {
     const byKey = new Map(responses.map(each => [partitionKey(each.topicId, each.partition), each]))
     let mustRetry = false
     for (const item of items) {
       const { partition } = item
-      if (this.#items.get(partition) !== item) continue
+      if (this.#pending.get(partition) !== item) continue
       const response = byKey.get(partitionKey(partition.topicId, partition.partition))
       if (!response || !this.#settle(item, response)) mustRetry = true
       // The response may already have triggered the next proposal, which must be kept.
-      else if (this.#items.get(partition) === item) this.#items.delete(partition)
+      else if (this.#pending.get(partition) === item) this.#pending.delete(partition)
     }
-    if (mustRetry) return 'afterPause'
-    return this.#items.size > 0 ? 'endOfTurn' : 'whenScheduled'
+    if (mustRetry) return 'afterBackoff'
+    return this.#pending.size > 0 ? 'endOfIteration' : 'whenScheduled'
   }
 
   /**
    * Passes the response to the partition's `LeaderState`. Returns false if the proposal must be
    * sent again.
    */
-  #settle({ partition, proposal, lostAtMs }: Item, response: AlterPartitionResponse): boolean {
+  #settle(
+    { partition, proposal, lostAtMs }: PendingChange,
+    response: AlterPartitionResponse,
+  ): boolean {
     const leader = partition.leading
     if (leader?.leaderEpoch !== proposal.leaderEpoch) return true
     const { clock, events } = this.#context

@@ -46,7 +46,7 @@ export class LeaderAcks {
   /** Returns the offset below which acks=1 records may be acknowledged. */
   safeEndOffset(partition: Partition, leader: LeaderState): Offset {
     const lag = this.#lags.get(leader)
-    let endOffset = partition.claimableEndOffset
+    let endOffset = partition.durableEndOffset
     if (!this.appliesTo(partition)) return endOffset
     let hasFollowers = false
     for (const { brokerId, logEndOffset } of leader.progress) {

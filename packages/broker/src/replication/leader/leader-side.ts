@@ -44,15 +44,15 @@ export class LeaderSide {
     this.#consumers = consumers
     this.#flusher = flusher
     this.#leaderContext = {
-      me: context.brokerId,
+      selfId: context.brokerId,
       lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
       broker: brokerId => context.table.image.brokers.get(brokerId),
-      lacksSpace: brokerId => context.disks.lacksSpace(brokerId, false),
+      isDiskFull: brokerId => context.disks.isFull(brokerId, false),
       areReadsStalled: context.hungDisk?.areReadsStalled,
     }
     this.#internalContext = {
       ...this.#leaderContext,
-      lacksSpace: brokerId => context.disks.lacksSpace(brokerId, true),
+      isDiskFull: brokerId => context.disks.isFull(brokerId, true),
     }
     this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
       this.sessions.wakeSoon(positions),
@@ -72,7 +72,7 @@ export class LeaderSide {
     if (!leading) return
     if (leading.isUnderReplicated) this.underReplicated.add(partition)
     else this.underReplicated.delete(partition)
-    this.prefixes.review(partition, leading)
+    this.prefixes.transferIfNeeded(partition, leading)
     const proposal = leading.takeProposal()
     if (proposal) this.isrChanges.submit(partition, proposal)
     this.acks.advance(partition)
@@ -87,16 +87,16 @@ export class LeaderSide {
    * still writes.
    */
   onAppend(partition: Partition, nowMs: number): void {
-    partition.leading?.onAppend(partition.logEndOffset, partition.claimableEndOffset, nowMs)
-    if (partition.claimsLater) this.#flusher.request(partition)
+    partition.leading?.onAppend(partition.logEndOffset, partition.durableEndOffset, nowMs)
+    if (partition.needsFlushBeforeAck) this.#flusher.request(partition)
     this.sessions.wake(partition.positions)
     this.applyDecisions(partition)
   }
 
   /** The leader's own disk has written or synced more records. */
   onDurable(partition: Partition): void {
-    partition.waiters?.acknowledgeDurable(partition.claimableEndOffset)
-    partition.leading?.onDurable(partition.claimableEndOffset, this.#context.clock.monotonicMs())
+    partition.waiters?.acknowledgeDurable(partition.durableEndOffset)
+    partition.leading?.onDurable(partition.durableEndOffset, this.#context.clock.monotonicMs())
     this.applyDecisions(partition)
   }
 
@@ -112,7 +112,7 @@ export class LeaderSide {
         : this.#leaderContext,
       image,
       logEndOffset: log.logEndOffset,
-      durableEndOffset: partition.claimableEndOffset,
+      durableEndOffset: partition.durableEndOffset,
       highWatermark: partition.highWatermark,
       minInsyncReplicas: partition.config.minInsyncReplicas,
       nowMs: context.clock.monotonicMs(),
@@ -171,7 +171,7 @@ export class LeaderSide {
     for (const partition of partitions) {
       partition.leading?.tick(nowMs)
       this.applyDecisions(partition)
-      this.#transfers.consider(partition)
+      this.#transfers.transferIfNeeded(partition)
     }
   }
 

@@ -63,7 +63,7 @@ export interface IsrProposal {
   readonly partitionEpoch: PartitionEpoch
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
   /** The reason for removing the first member that `newIsr` omits. */
-  readonly trouble?: IsrProblem
+  readonly shrinkReason?: IsrProblem
 }
 
 export interface AlterPartitionResponse {
@@ -82,12 +82,12 @@ export interface MemberBroker {
 
 /** Shared by all partitions that a broker leads. */
 export interface LeaderContext {
-  readonly me: BrokerId
+  readonly selfId: BrokerId
   readonly lagTimeMaxMs: number
   /** Finds a broker in the newest metadata. */
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
   /** True if the broker's disk is too full for the records of this partition. */
-  readonly lacksSpace?: (brokerId: BrokerId) => boolean
+  readonly isDiskFull?: (brokerId: BrokerId) => boolean
   /**
    * True while this leader's disk reads are stalled. Followers then lag through no fault of their
    * own, and must stay in the ISR so that one can take over.
@@ -128,7 +128,7 @@ export class LeaderState {
   readonly epochStartOffset: Offset
   readonly #context: LeaderContext
   /** There are only a few other replicas, so searching an array is cheaper than a map. */
-  #others: readonly ReplicaProgress[] = []
+  #followers: readonly ReplicaProgress[] = []
   #image: PartitionImage
   #partitionEpoch: PartitionEpoch
   #state: IsrState
@@ -141,9 +141,9 @@ export class LeaderState {
 
   constructor(options: LeaderStateOptions) {
     const { context, image } = options
-    const { me } = context
-    assert(image.leader === me, 'a leader is elected by the metadata')
-    assert(image.isr.includes(me), 'the leader is in the ISR')
+    const { selfId } = context
+    assert(image.leader === selfId, 'a leader is elected by the metadata')
+    assert(image.isr.includes(selfId), 'the leader is in the ISR')
     this.#context = context
     this.#image = image
     this.epochStartOffset = options.logEndOffset
@@ -155,7 +155,7 @@ export class LeaderState {
     this.#state = committedIsr(image.isr)
     this.#maximal = maximalIsr(this.#state)
     this.#updateReplicas(image, options.nowMs)
-    this.#markOutsiders()
+    this.#markOutOfSyncReplicas()
     this.#advanceHighWatermark(options.nowMs)
   }
 
@@ -184,7 +184,7 @@ export class LeaderState {
     return this.#state.isr.size < this.#image.replicas.length
   }
   get progress(): readonly Readonly<ReplicaProgress>[] {
-    return this.#others
+    return this.#followers
   }
 
   /**
@@ -193,19 +193,19 @@ export class LeaderState {
    */
   get shouldTransferLeadership(): boolean {
     const { kind, isr } = this.#state
-    if (kind !== 'committed' || !this.#lacksSpace(this.#context.me)) return false
-    const members = this.#others.filter(({ brokerId }) => isr.has(brokerId))
+    if (kind !== 'committed' || !this.#isDiskFull(this.#context.selfId)) return false
+    const members = this.#followers.filter(({ brokerId }) => isr.has(brokerId))
     if (members.some(({ logEndOffset }) => logEndOffset < this.#logEndOffset)) return false
-    const withSpace = members.filter(({ brokerId }) => !this.#lacksSpace(brokerId))
+    const withSpace = members.filter(({ brokerId }) => !this.#isDiskFull(brokerId))
     return withSpace.length >= this.effectiveMinIsr
   }
 
-  #lacksSpace(brokerId: BrokerId): boolean {
-    return this.#context.lacksSpace?.(brokerId) === true
+  #isDiskFull(brokerId: BrokerId): boolean {
+    return this.#context.isDiskFull?.(brokerId) === true
   }
 
   #progressOf(brokerId: BrokerId): ReplicaProgress | undefined {
-    for (const other of this.#others) if (other.brokerId === brokerId) return other
+    for (const other of this.#followers) if (other.brokerId === brokerId) return other
     return undefined
   }
 
@@ -237,7 +237,7 @@ export class LeaderState {
     assert(logEndOffset >= this.#logEndOffset, 'a leader never truncates its log')
     // Fetches list only changed partitions, so a replica that had everything before this append was
     // caught up until now.
-    for (const replica of this.#others) {
+    for (const replica of this.#followers) {
       if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
     }
     this.#logEndOffset = logEndOffset
@@ -292,7 +292,7 @@ export class LeaderState {
     replica.logStartOffset = fetch.logStartOffset
     replica.lacksPrefix = fetch.lacksPrefix === true
     replica.isThrottled = fetch.isThrottled === true
-    if (isLost && this.#state.kind === 'committed') this.#removeLost()
+    if (isLost && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
     this.#expand(replica)
     this.#advanceHighWatermark(nowMs)
     return true
@@ -301,7 +301,7 @@ export class LeaderState {
   /** Rechecks the ISR. Called periodically, and when brokers register, unregister or are fenced. */
   tick(nowMs: number): void {
     this.#shrink(nowMs)
-    for (const replica of this.#others) this.#expand(replica)
+    for (const replica of this.#followers) this.#expand(replica)
     this.#advanceHighWatermark(nowMs)
   }
 
@@ -315,7 +315,7 @@ export class LeaderState {
     const isNewer = image.partitionEpoch > this.#image.partitionEpoch
     this.#image = image
     this.#updateReplicas(image, nowMs)
-    if (isNewer) this.#markOutsiders()
+    if (isNewer) this.#markOutOfSyncReplicas()
     if (image.partitionEpoch > this.#partitionEpoch) this.#commit(image.isr, image.partitionEpoch)
     this.#advanceHighWatermark(nowMs)
   }
@@ -326,9 +326,9 @@ export class LeaderState {
    * `#expand`). A metadata delta can merge several changes and does not show which replicas just
    * left, so all outside replicas are marked.
    */
-  #markOutsiders(): void {
+  #markOutOfSyncReplicas(): void {
     const image = this.#image
-    for (const replica of this.#others) {
+    for (const replica of this.#followers) {
       if (!isInIsrOrElr(image, replica.brokerId))
         replica.leftInPartitionEpoch = image.partitionEpoch
     }
@@ -362,7 +362,7 @@ export class LeaderState {
         return 'committed'
       case errorCodes.INELIGIBLE_REPLICA:
       case errorCodes.OPERATION_NOT_ATTEMPTED:
-        if (!isCertain && this.#mayStillBeGranted(proposal)) return 'retry'
+        if (!isCertain && this.#mayStillBeCommitted(proposal)) return 'retry'
         this.#state = { kind: 'committed', isr: this.#state.isr }
         this.#maximal = maximalIsr(this.#state)
         this.#advanceHighWatermark(nowMs)
@@ -376,8 +376,8 @@ export class LeaderState {
   }
 
   #commit(isr: readonly BrokerId[], partitionEpoch: PartitionEpoch): void {
-    assert(isr.includes(this.#context.me), 'the leader is in the ISR')
-    for (const replica of this.#others) {
+    assert(isr.includes(this.#context.selfId), 'the leader is in the ISR')
+    for (const replica of this.#followers) {
       const hasLeft = this.#maximal.has(replica.brokerId) && !isr.includes(replica.brokerId)
       if (hasLeft) replica.leftInPartitionEpoch = partitionEpoch
     }
@@ -385,17 +385,17 @@ export class LeaderState {
     this.#state = committedIsr(isr)
     this.#maximal = maximalIsr(this.#state)
     this.#proposal = null
-    this.#removeLost()
+    this.#removeReplicasWithLostLog()
   }
 
   /**
    * Proposes to remove ISR members that have lost their log: without all committed records they
    * must not lead.
    */
-  #removeLost(): void {
+  #removeReplicasWithLostLog(): void {
     const { isr } = this.#state
     const removing = new Set<BrokerId>()
-    for (const { brokerId, logEndOffset } of this.#others) {
+    for (const { brokerId, logEndOffset } of this.#followers) {
       if (logEndOffset >= 0 && logEndOffset < this.#highWatermark && isr.has(brokerId))
         removing.add(brokerId)
     }
@@ -403,9 +403,9 @@ export class LeaderState {
   }
 
   #updateReplicas({ replicas, isr }: PartitionImage, nowMs: number): void {
-    const me = this.#context.me
-    this.#others = replicas
-      .filter(brokerId => brokerId !== me)
+    const selfId = this.#context.selfId
+    this.#followers = replicas
+      .filter(brokerId => brokerId !== selfId)
       .map(brokerId => this.#progressOf(brokerId) ?? newProgress(brokerId, isr, nowMs))
   }
 
@@ -424,7 +424,7 @@ export class LeaderState {
       const replica = this.#progressOf(brokerId)
       if (replica && !this.#isCaughtUp(replica, nowMs)) removing.add(brokerId)
     }
-    this.#addFull(removing)
+    this.#addFullDiskReplicas(removing)
     if (removing.size === 0) return
     this.#proposeShrink(removing, nowMs)
   }
@@ -436,23 +436,23 @@ export class LeaderState {
     const replica = first === undefined ? undefined : this.#progressOf(first)
     this.#propose(
       { kind: 'pendingShrink', isr, removing },
-      replica && this.#problemOf(replica, nowMs),
+      replica && this.#shrinkReason(replica, nowMs),
     )
   }
 
-  #problemOf(replica: ReplicaProgress, nowMs: number | null): IsrProblem {
+  #shrinkReason(replica: ReplicaProgress, nowMs: number | null): IsrProblem {
     const { brokerId, logEndOffset, lastCaughtUpMs } = replica
     const lagRecords = logEndOffset < 0 ? null : this.#logEndOffset - logEndOffset
     if (nowMs === null) return { reason: 'lostLog', lagMs: null, lagRecords }
     const lagMs = Number.isFinite(lastCaughtUpMs) ? Math.round(nowMs - lastCaughtUpMs) : null
-    return { reason: this.#lacksSpace(brokerId) ? 'diskFull' : 'lagging', lagMs, lagRecords }
+    return { reason: this.#isDiskFull(brokerId) ? 'diskFull' : 'lagging', lagMs, lagRecords }
   }
 
   /** Followers with a full disk are removed only if that lets the partition accept writes again. */
-  #addFull(removing: Set<BrokerId>): void {
-    if (this.#lacksSpace(this.#context.me)) return
+  #addFullDiskReplicas(removing: Set<BrokerId>): void {
+    if (this.#isDiskFull(this.#context.selfId)) return
     const staying = [...this.#state.isr].filter(brokerId => !removing.has(brokerId))
-    const full = staying.filter(brokerId => this.#lacksSpace(brokerId))
+    const full = staying.filter(brokerId => this.#isDiskFull(brokerId))
     if (staying.length - full.length < this.effectiveMinIsr) return
     for (const brokerId of full) removing.add(brokerId)
   }
@@ -472,7 +472,7 @@ export class LeaderState {
     this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
   }
 
-  #propose(state: IsrState, trouble?: IsrProblem): void {
+  #propose(state: IsrState, shrinkReason?: IsrProblem): void {
     this.#state = state
     this.#maximal = maximalIsr(state)
     this.#proposal = {
@@ -482,7 +482,7 @@ export class LeaderState {
         brokerId,
         brokerEpoch: this.#progressOf(brokerId)?.brokerEpoch ?? -1,
       })),
-      ...(trouble && { trouble }),
+      ...(shrinkReason && { shrinkReason }),
     }
   }
 
@@ -490,12 +490,12 @@ export class LeaderState {
     if (!this.hasEnoughReplicas) return
     let committed = this.#durableEndOffset
     for (const brokerId of this.#maximal) {
-      if (brokerId === this.#context.me) continue
+      if (brokerId === this.#context.selfId) continue
       const replica = must(this.#progressOf(brokerId), 'the ISR is among the replicas')
       committed = Math.min(committed, replica.logEndOffset)
     }
     if (committed <= this.#highWatermark) return
-    for (const replica of this.#others) {
+    for (const replica of this.#followers) {
       if (this.#maximal.has(replica.brokerId) || !this.#isAboutToJoin(replica, nowMs)) continue
       committed = Math.min(committed, replica.logEndOffset)
     }
@@ -508,7 +508,7 @@ export class LeaderState {
    */
   #isEligible(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
     // A replica with a full disk joins only an ISR that cannot commit without it.
-    if (this.hasEnoughReplicas && this.#lacksSpace(brokerId)) return false
+    if (this.hasEnoughReplicas && this.#isDiskFull(brokerId)) return false
     const broker = this.#context.broker(brokerId)
     return broker?.epoch === brokerEpoch && !broker.fenced && !broker.inControlledShutdown
   }
@@ -518,7 +518,7 @@ export class LeaderState {
    * must keep waiting for that replica. A late shrink is harmless, and the controller rejects a
    * replica that has restarted since.
    */
-  #mayStillBeGranted(proposal: IsrProposal): boolean {
+  #mayStillBeCommitted(proposal: IsrProposal): boolean {
     const state = this.#state
     if (state.kind !== 'pendingExpand') return false
     const adding = proposal.newIsr.find(({ brokerId }) => brokerId === state.adding)

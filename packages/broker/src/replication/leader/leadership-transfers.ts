@@ -13,7 +13,7 @@ const partitionsPerRequestMax = 500
  */
 export class LeadershipTransfers {
   readonly #context: ReplicationContext
-  readonly #wanted = new Set<Partition>()
+  readonly #pending = new Set<Partition>()
   readonly #loop: RequestLoop
 
   constructor(context: ReplicationContext) {
@@ -21,9 +21,9 @@ export class LeadershipTransfers {
     this.#loop = new RequestLoop(context.clock, () => this.#send())
   }
 
-  consider(partition: Partition): void {
+  transferIfNeeded(partition: Partition): void {
     if (partition.leading?.shouldTransferLeadership !== true) return
-    this.#wanted.add(partition)
+    this.#pending.add(partition)
     this.#loop.schedule()
   }
 
@@ -34,9 +34,9 @@ export class LeadershipTransfers {
   #send(): Promise<NextRequest> | null {
     const { brokerId, brokerEpoch, controller, events } = this.#context
     const partitions = []
-    for (const partition of this.#wanted) {
+    for (const partition of this.#pending) {
       if (partitions.length === partitionsPerRequestMax) break
-      this.#wanted.delete(partition)
+      this.#pending.delete(partition)
       const { leading } = partition
       if (leading?.shouldTransferLeadership !== true) continue
       const { leaderEpoch, partitionEpoch } = leading
@@ -60,6 +60,6 @@ export class LeadershipTransfers {
     const request = { brokerId, brokerEpoch: brokerEpoch(), partitions }
     return controller
       .request('alterPartition', request, timeoutMs)
-      .then(({ errorCode }) => (errorCode === errorCodes.NONE ? 'endOfTurn' : 'afterPause'))
+      .then(({ errorCode }) => (errorCode === errorCodes.NONE ? 'endOfIteration' : 'afterBackoff'))
   }
 }

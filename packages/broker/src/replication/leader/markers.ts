@@ -58,20 +58,20 @@ export class Markers {
     }
     const results = await this.#produces.append({ acks: -1, timeoutMs: null, partitions: [part] })
     const { errorCode, baseOffset: offset } = results[0] as AppendResult
-    const note = (phrase: string): void =>
-      logEvent('debug', phrase, { topic: hosted?.topicName, partition, ...marker })
+    const logDebug = (message: string): void =>
+      logEvent('debug', message, { topic: hosted?.topicName, partition, ...marker })
     switch (errorCode) {
       case errorCodes.INVALID_PRODUCER_EPOCH:
-        note('marker rejected: old producer epoch')
+        logDebug('marker rejected: old producer epoch')
         return { errorCode, offset, producer }
       case errorCodes.TRANSACTION_COORDINATOR_FENCED:
-        note('marker rejected: old coordinator')
+        logDebug('marker rejected: old coordinator')
         return { errorCode, offset, producer }
       case errorCodes.NOT_ENOUGH_REPLICAS:
-        note('marker rejected: too few replicas')
+        logDebug('marker rejected: too few replicas')
         break
       case errorCodes.NONE:
-        if (!producer.hasOpenTransaction) note('marker found no open transaction')
+        if (!producer.hasOpenTransaction) logDebug('marker found no open transaction')
     }
     return { errorCode, offset }
   }

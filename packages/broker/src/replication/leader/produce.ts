@@ -103,34 +103,39 @@ export class Produces {
     const { table, clock, metrics } = this.#context
     const partition = table.get(part.topicId, part.partition)
     if (!partition) {
-      return refused(
-        this.#context.storageErrors.ofMissing(part.topicId, part.partition),
+      return rejectedResult(
+        this.#context.storageErrors.codeForNotHosted(part.topicId, part.partition),
         table.currentLeader(part.topicId, part.partition),
       )
     }
     const { log, leading } = partition
-    if (partition.failure) return refused(this.#context.storageErrors.ofOffline(partition))
-    if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
-    const { service } = partition
-    if (service === 'standby' || (service === 'draining' && acks !== -1))
-      return refused(errorCodes.NOT_LEADER_OR_FOLLOWER)
+    if (partition.failure)
+      return rejectedResult(this.#context.storageErrors.codeForOffline(partition))
+    if (!leading) return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
+    const { servingMode } = partition
+    if (servingMode === 'standby' || (servingMode === 'draining' && acks !== -1))
+      return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER)
     if (part.leaderEpoch !== undefined && part.leaderEpoch !== leading.leaderEpoch) {
-      return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
+      return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
     }
-    if (part.refusal)
-      return { ...refused(part.refusal.errorCode), errorMessage: part.refusal.errorMessage }
-    const diskFull = this.#context.disks.rejectionOf(partition, part)
+    if (part.rejection)
+      return {
+        ...rejectedResult(part.rejection.errorCode),
+        errorMessage: part.rejection.errorMessage,
+      }
+    const diskFull = this.#context.disks.checkAppend(partition, part)
     const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
     if (diskFull || isUnderMinIsr)
       this.#rejectedWrites.record(partition, diskFull?.brokerId ?? null)
-    if (diskFull) return { ...refused(diskFull.errorCode), errorMessage: diskFull.errorMessage }
-    if (isUnderMinIsr) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
+    if (diskFull)
+      return { ...rejectedResult(diskFull.errorCode), errorMessage: diskFull.errorMessage }
+    if (isUnderMinIsr) return rejectedResult(errorCodes.NOT_ENOUGH_REPLICAS)
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()
     try {
       const appended = log.appendAsLeader(part.batch, leading.leaderEpoch, part)
       if (appended.kind === 'rejected') {
-        return { ...refused(appended.errorCode), errorMessage: appended.errorMessage }
+        return { ...rejectedResult(appended.errorCode), errorMessage: appended.errorMessage }
       }
       // The log does not grow if the batch is a duplicate from a producer retry.
       if (log.logEndOffset !== endBefore) {
@@ -151,7 +156,7 @@ export class Produces {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       this.#context.takeOffline(partition, error)
-      return refused(this.#context.storageErrors.ofOffline(partition))
+      return rejectedResult(this.#context.storageErrors.codeForOffline(partition))
     }
   }
 
@@ -188,7 +193,7 @@ function park(
   } else if (acks === -1) {
     if (partition.highWatermark < endOffset)
       partition.ensureWaiters().parkUntilCommitted(endOffset, produce.waitFor(index))
-  } else if (partition.claimableEndOffset < endOffset) {
+  } else if (partition.durableEndOffset < endOffset) {
     partition.ensureWaiters().parkUntilDurable(endOffset, produce.waitFor(index))
   }
 }
@@ -256,7 +261,10 @@ class ParkedProduce {
   }
 }
 
-function refused(errorCode: number, currentLeader?: AppendResult['currentLeader']): AppendResult {
+function rejectedResult(
+  errorCode: number,
+  currentLeader?: AppendResult['currentLeader'],
+): AppendResult {
   const result: AppendResult = {
     errorCode,
     errorMessage: null,

@@ -7,7 +7,7 @@ import type { Partition } from '../partition.ts'
 type EndReason = LocalFacts['writes.resumed']['reason']
 
 /** The partitions of one topic that are rejecting writes for the same reason. */
-interface Episode {
+interface RejectionPeriod {
   readonly topicName: string
   /** Null if too few replicas are in sync. */
   readonly fullNode: BrokerId | null
@@ -28,8 +28,8 @@ const checkIntervalMs = 1000
  */
 export class RejectedWrites {
   readonly #context: ReplicationContext
-  readonly #episodes = new Map<string, Episode>()
-  #isArmed = false
+  readonly #periods = new Map<string, RejectionPeriod>()
+  #isCheckScheduled = false
 
   constructor(context: ReplicationContext) {
     this.#context = context
@@ -38,7 +38,7 @@ export class RejectedWrites {
   record(partition: Partition, fullNode: BrokerId | null): void {
     const { topicName } = partition
     const key = `${topicName} ${fullNode}`
-    const episode = this.#episodes.get(key) ?? {
+    const period = this.#periods.get(key) ?? {
       topicName,
       fullNode,
       sinceMs: this.#context.clock.monotonicMs(),
@@ -48,40 +48,40 @@ export class RejectedWrites {
       inSync: 0,
       required: 0,
     }
-    this.#episodes.set(key, episode)
-    episode.partitions.add(partition)
-    episode.unreportedCount++
-    episode.inSync = partition.leading?.isrState.isr.size ?? 0
-    episode.required = partition.effectiveMinIsr
+    this.#periods.set(key, period)
+    period.partitions.add(partition)
+    period.unreportedCount++
+    period.inSync = partition.leading?.isrState.isr.size ?? 0
+    period.required = partition.effectiveMinIsr
     // A leader sees its ISR shrink before the metadata delivers the event that should be cited as
     // the cause.
-    const isExplained = fullNode !== null || partition.image.isr.length < partition.effectiveMinIsr
-    if (episode.eventId === null && isExplained) this.#emitRejections(episode)
-    this.#arm()
+    const isCauseKnown = fullNode !== null || partition.image.isr.length < partition.effectiveMinIsr
+    if (period.eventId === null && isCauseKnown) this.#emitRejections(period)
+    this.#scheduleCheck()
   }
 
-  #arm(): void {
-    if (this.#isArmed || this.#episodes.size === 0) return
-    this.#isArmed = true
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled || this.#periods.size === 0) return
+    this.#isCheckScheduled = true
     const { clock, timers } = this.#context
     timers.at(clock.monotonicMs() + checkIntervalMs, () => {
-      this.#isArmed = false
-      for (const [key, episode] of this.#episodes) {
+      this.#isCheckScheduled = false
+      for (const [key, episode] of this.#periods) {
         if (episode.unreportedCount > 0) this.#emitRejections(episode)
         this.#emitResumed(episode)
-        if (episode.partitions.size === 0) this.#episodes.delete(key)
+        if (episode.partitions.size === 0) this.#periods.delete(key)
       }
-      this.#arm()
+      this.#scheduleCheck()
     })
   }
 
-  #emitRejections(episode: Episode): void {
-    const { fullNode, eventId, unreportedCount, inSync, required } = episode
-    episode.unreportedCount = 0
-    episode.eventId = this.#context.emit({
+  #emitRejections(period: RejectionPeriod): void {
+    const { fullNode, eventId, unreportedCount, inSync, required } = period
+    period.unreportedCount = 0
+    period.eventId = this.#context.emit({
       kind: 'writes.refused',
       ...(eventId !== null && { continues: eventId }),
-      about: this.#about(episode, [...episode.partitions]),
+      about: this.#eventSubject(period, [...period.partitions]),
       facts: {
         reason: fullNode === null ? 'tooFewInSync' : 'diskFull',
         inSync,
@@ -92,33 +92,33 @@ export class RejectedWrites {
     })
   }
 
-  #emitResumed(episode: Episode): void {
-    const pauseMs = Math.round(this.#context.clock.monotonicMs() - episode.sinceMs)
-    const byReason = Map.groupBy(episode.partitions, each => this.#endOf(each, episode))
+  #emitResumed(period: RejectionPeriod): void {
+    const pauseMs = Math.round(this.#context.clock.monotonicMs() - period.sinceMs)
+    const byReason = Map.groupBy(period.partitions, each => this.#resumeReason(each, period))
     for (const [reason, ended] of byReason) {
       if (reason === null) continue
-      for (const partition of ended) episode.partitions.delete(partition)
-      const about = this.#about(episode, ended)
+      for (const partition of ended) period.partitions.delete(partition)
+      const about = this.#eventSubject(period, ended)
       this.#context.emit({ kind: 'writes.resumed', about, facts: { reason }, cost: { pauseMs } })
       // Start a new event for the remaining partitions, because the current one lists those that
       // have resumed.
-      episode.eventId = null
+      period.eventId = null
     }
   }
 
-  #endOf(partition: Partition, { fullNode }: Episode): EndReason | null {
+  #resumeReason(partition: Partition, { fullNode }: RejectionPeriod): EndReason | null {
     const { disks, brokerId } = this.#context
     if (!partition.leading) return 'leaderMoved'
     if (fullNode === null) {
-      const isKnown = partition.image.isr.length >= partition.effectiveMinIsr
-      return isKnown && partition.leading.hasEnoughReplicas ? 'enoughInSync' : null
+      const isIsrRestored = partition.image.isr.length >= partition.effectiveMinIsr
+      return isIsrRestored && partition.leading.hasEnoughReplicas ? 'enoughInSync' : null
     }
     const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
     if (!isNeeded) return 'enoughInSync'
-    return disks.lacksSpace(fullNode, internalTopics.has(partition.topicName)) ? null : 'diskFreed'
+    return disks.isFull(fullNode, internalTopics.has(partition.topicName)) ? null : 'diskFreed'
   }
 
-  #about({ topicName: name }: Episode, partitions: readonly Partition[]) {
+  #eventSubject({ topicName: name }: RejectionPeriod, partitions: readonly Partition[]) {
     const ranges = rangesOf(partitions.map(({ partition }) => partition))
     return { nodes: [this.#context.brokerId], topics: [{ name, partitions: ranges }] }
   }

@@ -6,7 +6,7 @@ import type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '../../channels.ts'
-import { isListed } from '../../quotas/replication-throttle.ts'
+import { isThrottledReplica } from '../../quotas/replication-throttle.ts'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
@@ -46,7 +46,7 @@ export class ReplicaFetches {
     for (const requested of request.partitions) {
       const partition = this.#context.table.get(requested.topicId, requested.partition)
       const position = this.#sessions.updatePosition(session, requested, partition)
-      if (partition) this.#count(partition, position)
+      if (partition) this.#recordProgress(partition, position)
     }
     return this.#sessions.park(session, request, this.#read)
   }
@@ -55,7 +55,7 @@ export class ReplicaFetches {
    * Counts the records below the position as replicated, provided that the two logs agree up to
    * there.
    */
-  #count(partition: Partition, position: FollowerPosition): void {
+  #recordProgress(partition: Partition, position: FollowerPosition): void {
     const leader = partition.leading
     if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
     if (findDivergence(partition, position)) return
@@ -64,7 +64,8 @@ export class ReplicaFetches {
     const isThrottled =
       partition.config.throttledReplicas !== undefined &&
       isBehind(partition, position) &&
-      (throttles.leader.appliesTo(partition) || isListed(partition, 'follower', session.replicaId))
+      (throttles.leader.appliesTo(partition) ||
+        isThrottledReplica(partition, 'follower', session.replicaId))
     const fetch = {
       brokerEpoch: session.brokerEpoch,
       partitionEpoch,
@@ -73,7 +74,11 @@ export class ReplicaFetches {
       lacksPrefix: position.lacksPrefix,
       isThrottled,
     }
-    position.isCounted = leader.onFollowerFetch(session.replicaId, fetch, clock.monotonicMs())
+    position.isProgressRecorded = leader.onFollowerFetch(
+      session.replicaId,
+      fetch,
+      clock.monotonicMs(),
+    )
     this.#leaderSide.applyDecisions(partition)
     settleDeletions(partition, table.image)
   }
@@ -83,17 +88,20 @@ export class ReplicaFetches {
     const partition = table.get(position.topicId, position.partition)
     if (!partition) {
       if (!responseLimits.isDeadline) return 'awaitsMetadata'
-      const errorCode = this.#context.storageErrors.ofMissing(position.topicId, position.partition)
-      return resultOf(position, null, { errorCode })
+      const errorCode = this.#context.storageErrors.codeForNotHosted(
+        position.topicId,
+        position.partition,
+      )
+      return buildResult(position, null, { errorCode })
     }
     const errorCode = partition.failure
-      ? this.#context.storageErrors.ofOffline(partition)
-      : errorOf(partition, position)
+      ? this.#context.storageErrors.codeForOffline(partition)
+      : validatePosition(partition, position)
     if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !responseLimits.isDeadline)
       return 'awaitsMetadata'
-    if (errorCode !== errorCodes.NONE) return resultOf(position, partition, { errorCode })
+    if (errorCode !== errorCodes.NONE) return buildResult(position, partition, { errorCode })
     // The follower may have sent the position before this broker became the leader.
-    if (!position.isCounted) this.#count(partition, position)
+    if (!position.isProgressRecorded) this.#recordProgress(partition, position)
     const diverging = findDivergence(partition, position)
     if (!diverging) return this.#readRecords(partition, position, responseLimits)
     const missingFromOffset = this.#context.missingPrefixes.of(partition.log)?.fromOffset ?? null
@@ -101,7 +109,7 @@ export class ReplicaFetches {
       diverging === 'outOfRange'
         ? { errorCode: outOfRangeError(partition, position) }
         : { diverging }
-    return resultOf(position, partition, { ...found, missingFromOffset })
+    return buildResult(position, partition, { ...found, missingFromOffset })
   }
 
   #readRecords(
@@ -117,25 +125,25 @@ export class ReplicaFetches {
       const maxBytes = isThrottled ? this.#acquireThrottle(partition, position) : position.maxBytes
       if (isThrottled && maxBytes === 0) return 'nothingNew'
       const isInMemory = log.isInMemory(position.fetchOffset, 'replica')
-      const fromFile = isInMemory ? null : this.#fromFile(log, position, maxBytes)
-      if (typeof fromFile === 'string') return fromFile
+      const fileRead = isInMemory ? null : this.#readFromFile(log, position, maxBytes)
+      if (typeof fileRead === 'string') return fileRead
       const limits = {
         maxBytes: Math.min(maxBytes, responseLimits.maxBytes),
         endOffset: log.logEndOffset,
         minOneBatch: responseLimits.minOneBatch,
       }
       try {
-        records = fromFile?.take(limits).records ?? log.read(position.fetchOffset, limits)
+        records = fileRead?.take(limits).records ?? log.read(position.fetchOffset, limits)
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
-        return resultOf(position, partition, {
-          errorCode: this.#context.storageErrors.ofRead(partition, error),
+        return buildResult(position, partition, {
+          errorCode: this.#context.storageErrors.codeForReadError(partition, error),
         })
       }
       // Discard an empty read, so that it does not mask records appended later.
-      if (fromFile?.sizeBytes === 0) position.dropFromFile()
-      if (records.length === 0) return 'noRoom'
-      if (isThrottled) throttle.used(position, records.length)
+      if (fileRead?.sizeBytes === 0) position.dropFileRead()
+      if (records.length === 0) return 'responseFull'
+      if (isThrottled) throttle.recordUsage(position, records.length)
     }
     // Followers delete everything below this offset, and may have the last copy of a missing
     // prefix.
@@ -147,7 +155,7 @@ export class ReplicaFetches {
     if (!hasChanged) return 'nothingNew'
     const followerHasMore = Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
     const missingFromOffset = followerHasMore ? logStartOffset : null
-    return resultOf(position, partition, { records, logStartOffset, missingFromOffset })
+    return buildResult(position, partition, { records, logStartOffset, missingFromOffset })
   }
 
   #acquireThrottle(partition: Partition, position: FollowerPosition): number {
@@ -156,34 +164,34 @@ export class ReplicaFetches {
       lag: partition.logEndOffset - position.fetchOffset,
       maxBytes: Math.min(position.maxBytes, responseBytesMax),
       wake: () => {
-        const isWanted = position.session.positions.has(position) && partition.leading !== null
-        if (isWanted) this.#sessions.wake([position])
-        return isWanted
+        const isStillNeeded = position.session.positions.has(position) && partition.leading !== null
+        if (isStillNeeded) this.#sessions.wake([position])
+        return isStillNeeded
       },
     })
   }
 
   /** Returns the completed file read, or the reason why there are no records yet. */
-  #fromFile(
+  #readFromFile(
     log: PartitionLog,
     position: FollowerPosition,
     maxBytes: number,
   ): FileFetch | 'nothingNew' | 'awaitsRead' {
-    const { fromFile: known, session } = position
+    const { fileRead: known, session } = position
     if (known !== null && !known.isLoaded) return 'nothingNew'
-    if (known !== null && known.isOf(log)) return known
-    position.dropFromFile()
+    if (known !== null && known.isValidFor(log)) return known
+    position.dropFileRead()
     if (session.readingFiles.size >= readingFilesMax) return 'awaitsRead'
-    const fromFile = new FileFetch(log, position.fetchOffset, {
+    const fileRead = new FileFetch(log, position.fetchOffset, {
       maxBytes: Math.min(maxBytes, responseBytesMax),
       endOffset: log.logEndOffset,
       minOneBatch: true,
       reader: 'replica',
     })
-    position.fromFile = fromFile
+    position.fileRead = fileRead
     session.readingFiles.add(position)
-    void fromFile.loaded.then(() => {
-      if (position.fromFile === fromFile) this.#sessions.wake([position])
+    void fileRead.loaded.then(() => {
+      if (position.fileRead === fileRead) this.#sessions.wake([position])
     })
     return 'nothingNew'
   }
@@ -206,12 +214,12 @@ function isBehind(partition: Partition, position: FollowerPosition): boolean {
  * While a leadership transfer is pending, an out-of-sync follower gets a retriable error instead of
  * having to reset its log, because the next leader may have the records that it needs.
  */
-function outOfRangeError({ service, isr }: Partition, { session }: FollowerPosition): number {
-  const mayWait = service !== 'full' && !isr.includes(session.replicaId)
+function outOfRangeError({ servingMode, isr }: Partition, { session }: FollowerPosition): number {
+  const mayWait = servingMode !== 'full' && !isr.includes(session.replicaId)
   return mayWait ? errorCodes.OFFSET_NOT_AVAILABLE : errorCodes.OFFSET_OUT_OF_RANGE
 }
 
-function errorOf(partition: Partition, position: FollowerPosition): number {
+function validatePosition(partition: Partition, position: FollowerPosition): number {
   const epochError = leaderEpochError(partition, position.currentLeaderEpoch)
   if (epochError !== errorCodes.NONE) return epochError
   if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER
@@ -254,7 +262,7 @@ function isUnverifiable({ log, leading }: Partition, position: FollowerPosition)
 }
 
 /** `partition` is null if this broker does not host it. */
-function resultOf(
+function buildResult(
   position: FollowerPosition,
   partition: Partition | null,
   found: Partial<

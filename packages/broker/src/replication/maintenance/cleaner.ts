@@ -4,7 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
 /** A pass that ran out of disk space is retried when there is 25% more, or after this time. */
-const starvedPauseMs = 10 * 60_000
+const outOfSpaceBackoffMs = 10 * 60_000
 const rateCheckMs = 1_000
 
 /**
@@ -19,7 +19,7 @@ export class Cleaner {
   #backoff: { readonly sinceMs: number; readonly lengthMs: number } | null = null
   #isStopped = false
   /** Logs whose last pass ran out of disk space, and the free space when that pass started. */
-  readonly #starved = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
+  readonly #outOfSpace = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
   #spareAtStartBytes = 0
 
   constructor(context: ReplicationContext) {
@@ -56,10 +56,10 @@ export class Cleaner {
   #clean(partitions: readonly Partition[], from: number): void {
     for (let at = from; at < partitions.length; at++) {
       const partition = partitions[at] as Partition
-      const pass = this.#guarded(partition, () => this.#begin(partition))
+      const pass = this.#runOrFail(partition, () => this.#startPass(partition))
       if (pass === null) continue
       if (pass instanceof Promise) {
-        void this.#guardedAsync(partition, () => pass.then(() => at)).then(next =>
+        void this.#runOrFailAsync(partition, () => pass.then(() => at)).then(next =>
           this.#after(0, () => this.#clean(partitions, next ?? at + 1)),
         )
         return
@@ -74,7 +74,7 @@ export class Cleaner {
    * Starts a compaction pass. Returns a promise if files must be read first to decide whether a
    * pass is needed.
    */
-  #begin(partition: Partition): CompactionPass | Promise<void> | null {
+  #startPass(partition: Partition): CompactionPass | Promise<void> | null {
     if (!this.#mayHaveSpace(partition)) return null
     const nowWallMs = this.#context.clock.wallMs()
     const reading = partition.log.prepareCompaction(partition.highWatermark, nowWallMs)
@@ -87,19 +87,19 @@ export class Cleaner {
   /** The space that a pass needs is unknown in advance: it may keep every record or almost none. */
   #mayHaveSpace(partition: Partition): boolean {
     const { disks, clock } = this.#context
-    const spareBytes = disks.own.spareBytes('compaction')
+    const spareBytes = disks.local.spareBytes('compaction')
     this.#spareAtStartBytes = spareBytes
-    const starved = this.#starved.get(partition)
-    if (starved === undefined || spareBytes <= 0) return spareBytes > 0
-    const isDue = clock.monotonicMs() - starved.atMs > starvedPauseMs
-    return isDue || spareBytes > starved.spareBytes * 1.25
+    const lastFailure = this.#outOfSpace.get(partition)
+    if (lastFailure === undefined || spareBytes <= 0) return spareBytes > 0
+    const isDue = clock.monotonicMs() - lastFailure.atMs > outOfSpaceBackoffMs
+    return isDue || spareBytes > lastFailure.spareBytes * 1.25
   }
 
-  #starve(pass: CompactionPass, partition: Partition): void {
+  #abandonForSpace(pass: CompactionPass, partition: Partition): void {
     const { clock, logEvent } = this.#context
     const spareBytes = this.#spareAtStartBytes
-    this.#starved.set(partition, { spareBytes, atMs: clock.monotonicMs() })
-    this.#guarded(partition, () => pass.abandon())
+    this.#outOfSpace.set(partition, { spareBytes, atMs: clock.monotonicMs() })
+    this.#runOrFail(partition, () => pass.abandon())
     const fields = { topic: partition.topicName, partition: partition.partition }
     logEvent('warn', 'not enough disk space to compact log', {
       ...fields,
@@ -108,13 +108,13 @@ export class Cleaner {
   }
 
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
-    if (this.#context.disks.own.spareBytes('compaction') <= 0) {
-      this.#starve(pass, partition)
+    if (this.#context.disks.local.spareBytes('compaction') <= 0) {
+      this.#abandonForSpace(pass, partition)
       return this.#after(0, next)
     }
     const { movedBytes } = pass
-    void this.#guardedAsync(partition, () => pass.stepAsync()).then(hasMore =>
-      this.#afterMoving(
+    void this.#runOrFailAsync(partition, () => pass.stepAsync()).then(hasMore =>
+      this.#afterThrottle(
         pass.movedBytes - movedBytes,
         hasMore === true ? () => this.#step(pass, partition, next) : next,
       ),
@@ -125,26 +125,26 @@ export class Cleaner {
    * Waits for the time that these bytes take at the cleaner's I/O rate limit, which may change
    * during the wait.
    */
-  #afterMoving(bytes: number, run: () => void): void {
+  #afterThrottle(bytes: number, run: () => void): void {
     const { config, table } = this.#context
     const perMs = (config.rates?.(table.image).cleaner ?? Infinity) / 1000
     if (bytes / perMs <= rateCheckMs) this.#after(bytes / perMs, run)
-    else this.#after(rateCheckMs, () => this.#afterMoving(bytes - perMs * rateCheckMs, run))
+    else this.#after(rateCheckMs, () => this.#afterThrottle(bytes - perMs * rateCheckMs, run))
   }
 
-  #guarded<T>(partition: Partition, work: () => T): T | null {
+  #runOrFail<T>(partition: Partition, work: () => T): T | null {
     try {
       return partition.failure ? null : work()
     } catch (error) {
-      return this.#failed(partition, error)
+      return this.#handleError(partition, error)
     }
   }
 
-  async #guardedAsync<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
+  async #runOrFailAsync<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
     try {
       return partition.failure ? null : await work()
     } catch (error) {
-      return this.#failed(partition, error)
+      return this.#handleError(partition, error)
     }
   }
 
@@ -152,7 +152,7 @@ export class Cleaner {
    * A failed write takes only this replica offline. Corruption aborts the pass: the log keeps
    * serving its intact batches, and no corrupt batch is copied.
    */
-  #failed(partition: Partition, error: unknown): null {
+  #handleError(partition: Partition, error: unknown): null {
     if (!(error instanceof ClusterError)) throw error
     // The log has reported a read error, and the next round tries again.
     if (this.#isStopped || error instanceof ReadError) return null

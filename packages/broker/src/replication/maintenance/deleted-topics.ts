@@ -37,7 +37,7 @@ export class DeletedTopics {
     return this.#context.controller
       .request('replicasDeleted', request, timeoutMs)
       .then(({ errorCode }) => {
-        if (errorCode !== errorCodes.NONE) return 'afterPause'
+        if (errorCode !== errorCodes.NONE) return 'afterBackoff'
         for (const topicId of topicIds) this.#topicIds.delete(topicId)
         return 'now'
       })

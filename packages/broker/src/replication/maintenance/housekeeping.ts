@@ -55,17 +55,17 @@ export class Housekeeping {
     const { context, leaderSide } = this.#options
     const { config, table } = context
     this.#every(config.replicaLagTimeMaxMs / 2, () =>
-      this.#spread(table, partition => leaderSide.tick([partition])),
+      this.#runInSlices(table, partition => leaderSide.tick([partition])),
     )
     this.#every(underReplicatedCheckMs, () => leaderSide.tick(leaderSide.underReplicated))
     this.#every(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint())
     this.#every(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
     this.#every(config.retentionCheckIntervalMs, () => this.retain())
     this.#every(config.producerExpirationCheckIntervalMs, () =>
-      this.#spread(table, ({ log }) => log.expireProducers(context.clock.wallMs())),
+      this.#runInSlices(table, ({ log }) => log.expireProducers(context.clock.wallMs())),
     )
     this.#every(flushCheckMs, () =>
-      this.#spread(table.flushedPeriodically, partition => this.#flushIfDue(partition)),
+      this.#runInSlices(table.flushedPeriodically, partition => this.#flushIfDue(partition)),
     )
     this.#every(fullDiskCheckMs, () => this.#checkDisks())
     this.#cleaner.start()
@@ -82,14 +82,14 @@ export class Housekeeping {
   #checkDisks(): void {
     const { context, leaderSide, logs } = this.#options
     const { disks, table } = context
-    if (disks.isAnyFull) this.#spread(table, partition => leaderSide.tick([partition]))
-    if (!disks.own.isLow) return
+    if (disks.isAnyFull) this.#runInSlices(table, partition => leaderSide.tick([partition]))
+    if (!disks.local.isLow) return
     logs.reclaimSpace()
     if (this.#isFreeingSpace) return
     this.#isFreeingSpace = true
-    this.#spread(
+    this.#runInSlices(
       table,
-      partition => this.#retain(partition),
+      partition => this.#applyRetention(partition),
       () => (this.#isFreeingSpace = false),
     )
   }
@@ -102,7 +102,7 @@ export class Housekeeping {
 
   /** Removes the segments that exceed their topic's retention by age or by size. */
   retain(): void {
-    this.#spread(this.#options.context.table, partition => this.#retain(partition))
+    this.#runInSlices(this.#options.context.table, partition => this.#applyRetention(partition))
   }
 
   /**
@@ -140,14 +140,14 @@ export class Housekeeping {
     }
   }
 
-  #retain(partition: Partition): Promise<void> | undefined {
+  #applyRetention(partition: Partition): Promise<void> | undefined {
     // The log never had a record.
     if (!partition.log.isOnDisk) return undefined
     const { context, leaderSide } = this.#options
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
     // Roll the active segment, because only a closed segment can be removed after DeleteRecords.
-    if (context.disks.own.isLow && partition.logStartOffset === partition.logEndOffset)
+    if (context.disks.local.isLow && partition.logStartOffset === partition.logEndOffset)
       partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
     if (reading !== null) return reading
@@ -187,12 +187,12 @@ export class Housekeeping {
    * Runs a job over many partitions in slices. A job that must read files first returns a promise
    * and is called again afterwards, while the remaining partitions wait.
    */
-  #spread(
-    among: Iterable<Partition>,
+  #runInSlices(
+    targets: Iterable<Partition>,
     job: (partition: Partition) => Promise<void> | void,
     done?: () => void,
   ): void {
-    const partitions = [...among]
+    const partitions = [...targets]
     const runFrom = (from: number): void => {
       if (this.#isStopped) return
       const next = Math.min(from + logsPerIteration, partitions.length)
@@ -205,13 +205,13 @@ export class Housekeeping {
           reading.then(
             () => runFrom(at),
             (error: unknown) => {
-              this.#failed(partition, error)
+              this.#handleError(partition, error)
               runFrom(at + 1)
             },
           )
           return
         } catch (error) {
-          this.#failed(partition, error)
+          this.#handleError(partition, error)
         }
       }
       if (next < partitions.length) this.#at(this.#nowMs, () => runFrom(next))
@@ -220,7 +220,7 @@ export class Housekeeping {
     runFrom(0)
   }
 
-  #failed(partition: Partition, error: unknown): void {
+  #handleError(partition: Partition, error: unknown): void {
     if (!(error instanceof ClusterError)) throw error
     // The log has reported a read error, and the next round tries again.
     if (error instanceof ReadError) return

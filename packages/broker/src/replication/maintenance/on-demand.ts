@@ -43,7 +43,7 @@ export async function compactNow(
     )
     if (pass === null) return
     while (await pass.stepAsync()) {
-      if (context.disks.own.spareBytes('compaction') <= 0) return pass.abandon()
+      if (context.disks.local.spareBytes('compaction') <= 0) return pass.abandon()
       await pause(clock, 0)
     }
   }
@@ -53,7 +53,7 @@ export async function compactNow(
  * Returns the log start offset that time-based and size-based retention would produce if it removed
  * individual records instead of segments. As with segments, at least `retention.bytes` remain.
  */
-export async function expiredBelow(
+export async function retentionStartOffset(
   { log, highWatermark }: Partition,
   nowWallMs: number,
 ): Promise<Offset> {
@@ -61,9 +61,9 @@ export async function expiredBelow(
   let offset = log.logStartOffset
   if (!cleanupDelete) return offset
   if (retentionMs >= 0) {
-    const kept =
+    const firstRetained =
       (await log.offsetForTimestampAsync(nowWallMs - retentionMs))?.offset ?? highWatermark
-    offset = Math.min(highWatermark, Math.max(offset, kept))
+    offset = Math.min(highWatermark, Math.max(offset, firstRetained))
   }
   if (retentionBytes < 0) return offset
   const batches: { readonly endOffset: Offset; readonly sizeBytes: number }[] = []
@@ -81,10 +81,10 @@ export async function expiredBelow(
     })
     at = batches.at(-1)?.endOffset ?? highWatermark
   }
-  let leftBytes = batches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  let remainingBytes = batches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   for (const { endOffset, sizeBytes } of batches) {
-    if (leftBytes - sizeBytes < retentionBytes) break
-    leftBytes -= sizeBytes
+    if (remainingBytes - sizeBytes < retentionBytes) break
+    remainingBytes -= sizeBytes
     offset = endOffset
   }
   return offset

@@ -48,7 +48,7 @@ export class CorruptReplicas {
   /** When each replica was last quarantined and rebuilt. */
   readonly #quarantinedMs = new Map<string, number>()
   /** The final sizes of the rebuilds in progress, which compete for free space. */
-  readonly #copies = new Map<string, PartitionName & { readonly sizeBytes: number }>()
+  readonly #rebuilds = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
   constructor(
     context: ReplicationContext,
@@ -61,7 +61,7 @@ export class CorruptReplicas {
     this.#followerSide = followerSide
     this.unreadable = new UnreadableReplicas(context, {
       repair: partition => {
-        if (this.mustLeave(partition.topicId, partition.image)) this.leaveIsrIfNeeded(partition)
+        if (this.mustLeaveIsr(partition.topicId, partition.image)) this.leaveIsrIfNeeded(partition)
         // The follower has stopped fetching for a repair that has since been deferred.
         else if (partition.role === 'offline' && partition.leader !== noLeader) resume(partition)
       },
@@ -69,7 +69,7 @@ export class CorruptReplicas {
       failOver: ({ topicId, image: { partition, leaderEpoch } }) =>
         lost.leaveIsr(topicId, partition, {
           isServing: true,
-          isWanted: now => now.leaderEpoch === leaderEpoch || this.mustLeave(topicId, now),
+          isStillNeeded: now => now.leaderEpoch === leaderEpoch || this.mustLeaveIsr(topicId, now),
         }),
       recovered: resume,
     })
@@ -108,39 +108,39 @@ export class CorruptReplicas {
     const { table, brokerId } = this.#context
     const partition = table.get(topicId, number)
     if (partition === undefined || !this.unreadable.needsRepair(partition)) return false
-    if (this.#deferralOf(partition, replicas.length) !== null) return false
+    if (this.#deferralReason(partition, replicas.length) !== null) return false
     if (this.#wasRebuiltRecently(partitionKey(topicId, number))) return false
     return replicas.every(id => id === brokerId || isr.includes(id))
   }
 
-  #deferralOf(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
+  #deferralReason(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
     if (replicaCount <= partition.config.minInsyncReplicas) return 'minIsr'
-    const { own } = this.#context.disks
+    const { local } = this.#context.disks
     // Like compaction, this copy must not be what makes the node reject producers.
-    const spareBytes = own.spareBytes('compaction') - this.#bytesLeftToCopy()
-    return own.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
+    const spareBytes = local.spareBytes('compaction') - this.#bytesLeftToCopy()
+    return local.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
   }
 
   #bytesLeftToCopy(): number {
     const { table, brokerId } = this.#context
     let bytes = 0
-    for (const [key, { topicId, partition, sizeBytes }] of this.#copies) {
-      const copy = table.get(topicId, partition)
-      if (copy === undefined || copy.isr.includes(brokerId)) this.#copies.delete(key)
-      else bytes += Math.max(0, sizeBytes - copy.sizeBytes)
+    for (const [key, { topicId, partition, sizeBytes }] of this.#rebuilds) {
+      const replica = table.get(topicId, partition)
+      if (replica === undefined || replica.isr.includes(brokerId)) this.#rebuilds.delete(key)
+      else bytes += Math.max(0, sizeBytes - replica.sizeBytes)
     }
     return bytes
   }
 
   reserveSpaceFor({ topicId, partition, sizeBytes }: Partition): void {
-    this.#copies.set(partitionKey(topicId, partition), { topicId, partition, sizeBytes })
+    this.#rebuilds.set(partitionKey(topicId, partition), { topicId, partition, sizeBytes })
   }
 
   get warnings(): string[] {
     const reasons = this.unreadable
       .all()
       .filter(each => each.replicas.length > 1 && this.unreadable.needsRepair(each))
-      .flatMap(each => this.#deferralOf(each, each.replicas.length) ?? [])
+      .flatMap(each => this.#deferralReason(each, each.replicas.length) ?? [])
     const deferrals = [...new Set(reasons)].map(
       reason =>
         `Node ${this.#context.brokerId} defers the repair of an unreadable replica, because ` +
@@ -150,7 +150,7 @@ export class CorruptReplicas {
   }
 
   /** True if the replica needs repair and is in the ISR or ELR, where its records are relied on. */
-  mustLeave(topicId: TopicId, image: PartitionImage): boolean {
+  mustLeaveIsr(topicId: TopicId, image: PartitionImage): boolean {
     return this.#isRepairDue(topicId, image) && isInIsrOrElr(image, this.#context.brokerId)
   }
 
@@ -160,11 +160,11 @@ export class CorruptReplicas {
    */
   leaveIsrIfNeeded(partition: Partition): void {
     const { topicId, image } = partition
-    if (!this.mustLeave(topicId, image)) return
+    if (!this.mustLeaveIsr(topicId, image)) return
     this.#followerSide.unfollow(partition)
     this.#lost.leaveIsr(topicId, image.partition, {
       isServing: true,
-      isWanted: now => this.#isRepairDue(topicId, now),
+      isStillNeeded: now => this.#isRepairDue(topicId, now),
     })
   }
 
@@ -183,8 +183,8 @@ export class CorruptReplicas {
   mayRebuild(partition: Partition, image: PartitionImage): boolean {
     const { brokerId } = this.#context
     if (!this.#isRepairDue(partition.topicId, image) || partition.following) return false
-    const isLedElsewhere = image.leader !== brokerId && image.leader !== noLeader
-    return isLedElsewhere && !this.mustLeave(partition.topicId, image)
+    const hasOtherLeader = image.leader !== brokerId && image.leader !== noLeader
+    return hasOtherLeader && !this.mustLeaveIsr(partition.topicId, image)
   }
 
   /**
@@ -207,6 +207,6 @@ export class CorruptReplicas {
     const key = partitionKey(topicId, partition)
     this.#corrupt.delete(key)
     this.#quarantinedMs.delete(key)
-    this.#copies.delete(key)
+    this.#rebuilds.delete(key)
   }
 }

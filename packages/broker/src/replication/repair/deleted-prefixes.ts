@@ -82,33 +82,35 @@ export class DeletedPrefixes {
   }
 
   onElected(partition: Partition): void {
-    if (this.#context.missingPrefixes.of(partition.log) !== null) partition.service = 'standby'
+    if (this.#context.missingPrefixes.of(partition.log) !== null) partition.servingMode = 'standby'
   }
 
   /** Coordinators must not load their state from a log while a more complete one may take over. */
   whenServing(partition: Partition, onServing: () => void): void {
-    if (partition.service === 'standby') this.#onServing.set(partition, onServing)
+    if (partition.servingMode === 'standby') this.#onServing.set(partition, onServing)
     else onServing()
   }
 
   onResigned(partition: Partition): void {
-    partition.service = 'full'
+    partition.servingMode = 'full'
     this.#onServing.delete(partition)
     this.#transfers.delete(partition)
   }
 
   /** Called after every change of the ISR or of a follower's position. */
-  review(partition: Partition, leading: LeaderState): void {
+  transferIfNeeded(partition: Partition, leading: LeaderState): void {
     const prefix = this.#context.missingPrefixes.of(partition.log)
     if (prefix === null) return this.#serve(partition)
-    const best = this.#successorOf(partition, leading)
+    const best = this.#chooseSuccessor(partition, leading)
     if (best === undefined) {
-      const isGoneEverywhere = leading.progress.every(one => one.logStartOffset >= prefix.toOffset)
-      if (isGoneEverywhere) this.#acceptLoss(partition, prefix)
+      const isMissingOnAllReplicas = leading.progress.every(
+        replica => replica.logStartOffset >= prefix.toOffset,
+      )
+      if (isMissingOnAllReplicas) this.#acceptLoss(partition, prefix)
       return this.#serve(partition)
     }
     if (best.logStartOffset < 0) return
-    if (partition.service === 'full') partition.service = 'draining'
+    if (partition.servingMode === 'full') partition.servingMode = 'draining'
     if (!this.#transfers.has(partition)) this.#transfers.set(partition, partition.logEndOffset)
     this.#loop.schedule()
   }
@@ -118,7 +120,7 @@ export class DeletedPrefixes {
   }
 
   /** A follower that has not fetched yet has start offset −1, so it sorts first. */
-  #successorOf(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
+  #chooseSuccessor(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs < this.#backoffUntilMs) return undefined
     const usesReserve = internalTopics.has(partition.topicName)
@@ -128,13 +130,13 @@ export class DeletedPrefixes {
           logStartOffset < partition.logStartOffset &&
           leading.isrState.isr.has(brokerId) &&
           nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
-          !this.#context.disks.lacksSpace(brokerId, usesReserve),
+          !this.#context.disks.isFull(brokerId, usesReserve),
       )
       .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
   }
 
   #serve(partition: Partition): void {
-    if (partition.service === 'full') return
+    if (partition.servingMode === 'full') return
     const onServing = this.#onServing.get(partition)
     this.onResigned(partition)
     onServing?.()
@@ -155,10 +157,10 @@ export class DeletedPrefixes {
   #send(): Promise<NextRequest> | null {
     const { brokerId, brokerEpoch, controller } = this.#context
     const partitions = [...this.#transfers]
-      .flatMap(([partition, endOffset]) => this.#requestFor(partition, endOffset) ?? [])
+      .flatMap(([partition, endOffset]) => this.#transferRequest(partition, endOffset) ?? [])
       .slice(0, partitionsPerRequestMax)
     if (partitions.length === 0) {
-      this.#loop.forgetFailures()
+      this.#loop.resetBackoff()
       return null
     }
     // The request is repeated until the metadata ends this leadership.
@@ -174,7 +176,7 @@ export class DeletedPrefixes {
           (_, at) => response.partitions[at]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
         )
         if (rejected.length > 0) this.#skipSuccessors(rejected.map(each => each.successor))
-        return 'afterPause'
+        return 'afterBackoff'
       })
   }
 
@@ -182,13 +184,13 @@ export class DeletedPrefixes {
     const untilMs = this.#context.clock.monotonicMs() + hungSuccessorBackoffMs
     for (const id of brokerIds) this.#skippedUntilMs.set(id, untilMs)
     for (const partition of this.#transfers.keys())
-      if (partition.leading) this.review(partition, partition.leading)
+      if (partition.leading) this.transferIfNeeded(partition, partition.leading)
   }
 
-  #requestFor(partition: Partition, endOffset: Offset) {
+  #transferRequest(partition: Partition, endOffset: Offset) {
     const { leading } = partition
     if (leading?.isrState.kind !== 'committed') return null
-    const successor = this.#successorOf(partition, leading)
+    const successor = this.#chooseSuccessor(partition, leading)
     if (successor === undefined || successor.logEndOffset < endOffset) return null
     return {
       topicId: partition.topicId,

@@ -27,7 +27,7 @@ export class LeaderlessReplicas {
   readonly #logs: LogDirectory
   readonly #isCorrupt: (topicId: TopicId, partition: number) => boolean
   readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
-  readonly #endOfTurn: EndOfTurn
+  readonly #endOfIteration: EndOfTurn
   #isInFlight = false
   #cancelRepeat: (() => void) | null = null
   #isStopped = false
@@ -37,12 +37,12 @@ export class LeaderlessReplicas {
   constructor(
     context: ReplicationContext,
     logs: LogDirectory,
-    isDamaged: (topicId: TopicId, partition: number) => boolean,
+    isCorrupt: (topicId: TopicId, partition: number) => boolean,
   ) {
     this.#context = context
     this.#logs = logs
-    this.#isCorrupt = isDamaged
-    this.#endOfTurn = new EndOfTurn(context.clock, () => this.#report())
+    this.#isCorrupt = isCorrupt
+    this.#endOfIteration = new EndOfTurn(context.clock, () => this.#report())
   }
 
   onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {
@@ -53,7 +53,7 @@ export class LeaderlessReplicas {
       return
     }
     this.#leaderless.set(key, { topicId, partition })
-    this.#endOfTurn.request()
+    this.#endOfIteration.request()
   }
 
   forget(topicId: TopicId, partition: number): void {
@@ -95,7 +95,7 @@ export class LeaderlessReplicas {
 
   stop(): void {
     this.#isStopped = true
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
     this.#cancelRepeat?.()
   }
 
@@ -104,7 +104,7 @@ export class LeaderlessReplicas {
     this.#cancelRepeat?.()
     this.#cancelRepeat = null
     this.#startTrackingIfSafe()
-    const reports = [...this.#leaderless.values()].flatMap(one => this.#reportOf(one) ?? [])
+    const reports = [...this.#leaderless.values()].flatMap(each => this.#buildReport(each) ?? [])
     if (reports.length === 0) return
     this.#isInFlight = true
     void this.#send(reports).then(() => {
@@ -141,7 +141,7 @@ export class LeaderlessReplicas {
   }
 
   /** Returns null if the partition is gone. */
-  #reportOf({ topicId, partition: number }: PartitionName): Report | null {
+  #buildReport({ topicId, partition: number }: PartitionName): Report | null {
     const { table } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[number]
     if (image === undefined) return null
@@ -156,7 +156,7 @@ export class LeaderlessReplicas {
     }
     const { log, highWatermark, failure } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
-    const isDamaged = this.#isCorrupt(topicId, number)
+    const isCorrupt = this.#isCorrupt(topicId, number)
     const loss = this.#logs.lossOf(log)
     // A read found corruption, and there may be more anywhere in the log.
     const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }
@@ -167,8 +167,8 @@ export class LeaderlessReplicas {
       logEndOffset,
       highWatermark,
       previousEndOffset: loss?.previousEndOffset ?? 0,
-      isDamaged: isDamaged || failure !== null,
-      gaps: isDamaged && failure === null ? gaps : null,
+      isDamaged: isCorrupt || failure !== null,
+      gaps: isCorrupt && failure === null ? gaps : null,
       epochStarts: partition.lastEpochs(epochStartsMax),
       isKnownEmpty: this.#logs.isKnownEmpty(log),
       hasLostSyncedRecords: loss?.isOfUnsyncedTail === false,

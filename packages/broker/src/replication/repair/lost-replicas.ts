@@ -14,7 +14,7 @@ interface LeaveConditions {
   /** The replica can still serve. As leader, it resigns only if another replica can take over. */
   readonly isServing?: boolean
   /** The request is withdrawn once this is false. */
-  readonly isWanted?: (image: PartitionImage) => boolean
+  readonly isStillNeeded?: (image: PartitionImage) => boolean
 }
 
 type LostReplica = PartitionName & LeaveConditions
@@ -47,11 +47,16 @@ export class LostReplicas {
   /**
    * Returns null if no request is needed. Without a leader, this replica may be the best available.
    */
-  #imageToLeave({ topicId, partition, isServing, isWanted }: LostReplica): PartitionImage | null {
+  #imageToLeave({
+    topicId,
+    partition,
+    isServing,
+    isStillNeeded,
+  }: LostReplica): PartitionImage | null {
     const { table, brokerId } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[partition]
     if (image === undefined || image.leader === noLeader) return null
-    if (isWanted?.(image) === false) return null
+    if (isStillNeeded?.(image) === false) return null
     if (image.leader === brokerId) return isServing && !this.hasSuccessor(image) ? null : image
     return isInIsrOrElr(image, brokerId) ? image : null
   }
@@ -66,10 +71,10 @@ export class LostReplicas {
     for (const [key, lost] of this.#lost) if (!this.#imageToLeave(lost)) this.#lost.delete(key)
     const partitions = [...this.#lost.values()].slice(0, partitionsPerRequestMax).flatMap(lost => {
       const image = this.#imageToLeave(lost)
-      return image ? [this.#changeWithoutMe(lost.topicId, image)] : []
+      return image ? [this.#isrChangeWithoutSelf(lost.topicId, image)] : []
     })
     if (partitions.length === 0) {
-      this.#loop.forgetFailures()
+      this.#loop.resetBackoff()
       return null
     }
     const { brokerId, brokerEpoch } = this.#context
@@ -80,11 +85,11 @@ export class LostReplicas {
         if (errorCode === errorCodes.NONE) this.#lost.delete(partitionKey(topicId, partition))
         else isAccepted = false
       }
-      return isAccepted ? 'now' : 'afterPause'
+      return isAccepted ? 'now' : 'afterBackoff'
     })
   }
 
-  #changeWithoutMe(topicId: TopicId, image: PartitionImage) {
+  #isrChangeWithoutSelf(topicId: TopicId, image: PartitionImage) {
     const { table, brokerId } = this.#context
     return {
       topicId,

@@ -26,7 +26,7 @@ export class MissingRecords {
    * Discards the losses of partitions no longer assigned to this broker, whose directories were
    * removed on purpose.
    */
-  forgetOthers(isHosted: (topicId: TopicId, partition: number) => boolean): void {
+  forgetUnassigned(isHosted: (topicId: TopicId, partition: number) => boolean): void {
     const { topicsByName } = this.#context.table.image
     for (const loss of Array.from(this.#logs.losses())) {
       const topicId = loss.topicId ?? topicsByName.get(loss.topicName)?.id
@@ -40,7 +40,11 @@ export class MissingRecords {
     if (loss === undefined) return
     const reason = loss.logEndOffset === null ? 'missingDirectory' : 'missingEnd'
     const facts = { reason, code: null } as const
-    this.#context.emit({ kind: 'replica.damaged', facts, ...this.#placeOf(partition, loss) })
+    this.#context.emit({
+      kind: 'replica.damaged',
+      facts,
+      ...this.#lossEventFields(partition, loss),
+    })
   }
 
   /** Once another broker leads, this is just an ordinary lagging replica. */
@@ -61,17 +65,17 @@ export class MissingRecords {
       kind: 'replica.salvaged',
       facts: { reason: 'missing' },
       cost: { lostRecords: Math.max(0, loss.previousEndOffset - partition.logEndOffset) },
-      ...this.#placeOf(partition, loss),
+      ...this.#lossEventFields(partition, loss),
     })
     const hasOtherReplicas = image.replicas.length > 1
-    const terms = {
+    const options = {
       leaderEpoch: image.leaderEpoch,
       nowWallMs: this.#context.clock.wallMs(),
       hasOtherReplicas,
     }
     try {
       if (hasOtherReplicas && loss.isOfUnsyncedTail) this.#logs.acceptLoss(loss)
-      else this.#logs.resumeAfterLoss(partition.log, terms)
+      else this.#logs.resumeAfterLoss(partition.log, options)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       this.#context.takeOffline(partition, error)
@@ -101,26 +105,26 @@ export class MissingRecords {
    * Returns the replicas with missing records. `corrupt` lists the open replicas in which a read
    * found corruption.
    */
-  all(damaged: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
+  all(corrupt: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
     const { table } = this.#context
-    const lacking = Array.from(this.#logs.damaged(), describeCorrupt)
+    const incomplete = Array.from(this.#logs.damaged(), describeCorrupt)
     for (const open of unreadable)
-      lacking.push({ ...describeOpen(open, 1, true), isUnreadable: true })
-    for (const { topicId, partition } of damaged) {
+      incomplete.push({ ...describeOpen(open, 1, true), isUnreadable: true })
+    for (const { topicId, partition } of corrupt) {
       const open = table.get(topicId, partition)
-      if (open) lacking.push(describeOpen(open, 1, true))
+      if (open) incomplete.push(describeOpen(open, 1, true))
     }
     for (const { topicId, topicName, partition, previousEndOffset } of this.#logs.losses()) {
       const open = table.get(
         topicId ?? table.image.topicsByName.get(topicName)?.id ?? '',
         partition,
       )
-      if (open) lacking.push(describeOpen(open, previousEndOffset - open.logEndOffset, false))
+      if (open) incomplete.push(describeOpen(open, previousEndOffset - open.logEndOffset, false))
     }
-    return lacking
+    return incomplete
   }
 
-  #placeOf(partition: Partition, loss: Loss): Pick<NewEvent, 'about' | 'details'> {
+  #lossEventFields(partition: Partition, loss: Loss): Pick<NewEvent, 'about' | 'details'> {
     const { directory, logEndOffset } = partition.log
     const { previousEndOffset, isOfUnsyncedTail } = loss
     return {
