@@ -50,6 +50,7 @@ export interface ConnectionContext {
    * further requests.
    */
   mutedForMs?: (() => number) | undefined
+  /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined
   /** Calls `listener` once when the connection closes. Returns a function that removes it. */
   onClose(listener: () => void): () => void

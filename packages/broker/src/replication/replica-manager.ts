@@ -483,10 +483,7 @@ export class ReplicaManager {
     }
   }
 
-  /**
-   * Takes only this partition offline. A failure of the whole directory is reported through
-   * `logs.failed`.
-   */
+  /** Takes one partition offline. Failures of the whole directory go through `logs.failed`. */
   #takeOffline(partition: Partition, error: ClusterError): void {
     if (partition.failure) return
     partition.failure = error
@@ -542,10 +539,7 @@ export class ReplicaManager {
     return this.recordDeletions.delete({ topicId, partition: number, offset, timeoutMs })
   }
 
-  /**
-   * Compacts this broker's replica at least up to `upTo`, ignoring the topic's compaction
-   * thresholds.
-   */
+  /** Compacts the local replica at least up to `upTo`, ignoring the compaction thresholds. */
   async compact(topicId: TopicId, number: number, upTo: Offset): Promise<void> {
     const partition = this.#table.get(topicId, number)
     if (partition) await compactNow(this.#context, partition, upTo)

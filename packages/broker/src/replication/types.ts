@@ -272,7 +272,7 @@ export interface FetchResult {
  */
 export interface Requester {
   readonly closed: boolean
-  /** Absent for the node's internal fetches, which have no memory limit. */
+  /** The memory budget for fetched records. Absent for internal fetches, which have no limit. */
   readonly recordRoom?: RecordMemory | undefined
   /** Returns a function that removes the listener. */
   onClose(listener: () => void): () => void
@@ -336,6 +336,7 @@ export interface IncompleteReplica extends PartitionName {
   readonly logEndOffset: Offset
   /** A lower bound on the number of missing offsets. */
   readonly missingCount: number
+  /** True if the log is corrupt, and false if it has only lost records. */
   readonly isDamaged: boolean
   /** True if reads fail with an I/O error, which an unclean election cannot fix. */
   readonly isUnreadable?: boolean
