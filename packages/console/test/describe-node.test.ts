@@ -178,7 +178,7 @@ test('a node lists its 2,000 busiest clients, with truncated IDs', () => {
     bytesOut: 0,
   }))
   const context = {
-    caller: { may: () => true },
+    caller: { isAllowed: () => true },
     clock: { monotonicMs: () => 0 },
     image: () => ({ topicsByName: new Map(), deletions: new Map() }),
     inspection: { facts: () => ({}), connections: () => connections },

@@ -28,7 +28,7 @@ export const accessMutations = {
     edits: [
       gate(
         'topics: { read: new Set(), write: new Set() }',
-        'topics: rights?.topics ?? { read: new Set(), write: new Set() }',
+        'topics: permissions?.topics ?? { read: new Set(), write: new Set() }',
       ),
     ],
     focus: 'access',
@@ -47,7 +47,7 @@ export const accessMutations = {
   sessionEndNotChecked: {
     row: null,
     rule: 'a connection is served after the end of its SASL session (KAFKA-9241)',
-    edits: [at('broker/src/sasl/session.ts')('nowMs >= this.#endsMs', 'false')],
+    edits: [at('broker/src/sasl/session.ts')('nowMs >= this.#expiresAtMs', 'false')],
     isBeyondSeeds: true,
     test: testIn('broker/test/sasl.test.ts')(
       'after the end of its session a client of SaslAuthenticate v%s is closed (KAFKA-9241)',

@@ -79,7 +79,7 @@ export const newGroupMutations = {
       'a lock that expires during a write is never released (KAFKA-19476)',
       sharePartition(
         '.expire(clock.monotonicMs())',
-        '.expire(clock.monotonicMs(), !term.active.writer.isIdle)',
+        '.expire(clock.monotonicMs(), !leadership.active.writer.isIdle)',
       ),
       window(
         '  expire(nowMs: number): number {\n',
@@ -111,7 +111,7 @@ export const newGroupMutations = {
   confirmsBeforeStored: bug(
     'an acknowledgement is confirmed before it is stored',
     sharePartition(
-      'const errorCode = await active.writer.stored()',
+      'const errorCode = await active.writer.whenPersisted()',
       'const errorCode = errorCodes.NONE',
     ),
   ),

@@ -111,7 +111,7 @@ export const operatorMutations = {
   cutDestroys: {
     row: null,
     rule: 'a follower discards committed records on truncation instead of quarantining them',
-    edits: [cuts('const kept = partition.log.keepTail(terms)', 'const kept = null')],
+    edits: [cuts('quarantine = partition.log.keepTail(options)', 'quarantine = null')],
     focus: 'operators',
   },
 } as const satisfies Record<string, Mutation>

@@ -114,8 +114,8 @@ export const replicationMutations = {
         'return this.fsyncsBeforeAck || (this.leading !== null && this.log.unwritten !== null)',
       ),
       partition(
-        'return this.claimableEndOffset >= this.log.logEndOffset',
-        'return !this.leading || this.claimableEndOffset >= this.log.logEndOffset',
+        'return this.durableEndOffset >= this.log.logEndOffset',
+        'return !this.leading || this.durableEndOffset >= this.log.logEndOffset',
       ),
     ],
     test: fsyncTest(
@@ -136,7 +136,7 @@ export const replicationMutations = {
         'if (result.diverging) {\n      this.hasTruncated = true',
       ),
       epochEnds(
-        'Math.min(leader.endOffset, own.endOffset, log.logEndOffset)',
+        'Math.min(leader.endOffset, followerEnd.endOffset, log.logEndOffset)',
         'Math.min(leader.endOffset, log.logEndOffset)',
       ),
     ],
@@ -180,7 +180,7 @@ export const replicationMutations = {
   B10: {
     row: 'B10',
     rule: 'an ISR change whose response is lost is never retried (KAFKA-14144)',
-    edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
+    edits: [isrChanges("    return 'afterBackoff'\n  }", '    return new Promise(() => {})\n  }')],
     focus: 'failovers',
     test: managerTest('an ISR change is retried until a controller responds (B10)'),
   },
@@ -218,7 +218,7 @@ export const replicationMutations = {
         "case 'discard':\n        return 'idle'",
       ),
       // The fetcher filters such responses by session epoch before the follower sees them.
-      fetcher('this.#options.applyLate(partition, follower, result)', 'this.#detach(partition)'),
+      fetcher('this.#options.applyStale(partition, follower, result)', 'this.#detach(partition)'),
     ],
     focus: 'failovers',
     test: managerTest(
@@ -271,8 +271,8 @@ export const replicationMutations = {
     rule: 'a non-leader responds with an error that producers treat as fatal (KAFKA-14034)',
     edits: [
       produce(
-        'if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)',
-        'if (!leading) return refused(errorCodes.INVALID_PRODUCER_EPOCH, partition.currentLeader)',
+        'if (!leading) return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)',
+        'if (!leading) return rejectedResult(errorCodes.INVALID_PRODUCER_EPOCH, partition.currentLeader)',
       ),
     ],
   },
