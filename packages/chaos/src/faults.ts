@@ -1,6 +1,6 @@
 /**
  * The fault names used in scenarios, hook scripts and histories. `remedy` is the action that
- * reverts a fault, and `by` is the mechanism that injects it into a local process.
+ * reverts a fault, and `mechanism` is how the fault is injected into a local process.
  */
 const faultTable = {
   /** Kills the process with SIGKILL. */
@@ -48,7 +48,7 @@ const faultTable = {
 export type Fault = keyof typeof faultTable
 export type Remedy = (typeof faultTable)[Fault]['remedy']
 type Means = (typeof faultTable)[Fault]['by']
-/** A fault that destroys files. */
+/** A fault that deletes or corrupts files. */
 export type Harm = { [F in Fault]: (typeof faultTable)[F]['by'] extends 'files' ? F : never }[Fault]
 export type Action = Fault | Remedy | 'back-up'
 

@@ -82,11 +82,15 @@ export class Nemesis {
     return until(what, poll, this.#target.electionTimeoutMs, statusPauseMs)
   }
 
-  /** Resolves when every node is serving requests and every replica is in sync. */
+  /**
+   * Resolves when the cluster has recovered: every node is serving requests and every replica is in
+   * sync.
+   */
   healed(): Promise<void> {
     return this.#target.healed()
   }
 
+  /** Returns the current partition leaders and the active controller. */
   view(): Promise<Leaders> {
     return this.#target.view()
   }

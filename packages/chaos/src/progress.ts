@@ -10,7 +10,7 @@ export interface Screen {
   show(line: string): void
 }
 
-/** What the load has done so far. */
+/** The workload's counters, for the progress output. */
 export interface ProgressCounters {
   readonly acknowledged: number
   /** Partitions of the first topic without a recent acknowledgement. */

@@ -9,7 +9,10 @@ import { isFault, remedyOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
 
-/** `isTerminated` is true if a fault has terminated the node's process, or is about to. */
+/**
+ * Restores a node when the process exits. `isTerminated` is true if a fault has terminated the
+ * node's process, or is about to.
+ */
 export type Rescue = (node: number, isTerminated: boolean) => void
 
 export interface RunOptions extends Omit<LoadOptions, 'file'> {

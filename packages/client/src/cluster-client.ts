@@ -253,15 +253,16 @@ export class ClusterClient {
   }
 
   /**
-   * Adds known broker addresses, so that the client keeps working if its bootstrap servers go down.
+   * Adds broker addresses to the client's metadata, so that it keeps working if its bootstrap
+   * servers go down.
    */
   learn(brokers: readonly (HostPort & { readonly nodeId: number })[]): void {
     for (const { nodeId, host, port } of brokers) this.#addresses.set(nodeId, { host, port })
   }
 
   /**
-   * Marks a broker to be tried last. A partitioned leader can report itself as the leader for a
-   * long time.
+   * Marks a broker as suspect, so that it is tried last. A partitioned leader can report itself as
+   * the leader for a long time.
    */
   doubt(broker: number | HostPort): void {
     const address = typeof broker === 'number' ? this.#addresses.get(broker) : broker

@@ -29,7 +29,8 @@ interface PartitionQueue {
   /** At most one batch is in flight, which preserves order across retries. */
   isSending: boolean
   /**
-   * Counts of records since the start: passed to `send`, delivered or failed, and due by a flush.
+   * Cumulative record counts. `accepted` counts records passed to `send`, `completed` those
+   * delivered or failed, and `flushUpTo` those that a flush is waiting for.
    */
   accepted: number
   completed: number
@@ -91,7 +92,7 @@ export class Producer {
   #producerEpoch = -1
   #bufferedBytes = 0
   #stickyPartition = -1
-  /** All sends that wait for buffer space share this. */
+  /** Resolves when buffer space is available. It is shared by all blocked sends. */
   #freed: PromiseWithResolvers<void> | null = null
   readonly #flushes = new Set<Flush>()
   #isInCallback = false

@@ -85,8 +85,9 @@ export interface ReaderOptions {
   readonly readCommitted: boolean
   readonly maxWaitMs?: number
   /**
-   * The reset policy for an out-of-range offset, for example after retention or topic recreation.
-   * `tell` is called on each reset.
+   * The offset reset policy (`auto.offset.reset`) for an out-of-range offset, for example after
+   * retention or topic recreation. `to` is the reset target, and `tell` is a callback for each
+   * reset.
    */
   readonly whenGone?: {
     readonly to: typeof earliest | typeof latest

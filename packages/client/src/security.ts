@@ -17,7 +17,10 @@ export interface ClientSecurity {
 export interface ClientTls {
   /** The trusted CAs (by default Node's) and the client certificate. */
   readonly context: SecureContextOptions
-  /** By default, both the certificate chain and the broker's host name are verified. */
+  /**
+   * What is verified: the certificate chain and the broker's host name (`hostName`, the default),
+   * only the chain (`authority`), or nothing.
+   */
   readonly verifies?: 'hostName' | 'authority' | 'nothing'
 }
 

@@ -9,7 +9,7 @@ import type { ConsumedRecord } from './reader.ts'
 
 /** A record that is locked for one member of a share group. */
 export interface AcquiredRecord extends ConsumedRecord {
-  /** This is 1 at the first delivery. */
+  /** The number of times that the record has been delivered, starting at 1. */
   readonly deliveryCount: number
   /** When the fetch was sent, as a `performance.now()` time. The lock was acquired no earlier. */
   readonly requestedAtMs: number

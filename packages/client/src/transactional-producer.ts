@@ -86,14 +86,14 @@ export class TransactionalProducer {
   }
 
   /**
-   * Waits for all sends and commits. If it rejects although all sends succeeded, the outcome is
-   * unknown.
+   * Waits for all sends and commits the transaction. If the commit fails although all sends
+   * succeeded, its outcome is unknown.
    */
   commit(): Promise<void> {
     return this.#end(true)
   }
 
-  /** Waits for all sends, and aborts them. */
+  /** Waits for all sends and aborts the transaction. */
   abort(): Promise<void> {
     return this.#end(false)
   }

@@ -25,8 +25,8 @@ export interface ConnectionRules {
   readonly countByIp: ReadonlyMap<string, number>
   readonly rateByIp: ReadonlyMap<string, number>
   /**
-   * This listener may exceed the broker-wide count by `reservedCount` connections, and is exempt
-   * from the broker-wide rate limit.
+   * The listener (the inter-broker one) that may exceed the broker-wide connection limit by a few
+   * connections, and is exempt from the broker-wide rate limit.
    */
   readonly reservedListener: string
   /**

@@ -15,6 +15,7 @@ export interface ConsoleConfig {
    * `console.user`: users log in with their Kafka credentials.
    */
   readonly hasKey: boolean
+  /** Who may use the console without logging in. */
   readonly admits: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
   readonly hasAnonymousWrite: boolean

@@ -37,7 +37,8 @@ export function dropInvalidEmptyValues(
     const phrase = 'configuration keys cannot be empty; using their defaults'
     notices.push({ level: 'warn', phrase, fields: { keys } })
   }
-  // Earlier releases treated this as `delete`. Warn now rather than let the disk fill up.
+  // Earlier releases treated an empty policy as `delete`. Warn now rather than let the disk fill
+  // up.
   if (given.get('log.cleanup.policy') === '') {
     notices.push({
       level: 'warn',

@@ -180,7 +180,8 @@ function uppercasePrefixNotices(given: Properties): ConfigNotice[] {
 }
 
 /**
- * Includes the options with which a Kafka broker authenticates as a client. They restrict nothing.
+ * Returns the pattern of the JAAS options that are expected for a mechanism. It includes the
+ * options with which a Kafka broker authenticates as a client, since they do not restrict access.
  */
 function expectedOptionsOf(mechanism: MechanismConfig): RegExp {
   if (mechanism.name === 'PLAIN') return /^(?:username$|password$|serviceName$|user_)/

@@ -116,9 +116,9 @@ export function fallbackBehaviorOf(key: string, value = ''): string | null {
 }
 
 /**
- * Returns `unsupported` for the key of an unsupported feature, `tuning` for that of a component
- * that does not exist, and null if the key has an effect or is not Kafka's. For a few keys the
- * result depends on the value.
+ * Classifies a key that has no effect. Returns `unsupported` if it configures an unsupported
+ * feature, and `tuning` if it tunes a component that Trimaran does not have. Returns null if the
+ * key has an effect or is not a Kafka key. For a few keys the result depends on the value.
  */
 export function inertKind(key: string, value = ''): 'unsupported' | 'tuning' | null {
   if (fallbackBehaviorOf(key, value) !== null) return 'unsupported'

@@ -40,8 +40,8 @@ export function kindOfKey(key: string): KeyKind {
 }
 
 /**
- * Returns whether the value may be logged or displayed. Passwords may not, and an unknown key might
- * hold one.
+ * Returns whether the value may be logged or displayed. It is false for sensitive keys, and for
+ * unknown keys, which might hold a password.
  */
 export const isPublic = (key: string): boolean =>
   legacyKeys.has(key) || settingDef(key)?.sensitive === false

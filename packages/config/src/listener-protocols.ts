@@ -22,8 +22,8 @@ const protocolNamed = (name: string): SecurityProtocol | undefined =>
   securityProtocols.find(protocol => protocol === name)
 
 /**
- * `all` holds every entry of `listeners`, and `ofClients` the ones on which a broker serves
- * clients.
+ * Determines the security protocol of each listener. `all` holds every entry of `listeners`, and
+ * `clientListeners` those on which a broker serves clients.
  */
 export function protocolsOf(
   given: ReadonlyMap<string, string>,
@@ -94,7 +94,8 @@ const parseMap = (text: string): ReadonlyMap<string, string> =>
   )
 
 /**
- * This listener determines the security of inter-node links, so a misspelled name must be rejected.
+ * Rejects a misspelled `inter.broker.listener.name`, because that listener determines the security
+ * of inter-node links.
  */
 function checkInterBrokerListener(
   given: ReadonlyMap<string, string>,

@@ -8,7 +8,10 @@ export interface NamedAddress extends BindAddress {
   readonly name: string
 }
 
-/** Other host names are not resolved, and count as reachable from the network. */
+/**
+ * Returns true for `localhost` and loopback addresses. Other host names are not resolved, and count
+ * as reachable from the network.
+ */
 export const isLoopbackHost = (host: string): boolean =>
   isIP(host) === 0 ? host.toLowerCase() === 'localhost' : isLoopback(host)
 

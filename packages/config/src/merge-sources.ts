@@ -21,7 +21,8 @@ export interface MergedSources {
 }
 
 /**
- * Merges first, so that one source can declare the provider that another uses. Throws BAD_CONFIG.
+ * Merges the config sources and then resolves provider references, so that one source can declare
+ * the provider that another uses. Throws BAD_CONFIG.
  */
 export function mergeSources(sources: ConfigSources): MergedSources {
   const { file = '', environment = {}, overrides = {}, addScram = [] } = sources

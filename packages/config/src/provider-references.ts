@@ -22,7 +22,9 @@ const directoryKeys = ['log.dirs', 'log.dir', 'metadata.log.dir']
 /** These variables hold credentials but do not map to a key. */
 const credentialVariable = /^KAFKA_(?:CLIENT|INTER_BROKER|CONTROLLER)_(?:USER|PASSWORD)S?$/
 
-/** The methods throw BAD_CONFIG. */
+/**
+ * Resolves config provider references in the static configuration. Its methods throw BAD_CONFIG.
+ */
 export class StaticResolver {
   readonly #given: Properties
   readonly #providers: ConfigProviders
@@ -33,7 +35,10 @@ export class StaticResolver {
     this.#providers = new ConfigProviders(given, environment)
   }
 
-  /** Keys that the node ignores stay unresolved, since a plugin's provider may be unsupported. */
+  /**
+   * Returns the resolved properties. Keys that the node ignores stay unresolved, since a plugin's
+   * provider may be unsupported.
+   */
   properties(isSelected: (key: string) => boolean = () => true): Map<string, string> {
     const resolved = new Map(this.#given)
     for (const [key, text] of this.#given) {
@@ -74,7 +79,10 @@ export class StaticResolver {
     )
   }
 
-  /** Covers the credentials that have been resolved so far. */
+  /**
+   * Returns warnings about unresolved placeholders and ignored provider keys. Call this after
+   * resolving all credentials.
+   */
   notices(resolved: Properties): ConfigNotice[] {
     const isLiteral = ([key, text]: readonly [string, string]): boolean =>
       isSecret(key)

@@ -42,8 +42,8 @@ export const mechanismsOf = (
 ]
 
 /**
- * Includes the controller mechanism, which a broker need not enable because it only connects to
- * that listener.
+ * Returns the mechanisms that need a JAAS config on this listener. They include the controller
+ * mechanism, which a broker need not enable because it only connects to that listener.
  */
 export function jaasMechanismsOf(
   given: ReadonlyMap<string, string>,

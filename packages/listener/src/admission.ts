@@ -145,7 +145,7 @@ export class Admission {
    * otherwise null.
    */
   #backlogSinceMs: number | null = null
-  /** Set while the client is being delayed. */
+  /** The timer that ends the client's throttle delay; null if the client is not being delayed. */
   #pause: NodeJS.Timeout | null = null
   /** The client has been delayed and is still backlogged. */
   #isThrottled = false

@@ -1,5 +1,6 @@
 /**
- * Throttling parameters for backlogged clients, which are continuously at their in-flight limit.
+ * Throttling parameters for backlogged clients, which are continuously at their in-flight request
+ * limit.
  */
 interface Bounds {
   /** Backlogged clients are delayed while event loop utilization exceeds this fraction. */

@@ -1,8 +1,8 @@
 /** Partial frames of stalled clients may use this fraction of the limit. */
 const passOnShare = 7 / 8
 /**
- * Complete frames up to this fraction of the limit may be long polls, so partial frames do not wait
- * for their release.
+ * Complete frames up to this fraction of the limit may be long polls, which are not released soon.
+ * Partial frames therefore do not wait for their release.
  */
 const parkedShare = 1 / 8
 
@@ -92,8 +92,8 @@ export class ByteBudget {
   }
 
   /**
-   * Called periodically, so that partial frames make progress even if long polls use more than
-   * `parkedShare`.
+   * Grants the privilege to the first waiter. Called periodically, so that partial frames make
+   * progress even if long polls use more than `longPollShare`.
    */
   unblock(): void {
     const [first] = this.#waiting
@@ -105,8 +105,8 @@ export class ByteBudget {
   }
 
   /**
-   * Guards against re-entry: a resumed client calls back into this budget, so the stack would grow
-   * with each waiter.
+   * Resumes waiting clients. It guards against re-entry: a resumed client calls back into this
+   * budget, so the stack would grow with each waiter.
    */
   #admit(): void {
     if (this.#isAdmitting) return

@@ -139,9 +139,9 @@ const isSaslKey = (apiKey: number | undefined): boolean =>
   apiKey === apis.saslHandshake.key || apiKey === apis.saslAuthenticate.key
 
 /**
- * Re-authentication frames are never in flight together with other requests. Otherwise a Produce
- * after a failed re-authentication would still run, and an earlier one would be mistaken for part
- * of the exchange.
+ * Returns true if the request must wait, so that re-authentication frames are never in flight
+ * together with other requests. Otherwise a Produce after a failed re-authentication would still
+ * run, and an earlier one would be mistaken for part of the exchange.
  */
 export const waitsForSasl = (
   { sasl }: ConnectionContext,

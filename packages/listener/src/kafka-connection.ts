@@ -422,8 +422,8 @@ const apiKeyOf = (frame: Uint8Array): number =>
   frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
 
 /**
- * A Produce request can queue behind one that has not been appended yet. Any other request must
- * wait, so that it sees the appended records.
+ * Returns true if the request must wait for a pending Produce, so that it sees the appended
+ * records. Only another Produce can queue behind one that has not been appended yet.
  */
 const wouldOvertake = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
   pendingProduce !== undefined && apiKey !== apis.produce.key

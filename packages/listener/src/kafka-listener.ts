@@ -104,8 +104,8 @@ export class KafkaListener {
   }
 
   /**
-   * For in-process requests, which have no socket. They use the same handler and response budget as
-   * other requests.
+   * Returns the handler and a memory reservation for in-process requests, which have no socket.
+   * They use the same handler and response budget as other requests.
    */
   forInnerRequest(): Pick<ConnectionHost, 'handle' | 'failed'> & { readonly room: Reservation } {
     const { handle, failed, shared } = this.#host

@@ -102,7 +102,10 @@ export class TlsListeners {
     this.#refreshSoon()
   }
 
-  /** See CheckStores. As in Kafka, setting the same file name again reloads the file. */
+  /**
+   * Validates dynamic TLS store configs, and returns the problem or null. As in Kafka, setting the
+   * same file name again reloads the file.
+   */
   check(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
     return this.#enqueue(async () => {
       try {
@@ -155,8 +158,8 @@ export class TlsListeners {
       const old = served.handshakes.material
       try {
         if (stores === served.stores && !(await haveFilesChanged(old))) continue
-        // Changed configs have already passed `check`. After a restart they replace the static
-        // ones, even if the certificate names differ.
+        // Changed configs have already been validated by `check`. After a restart they replace the
+        // static ones, even if the certificate names differ.
         const material = await this.#load(listener, dynamic, stores === served.stores ? old : null)
         this.#serve(listener, material, stores)
         logEvent('info', 'TLS stores reloaded', { listener, ...fieldsOf(material.certificate) })

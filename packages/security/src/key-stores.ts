@@ -14,7 +14,10 @@ export interface Store {
 }
 
 export interface StorePasswords {
-  /** The config key of the store password, whether or not it is set. */
+  /**
+   * The config key of the store password, such as `ssl.keystore.password`, whether or not it is
+   * set.
+   */
   readonly storeKey: string
   readonly store: Setting | undefined
   /** Null for a trust store, whose private keys are not decrypted. */

@@ -35,7 +35,7 @@ interface Sources {
 interface Wait<T> {
   /** Returns null until the condition holds. */
   readonly poll: () => T | null
-  /** `wanted` and `seen` describe the expected and the actual state in the timeout error. */
+  /** `expected` and `actual` describe the two states in the timeout error. */
   readonly wanted: string
   readonly seen: () => string
 }

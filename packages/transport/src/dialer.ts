@@ -23,11 +23,11 @@ export interface DialerPorts {
 
 export interface DialEvents {
   /**
-   * Sends the Hello on a new stream, and calls `answered` when the peer's Hello arrives. `adopt`
+   * Sends the Hello on a new stream, and calls `onHello` when the peer's Hello arrives. `adopt`
    * takes ownership of the stream and returns null, or returns the reason for rejecting the peer.
    */
   opened(stream: LinkStream, answered: (adopt: () => string | null) => void): void
-  /** `refusal` is set if a node responded, and either side explicitly rejected the other. */
+  /** `rejection` is set if a node responded, and either side explicitly rejected the other. */
   failed(reason: string, rejection: string | null): void
 }
 

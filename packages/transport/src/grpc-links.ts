@@ -36,8 +36,8 @@ import type {
 } from './rpc/peer-links.ts'
 
 /**
- * A peer is reported as gone if its link broke and a redial gets no response within this time
- * (docs/internals/decisions.md, 15).
+ * A peer is reported as down (`PeerReceiver.gone`) if its link broke and a redial gets no response
+ * within this time (docs/internals/decisions.md, 15).
  */
 const goneAfterMs = 200
 const redialBackoffMinMs = 20
@@ -315,7 +315,7 @@ export class GrpcLinks implements PeerLinks {
         host,
         mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
         // The 200 ms limit applies to the first response, not the whole handshake. If the dial
-        // fails later, the peer is reported as gone then.
+        // fails later, the peer is reported as down at that point.
         answered: () => this.#peers.get(toNodeId)?.cancelGoneTimer(),
       })
     return new Dialer(
@@ -413,7 +413,7 @@ export class GrpcLinks implements PeerLinks {
     )
   }
 
-  /** Reports a peer as gone if its last link broke and the redial was refused or timed out. */
+  /** Reports a peer as down if its last link broke and the redial was refused or timed out. */
   #reportIfGone(peer: Peer, isRefused = false): void {
     if (this.#closed || !peer.suspect || peer.links.length > 0) return
     peer.suspect = false
@@ -471,7 +471,10 @@ export class GrpcLinks implements PeerLinks {
     })
   }
 
-  /** Addresses are cluster metadata. A peer without that scope must not redirect our dials. */
+  /**
+   * Returns true if the peer has the controller scope. Addresses are cluster metadata, so other
+   * peers must not redirect this node's dials.
+   */
   #isTrustedForAddresses(stream: LinkStream): boolean {
     return this.#transport.grantOf(stream).scopes.includes('controller')
   }

@@ -7,8 +7,8 @@ const outageWarningMs = 5_000
 /** Frames dropped for the same reason are logged once per interval, with a count. */
 const dropsIntervalMs = 10_000
 /**
- * A rejected copy redials every second, so after this long without a dial it has been stopped or
- * reconfigured.
+ * A rejected restored copy of a node redials every second, so after this long without a dial it has
+ * been stopped or reconfigured.
  */
 const copyWarningMs = 5_000
 

@@ -29,7 +29,7 @@ export interface GrpcLinksOptions {
   readonly detours?: readonly PeerAddress[]
   /** Resolves a host name. Defaults to the system resolver. */
   readonly lookUp?: LookUp
-  /** Authenticates peers. Without it the links are in plaintext. */
+  /** Authenticates peers. If omitted, the links are in plaintext. */
   readonly guard?: LinkGuard | null
   /** The port opens only after this resolves, so that every Hello is checked. */
   readonly copyGuard?: Promise<CopyGuard | null>
@@ -54,7 +54,7 @@ export interface Peer {
   /** The first link is in use. A second exists if both sides dialed at the same time. */
   links: Link[]
   readonly dialer: Dialer
-  /** True from the loss of the last link until a redial shows whether the peer is gone. */
+  /** True from the loss of the last link until a redial shows whether the peer is down. */
   suspect: boolean
   cancelGoneTimer: () => void
   /** Failed dials since the last link. */

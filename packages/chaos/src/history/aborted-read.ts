@@ -2,7 +2,10 @@ import type { Anomaly } from './anomaly.ts'
 import { statusIn, transactionsById } from './seen-log.ts'
 import type { History, Send } from './history.ts'
 
-/** `G1a`: no consumer reads a record whose send has failed, or one that was never sent. */
+/**
+ * Adya's anomaly `G1a`: no consumer reads a record whose send has failed, or one that was never
+ * sent.
+ */
 export function* abortedReads(history: History): Generator<Anomaly> {
   const statusByValue = new Map<number, Send['status']>()
   const transactions = transactionsById(history)

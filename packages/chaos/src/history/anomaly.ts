@@ -5,6 +5,7 @@ export interface Anomaly {
   /** The id of the invariant in docs/internals/invariants.md. */
   readonly id: string
   readonly name: AnomalyName
+  /** A description of the violation. */
   readonly what: string
   readonly partition: PartitionName
   readonly values: readonly number[]

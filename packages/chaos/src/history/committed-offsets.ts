@@ -2,9 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { History, OffsetCommit, OffsetFetch } from './history.ts'
 
 /**
- * G3, G4: a committed offset is never lost. A later OffsetFetch returns it, or the offset of a
- * commit that may have replaced it. A commit from an older generation cannot replace it, because
- * its member has been fenced.
+ * Invariants G3 and G4: a committed offset is never lost. A later OffsetFetch returns it, or the
+ * offset of a commit that may have replaced it. A commit from an older generation cannot replace
+ * it, because its member has been fenced.
  */
 export function* lostCommits(history: History): Generator<Anomaly> {
   const byPlace = Map.groupBy(history.commits, placeOf)

@@ -16,8 +16,9 @@ interface Op {
 type Edges = ReadonlyMap<Op, ReadonlySet<Op>>
 
 /**
- * `G1c`: an operation that reads another's write is ordered after it. This order must be acyclic,
- * even when combined with process order (`-process`) or real-time order (`-realtime`).
+ * Adya's anomaly `G1c`: an operation that reads another's write is ordered after it. This order
+ * must be acyclic, even when combined with process order (`-process`) or real-time order
+ * (`-realtime`).
  */
 export function* readCycles(history: History): Generator<Anomaly> {
   if (history.polls.every(({ transaction }) => transaction === undefined)) {
@@ -68,8 +69,8 @@ function* readsOfTheFuture(history: History): Generator<Anomaly> {
 }
 
 /**
- * `G0`: transactions whose records are interleaved. Kafka allows this, so verdicts do not report it
- * as an anomaly.
+ * Adya's anomaly `G0`: transactions whose records are interleaved. Kafka allows this, so verdicts
+ * do not report it as an anomaly.
  */
 export function* writeCycles(history: History): Generator<Anomaly> {
   const ops = opsOf(history)

@@ -3,9 +3,9 @@ import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
 
 /**
- * I1, I2 `duplicate`: a record that is sent once, or retried with the same sequence numbers, is
- * stored once. Copies that may have been deleted are ignored: as in Kafka, a leader whose log
- * starts after a record has no state for its producer, and appends a retry again.
+ * Invariants I1 and I2 (`duplicate`): a record that is sent once, or retried with the same sequence
+ * numbers, is stored once. Copies that may have been deleted are ignored: as in Kafka, a leader
+ * whose log starts after a record has no state for its producer, and appends a retry again.
  */
 export function* duplicates(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const suspects = new Set<number>()

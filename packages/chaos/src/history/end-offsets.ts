@@ -2,9 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { EndOffset, History } from './history.ts'
 
 /**
- * P6: the end offset that ListOffsets reports never decreases. A deposed leader in a network
- * partition may report a stale end offset, so each response is compared only with responses from
- * the same or an earlier leader epoch.
+ * Invariant P6: the end offset that ListOffsets reports never decreases. A deposed leader in a
+ * network partition may report a stale end offset, so each response is compared only with responses
+ * from the same or an earlier leader epoch.
  */
 export function* endsThatGoBack(history: History): Generator<Anomaly> {
   const byPartition = Map.groupBy(history.endOffsets, ({ partition }) => partition)

@@ -10,6 +10,7 @@ export interface Evidence extends Anomaly {
 export interface Operation {
   readonly at: number
   readonly process: string
+  /** A description of the operation. */
   readonly what: string
 }
 
@@ -60,7 +61,7 @@ const holdsOne = ({ baseOffset, values, status }: Send, offsets: readonly number
   baseOffset >= 0 &&
   offsets.some(offset => offset >= baseOffset && offset < baseOffset + values.length)
 
-/** Returns `3`, or `3 to 7`. */
+/** Formats a range as `3`, or `3 to 7`. */
 const range = (first: number, count: number): string =>
   count === 1 ? String(first) : `${first} to ${first + count - 1}`
 

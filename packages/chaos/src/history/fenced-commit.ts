@@ -2,9 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { History } from './history.ts'
 
 /**
- * G3: once a partition has a new owner, the previous owner cannot commit offsets for it. In a
- * consumer group (KIP-848) the two members have different epochs, so G1 cannot detect a partition
- * that was assigned before its previous owner had revoked it.
+ * Invariant G3: once a partition has a new owner, the previous owner cannot commit offsets for it.
+ * In a consumer group (KIP-848) the two members have different epochs, so invariant G1 cannot
+ * detect a partition that was assigned before its previous owner had revoked it.
  */
 export function* fencedCommits({ assignments, commits }: History): Generator<Anomaly> {
   const byMember = Map.groupBy(assignments, ({ group, process }) => `${group} ${process}`)

@@ -1,7 +1,10 @@
 import type { Anomaly } from './anomaly.ts'
 import type { History } from './history.ts'
 
-/** G1, G2: a partition has one owner per generation, and a member's generation never decreases. */
+/**
+ * Invariants G1 and G2: a partition has one owner per generation, and a member's generation never
+ * decreases.
+ */
 export function* groupAnomalies(history: History): Generator<Anomaly> {
   const owners = new Map<string, string>()
   const generations = new Map<string, number>()

@@ -59,7 +59,8 @@ export interface Transaction {
 }
 
 /**
- * The last stable offset of a partition, sampled after every transaction has had time to complete.
+ * The last stable offset and high watermark of a partition, sampled after every transaction has had
+ * time to complete.
  */
 export interface StableEnd {
   readonly partition: PartitionName
@@ -187,11 +188,12 @@ export interface Drained {
  * An injected fault. Faults appear in reports for context, but no anomaly check depends on them.
  */
 export interface Fault {
+  /** The name of the action, such as `kill`. */
   readonly what: string
   /** -1 if the fault affects the whole cluster. */
   readonly node: number
   readonly at: number
-  /** False for an action that reverts a fault, such as `start` or `resume`. */
+  /** True if the action injects a fault. False if it reverts one, as `start` and `resume` do. */
   readonly harms: boolean
 }
 

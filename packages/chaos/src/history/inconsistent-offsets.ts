@@ -2,7 +2,10 @@ import type { Anomaly } from './anomaly.ts'
 import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
 
-/** P12, P13 `inconsistent-offsets`: one offset has one value, for all readers and at all times. */
+/**
+ * Invariants P12 and P13 (`inconsistent-offsets`): one offset has one value, for all readers and at
+ * all times.
+ */
 export function* inconsistentOffsets(
   history: History,
   logs = seenLogs(history),

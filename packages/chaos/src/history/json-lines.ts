@@ -253,7 +253,7 @@ function parse(source: string): Line {
     const line: unknown = JSON.parse(source)
     if (typeof line === 'object' && line !== null && !Array.isArray(line)) return line as Line
   } catch {
-    // The error below covers this case, too.
+    // Invalid JSON is reported by the error below.
   }
   throw new HistoryFormatError(`expected a JSON object, got: ${source.slice(0, 80)}`)
 }

@@ -2,9 +2,9 @@ import type { Anomaly } from './anomaly.ts'
 import type { History, LogStart } from './history.ts'
 
 /**
- * P14: the log start offset that ListOffsets reports never decreases within a leader epoch. A new
- * leader may have missed a deletion, or lost it in a crash (Kafka checkpoints the log start offset
- * once a minute). Deleted records then reappear, which violates no guarantee.
+ * Invariant P14: the log start offset that ListOffsets reports never decreases within a leader
+ * epoch. A new leader may have missed a deletion, or lost it in a crash (Kafka checkpoints the log
+ * start offset once a minute). Deleted records then reappear, which violates no guarantee.
  */
 export function* logStartsThatGoBack({ logStarts }: History): Generator<Anomaly> {
   const byLeader = Map.groupBy(

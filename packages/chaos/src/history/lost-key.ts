@@ -71,9 +71,9 @@ function endOf({ polls, sends }: History): number {
 }
 
 /**
- * P1: the final read of a compacted partition returns the last acknowledged value of every key, or
- * a later one. `lost-key`: the key has no value, although nothing deleted it. `stale-key`: the key
- * has an older or deleted value.
+ * Invariant P1: the final read of a compacted partition returns the last acknowledged value of
+ * every key, or a later one. `lost-key`: the key has no value, although nothing deleted it.
+ * `stale-key`: the key has an older or deleted value.
  */
 export function* lostKeys(
   history: History,

@@ -11,10 +11,10 @@ export interface LostWriteOptions {
 }
 
 /**
- * P1: the final read of a partition returns every record acknowledged with acks=all. `lost-write`:
- * the record is missing, but later records were read. `unseen`: no later records were read, so the
- * tail of the log is missing. Records that may have been deleted do not count as lost. If any
- * deletion took place, that includes records with unknown offsets.
+ * Invariant P1: the final read of a partition returns every record acknowledged with acks=all.
+ * `lost-write`: the record is missing, but later records were read. `unseen`: no later records were
+ * read, so the tail of the log is missing. Records that may have been deleted do not count as lost.
+ * If any deletion took place, that includes records with unknown offsets.
  */
 export function* lostWrites(
   history: History,

@@ -13,10 +13,10 @@ interface Position {
 }
 
 /**
- * P13 `nonmonotonic-poll`, `poll-skip`: a stream never moves backward, repeats an offset or skips a
- * record that is known to exist. `int-nonmonotonic-poll`, `int-poll-skip`: the same within one
- * poll. An aborted transaction does not advance the stream, and after a transaction with an unknown
- * outcome the position is unknown.
+ * Invariant P13 (`nonmonotonic-poll`, `poll-skip`): a stream never moves backward, repeats an
+ * offset or skips a record that is known to exist. `int-nonmonotonic-poll`, `int-poll-skip`: the
+ * same within one poll. An aborted transaction does not advance the stream, and after a transaction
+ * with an unknown outcome the position is unknown.
  */
 export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const transactions = transactionsById(history)

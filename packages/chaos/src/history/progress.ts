@@ -7,6 +7,7 @@ import type { Fault, History } from './history.ts'
 export interface FaultCost {
   readonly fault: Fault
   readonly partition: string
+  /** The longest time without an acknowledgement. */
   readonly silenceMs: number
 }
 

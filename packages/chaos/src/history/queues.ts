@@ -25,8 +25,8 @@ function* repeated({ deliveries }: History): Generator<readonly Handling[]> {
 }
 
 /**
- * Q1: a record is locked by one member at a time. Q2: once accepted or rejected, it is never
- * delivered again.
+ * Invariant Q1: a record is locked by one member at a time. Invariant Q2: once accepted or
+ * rejected, it is never delivered again.
  */
 export function* repeatedDeliveries(history: History): Generator<Anomaly> {
   for (const handlings of repeated(history)) {
@@ -85,9 +85,9 @@ export function* wrongDeliveries(history: History, logs = seenLogs(history)): Ge
 }
 
 /**
- * Q3, G14: a group that has reached the end of a partition has received every record. In a share
- * group, some member has also accepted or rejected each record (or tried to), unless it reached the
- * delivery count limit.
+ * Invariants Q3 and G14: a group that has reached the end of a partition has received every record.
+ * In a share group, some member has also accepted or rejected each record (or tried to), unless it
+ * reached the delivery count limit.
  */
 export function* unconsumedRecords(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   for (const { group, partition, deliveryLimit } of history.drained) {

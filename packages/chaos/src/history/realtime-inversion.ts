@@ -2,8 +2,8 @@ import type { Anomaly } from './anomaly.ts'
 import type { History, Send } from './history.ts'
 
 /**
- * P15 `realtime-inversion`: a record that is sent after another one was acknowledged is stored
- * after it.
+ * Invariant P15 (`realtime-inversion`): a record that is sent after another one was acknowledged is
+ * stored after it.
  */
 export function* realtimeInversions(history: History): Generator<Anomaly> {
   const byPartition = new Map<string, Send[]>()

@@ -64,8 +64,8 @@ function* torn(
 }
 
 /**
- * T6 `hanging-transaction`: every transaction ends, so the last stable offset reaches the high
- * watermark.
+ * Invariant T6 (`hanging-transaction`): every transaction ends, so the last stable offset reaches
+ * the high watermark.
  */
 export function* hangingTransactions({ stableEnds }: History): Generator<Anomaly> {
   for (const { partition, lastStableOffset, highWatermark } of stableEnds) {

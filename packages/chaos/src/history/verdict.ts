@@ -9,7 +9,7 @@ import { faultCosts, median, type FaultCost } from './progress.ts'
 
 /** The result of checking a history: whether the guarantees held, with counts and evidence. */
 export interface Verdict {
-  /** True if there are no anomalies and enough was written and read for that to be conclusive. */
+  /** True if the check passed: there are no anomalies, and the history is conclusive. */
   readonly kept: boolean
   readonly records: {
     readonly acknowledged: number
@@ -53,8 +53,9 @@ export interface Verdict {
   readonly reordered: number
   /** The number of anomalies by name. */
   readonly anomalies: Readonly<Partial<Record<AnomalyName, number>>>
-  /** Reasons why the history is inconclusive, even if it has no anomalies. */
+  /** The reasons why the history is inconclusive, even if it has no anomalies. */
   readonly doubts: readonly string[]
+  /** Availability: the longest time without an acknowledgement ("silence") after each fault. */
   readonly progress: {
     readonly faults: number
     readonly silenceMedianMs: number

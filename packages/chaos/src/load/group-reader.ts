@@ -107,8 +107,8 @@ export class GroupReader implements LoadMember {
   }
 
   /**
-   * Resumes every partition from its committed offset, including retained partitions, to check
-   * committed offsets more often.
+   * Joins the group and resumes every partition from its committed offset. This includes partitions
+   * that the member keeps, so that committed offsets are checked more often.
    */
   async #join(): Promise<void> {
     const { process, group, file } = this.#options

@@ -2,7 +2,10 @@ export interface LoadTopic {
   readonly name: string
   readonly partitions: number
   readonly configs: Readonly<Record<string, string>>
-  /** If this is set, the records share a few keys, and some records are tombstones. */
+  /**
+   * Null if the topic is not compacted. In a compacted topic, the records share a few keys, and
+   * some are tombstones.
+   */
   readonly compaction: Compaction | null
 }
 
@@ -13,7 +16,7 @@ export interface Compaction {
 
 type Settings = Readonly<Record<string, string>>
 
-/** Each topic but the first has at most this many partitions. */
+/** The maximum partition count of every topic except the first. */
 const partitionsMax = 2
 const rolledTopics = 3
 const retentionMs = 20_000

@@ -34,7 +34,7 @@ export const transactionSettings = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
 }
 
-/** How many of 500 transactions end in each way. */
+/** The relative frequency of each way to end a transaction, out of 500. */
 const endingCounts = {
   commit: 379,
   abort: 90,
@@ -63,8 +63,8 @@ const partitionsPerTransactionMax = 4
 const batchesPerSecond = 40
 
 /**
- * Writes multi-partition transactions sequentially, and ends them in each of the ways in
- * `endingCounts`.
+ * Writes multi-partition transactions sequentially, and ends each in a way chosen at random from
+ * `endingWeights`.
  */
 export class TransactionWriter {
   readonly #options: TransactionWriterOptions

@@ -14,7 +14,8 @@ const connectionsMax = 512
 const delayedBytesMax = 1024 * 1024
 
 /**
- * Controls one direction of all connections of a proxy. While closed, it blocks data, FIN and RST.
+ * The state of one direction of a proxy, shared by all its connections. While closed, it blocks
+ * data, FIN and RST.
  */
 class Valve {
   delayMs = 0
@@ -40,7 +41,7 @@ class Valve {
 }
 
 /**
- * One direction of one connection. It stops reading while the valve is closed, which applies
+ * One direction of one connection. It stops reading while that direction is closed, which applies
  * backpressure.
  */
 class Gate extends Transform {
@@ -76,7 +77,7 @@ class Gate extends Transform {
         this.#delayedBytes -= sizeBytes
         action()
         if (this.#delayedBytes > delayedBytesMax) return
-        // The callback may synchronously deliver the next chunk and set `#full` again.
+        // The callback may synchronously deliver the next chunk and set `#pendingCallback` again.
         const taken = this.#full
         this.#full = null
         taken?.()
@@ -150,7 +151,7 @@ export class LinkProxy {
 
   #pipe(from: Socket, to: Socket, valve: Valve): void {
     from.pipe(new Gate(valve)).pipe(to)
-    // Propagate a reset or a refused connection to the other side once the valve is open.
+    // Propagate a reset or a refused connection to the other side once this direction is open.
     from.on('close', isBroken => {
       valve.whenOpen(() => {
         if (isBroken) to.resetAndDestroy()

@@ -27,8 +27,9 @@ type Settings = Readonly<Record<string, string>>
 /** A repeatable failure pattern: the steps of one round, and the faults that they require. */
 export interface Scenario {
   readonly name: string
-  /** Describes the scenario in `--help` and in the report. */
+  /** The scenario's description, shown in `--help` and in the report. */
   readonly words: string
+  /** The faults that the target must support. */
   readonly needs: readonly Fault[]
   /** Optional faults, used only if `nemesis.can` contains them. */
   readonly wants?: readonly Fault[]

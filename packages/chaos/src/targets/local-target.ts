@@ -19,7 +19,7 @@ import type { NodeFiles } from './node-files.ts'
 import { quorumObstacle } from './quorum-obstacle.ts'
 import type { Leaders, Target } from './target.ts'
 
-/** A killed process disappears from the process table within moments. */
+/** How long to wait for a killed process to exit. */
 const goneTimeoutMs = 5000
 /**
  * Simulated power loss truncates every unsynced file before exiting, which is slow on a busy disk.

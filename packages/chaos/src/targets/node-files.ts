@@ -15,7 +15,7 @@ interface Segment {
   readonly sizeBytes: number
 }
 
-/** Bytes that were replaced by zeros. */
+/** A range of a segment file that was overwritten with zeros, and its original bytes. */
 interface Hole {
   readonly node: number
   readonly path: string
@@ -68,7 +68,7 @@ export class NodeFiles {
     return hasFilled
   }
 
-  /** Returns the affected locations. */
+  /** Applies the fault, and returns a description of each affected file. */
   async #harm(harm: Harm, node: number): Promise<readonly string[]> {
     const data = this.#data(node)
     switch (harm) {
@@ -163,7 +163,7 @@ export class NodeFiles {
 
 const isQuorum = (name: string): boolean => name === quorumFolder
 
-/** Processes items sequentially, so that random draws are deterministic for a seed. */
+/** Runs `work` on each item sequentially, so that random draws are deterministic for a seed. */
 async function each<T>(items: readonly T[], work: (item: T) => Promise<string>): Promise<string[]> {
   const places: string[] = []
   for (const item of items) places.push(await work(item))

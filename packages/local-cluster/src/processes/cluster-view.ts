@@ -53,7 +53,10 @@ export interface PartitionView {
   readonly logEndOffsets: Readonly<Record<number, number>>
   /** The effective min.insync.replicas, or 0 if no replica responded. */
   readonly minInSyncReplicas: number
-  /** This is true if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
+  /**
+   * True if the partition is under min ISR: it has a leader, and the ISR is smaller than
+   * `minInSyncReplicas`.
+   */
   readonly refusesWrites: boolean
   /** Why the partition has no leader, with suggested fixes. Null if it has a leader. */
   readonly leaderless: LeaderlessReport | null
@@ -71,7 +74,7 @@ export interface ClusterView {
     readonly partitions: readonly PartitionView[]
   }[]
   readonly offlinePartitions: number
-  /** The number of partitions that reject writes with acks=all. */
+  /** The number of partitions under min ISR, which reject writes with acks=all. */
   readonly partitionsThatRefuseWrites: number
   readonly underReplicatedPartitions: number
 }
@@ -163,7 +166,7 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     port: node.port,
     leaderOf: hosts.filter(partition => partition.leader === node.id).length,
     replicaOf: hosts.length,
-    // Nodes of the first build of 0.1.0 do not report it.
+    // Nodes of the first build of 0.1.0 do not report `diskWaitMs`.
     diskWaitMs: own?.diskWaitMs ?? 0,
     lastWords: node.lastWords,
     warnings: own?.warnings ?? [],

@@ -26,7 +26,7 @@ import {
 const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const
 /** Allows for a slow response on a busy machine. */
 const slowResponseMs = 3_000
-/** A killed process disappears from the process table within moments. */
+/** How long to wait for a killed process to exit. */
 const goneTimeoutMs = 5_000
 
 /** Controls the node processes started by `cluster up`, for the other `cluster` commands. */

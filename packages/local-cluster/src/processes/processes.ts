@@ -94,7 +94,7 @@ export function spawnNode(directory: string, state: LocalCluster, id: number): n
   }
 }
 
-/** A killed process disappears from the process table within moments. */
+/** How long to wait for a killed process to exit. */
 const goneSyncTimeoutMs = 2000
 
 /**

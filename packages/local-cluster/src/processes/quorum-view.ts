@@ -5,8 +5,9 @@ export interface QuorumView {
   /** −1 if no leader responded. */
   readonly leader: number
   readonly voters: readonly number[]
+  /** The voters that responded. */
   readonly answering: readonly number[]
-  /** True if a majority of the voters responded, including the leader. */
+  /** True if the quorum is available: a majority of the voters responded, including the leader. */
   readonly canDecide: boolean
 }
 

@@ -4,7 +4,7 @@ import { CliError } from '@trimaran/common/tool'
 type NotYet = false | null | undefined
 
 /**
- * Polls `attempt` until it returns a result. `what` completes the timeout message "… waiting
+ * Polls `attempt` until it returns a result. `description` completes the timeout message "… waiting
  * until".
  */
 export async function until<T>(

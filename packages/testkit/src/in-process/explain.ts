@@ -35,8 +35,9 @@ export interface ClusterReport {
    */
   readonly health: {
     readonly status: 'healthy' | 'unhealthy' | 'unknown'
-    /** The first health rule that applies, or `well`. */
+    /** The first health rule that applies, or `well` if the cluster is healthy. */
     readonly rule: string
+    /** A one-sentence summary, and its cause if that is known. */
     readonly sentence: string
     readonly why: string | null
     readonly unchecked: readonly string[]
@@ -47,6 +48,7 @@ export interface ClusterReport {
   readonly partitions: readonly PartitionReport[]
   /** The open transactions, according to the running coordinators. */
   readonly transactions: readonly TransactionReport[]
+  /** The blocked directions of inter-node links (network partitions). */
   readonly cuts: readonly Cut[]
   /** The pending `failNext` rules. */
   readonly failing: readonly FailingReport[]
@@ -99,6 +101,7 @@ export interface FailingReport {
   readonly api: string
   /** The Kafka error name, and any other effect on the request. */
   readonly error: string
+  /** The number of requests that remain to be failed. */
   readonly left: number
   readonly nodeId: NodeId | null
   readonly topic: string | null

@@ -37,7 +37,7 @@ export function decode(frame: Uint8Array): FailingRequest | null {
   }
 }
 
-/** A request split into the part that a rule fails and the remainder. */
+/** A request split into the part that a `failNext` rule fails and the remainder. */
 export interface Split {
   /**
    * The request with only the failing topics, or the whole request if its errors are not per topic.

@@ -19,6 +19,7 @@ const authenticationKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthe
 
 /** The handle returned by `failNext`. */
 export interface Failure {
+  /** The number of requests that remain to be failed. */
   readonly left: number
   /**
    * Resolves when the last affected request has been handled. Rejects if the failure is cancelled

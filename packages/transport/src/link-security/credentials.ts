@@ -10,7 +10,7 @@ export interface Securing {
   /** The rejection reason, kept here because gRPC would wrap it in its own text. */
   refusal: string | null
   /**
-   * Returns false, and sets `refusal`, unless the handshake has run. A grpc-js that ignored the
+   * Returns false, and sets `rejection`, unless the handshake has run. A grpc-js that ignored the
    * private `_createSecureConnector` would connect in plaintext.
    */
   readonly checkHandshake: () => boolean

@@ -28,7 +28,7 @@ function requirementOfCall({ kind, call, body }: Call, direction: Direction): Re
     case 'shareState':
     case 'endOffsets':
       return 'inter-broker'
-    // Controllers send it to brokers too, and it carries only an offset.
+    // Controllers also send this call to brokers, and it carries only an offset.
     case 'awaitMetadata':
       return 'any'
     // A console may query a controller, but a controller may not act for a user.

@@ -245,7 +245,8 @@ export class LinkGuard {
 
   #granted({ socket, scopes, scram }: Authenticated, side: 'initiator' | 'acceptor'): Connected {
     // As in Kafka, a controller knows a broker's password, but the broker need not know the
-    // controller's. Only a connection that the broker opens proves the controller scope then.
+    // controller's. In that case, the controller scope can be proved only on a connection that the
+    // broker opens.
     const mustInitiate = side === 'acceptor' && !this.#config.roles.controller
     const grant: LinkGrant = {
       isAuthenticated: true,

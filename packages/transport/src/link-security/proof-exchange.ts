@@ -14,7 +14,7 @@ export interface Exchange extends ScramContext {
   readonly method: LinkAuthMethod
 }
 
-/** What the peer has proved. Without a scope, authentication has failed. */
+/** What the peer has proved. If it has no scope, authentication has failed. */
 export interface Proved {
   readonly scopes: readonly LinkScope[]
   readonly scram: readonly ScramResult[]
@@ -62,8 +62,9 @@ const entryFor = <T extends { readonly listener: string }>(
 ): T | undefined => entries.find(entry => entry.listener === listener)
 
 /**
- * An acceptor of version 0 confirms only one key. It is asked for the inter-broker password, which
- * then stands for both, since such a node could not otherwise both vote and replicate.
+ * Returns the keys to prove to an acceptor of handshake version 0, which confirms only one key. The
+ * inter-broker password then grants both scopes; otherwise such a node could not both vote and
+ * replicate.
  */
 function keysForVersion0({ ownKeys, scopes }: LinkAuthMethod): readonly SharedKey[] {
   const key = ownKeys.find(each => each.scopes.includes('inter-broker'))

@@ -45,7 +45,10 @@ export const closedFor = (closeReason: string): ClientResponse => ({
   closeReason,
 })
 
-/** An earlier release would drop the call, and the sender would wait for its timeout. */
+/**
+ * Sends a console request to another node, unless that node runs an earlier release. Such a node
+ * would drop the call, and the sender would wait for its timeout.
+ */
 export const relayTo = async (
   to: NodeId,
   links: PeerLinks,

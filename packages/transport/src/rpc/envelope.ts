@@ -124,7 +124,7 @@ export type Envelope =
       readonly call: PeerRequestKind
       readonly body: unknown
       /**
-       * The name of the sender's quorum history. Absent if the sender has none yet, or uses format
+       * The ID of the sender's quorum history. Absent if the sender has none yet, or uses format
        * version 1.
        */
       readonly history?: HistoryName | undefined

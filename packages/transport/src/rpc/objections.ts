@@ -14,7 +14,7 @@ export const anyNodeId = -1
 export const rejectionPrefix = 'refused: '
 /**
  * Starts a rejection for wrong or missing credentials. Such a peer is running, so it is not
- * reported as gone. Peers match it, so it must not change.
+ * reported as down. Peers match it, so it must not change.
  */
 export const unauthenticatedPrefix = `${rejectionPrefix}not authenticated: `
 /**

@@ -48,8 +48,8 @@ export interface UnreachablePeer {
 export interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void
   /**
-   * The node's last link broke, and a redial was refused or got no response within 200 ms
-   * (docs/internals/decisions.md, 15).
+   * The node is down: its last link broke, and a redial was refused or got no response within 200
+   * ms (docs/internals/decisions.md, 15).
    */
   gone(nodeId: NodeId, isRefused?: boolean): void
   /**
@@ -92,6 +92,7 @@ export interface PeerLinks {
   unreachable?(): readonly UnreachablePeer[]
   /** Returns health warnings about link security. */
   warnings?(): readonly string[]
+  /** Sets or updates the address at which a peer is dialed. */
   learn(peer: PeerAddress): void
   /**
    * Sets the bootstrap servers, whose node ids are unknown. They are dialed while there is no link

@@ -37,8 +37,9 @@ export interface PeerRpcOptions {
   readonly socketTimeoutMs: number
   readonly serve: PeerServer
   /**
-   * This node's quorum history. Broker and leader epochs are not comparable between histories, so
-   * requests from another history are rejected.
+   * The ID of this node's quorum history, which changes when a quorum is bootstrapped or recovered.
+   * Broker and leader epochs are not comparable between histories, so requests from another history
+   * are rejected.
    */
   readonly history: () => HistoryName | null
   readonly logEvent: LogEvent
@@ -68,9 +69,9 @@ const responseLane = (call: PeerRequestKind): Lane =>
 
 /**
  * Request/response RPC over the links. A request fails as soon as the link on which it was sent
- * breaks. Without a link, a request waits until one is established, it times out, or the peer is
- * gone. The timeout is extended while the request, its response, or a frame ahead of them is still
- * being transferred.
+ * breaks. Without a link, a request waits until one is established, the request times out, or the
+ * peer is reported as down. The timeout is extended while the request, its response, or a frame
+ * ahead of them is still being transferred.
  */
 export class PeerRpc {
   readonly #options: PeerRpcOptions

@@ -20,7 +20,7 @@ interface FieldCodec<T> {
   /** The value of a field that is absent on the wire. */
   readonly absent: T
   encode(writer: Writer, value: T): void
-  /** `before` is what was decoded so far. Lists append to it. */
+  /** `previous` is what was decoded so far. Lists append to it. */
   decode(reader: Reader, before: T): T
 }
 
